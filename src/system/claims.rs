@@ -23,7 +23,7 @@ impl<A: Module, H: Data> System<A, H> {
     /// Claims that a condition holds in every quiescent state, and that there is one.
     ///
     /// A state is quiescent when no step changes anything, except faults, recoveries that are not fair, and deliveries
-    /// on which no property may count. (On [fair-loss](Network::fair_loss) links, properties may count on messages that
+    /// on which no property may count. (On [fair-loss](super::Network::fair_loss) links, properties may count on messages that
     /// are sent again and again.)
     pub fn finally(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::Finally))
