@@ -1,16 +1,16 @@
 //! The systems of [`synod::consensus::first_delivered`].
 
-use super::{Deciding, Decisions, Value, spec, system};
+use super::runs::{deciding, terminating, three_proposals, two_proposals};
+use super::{Value, spec, system};
 use crate::Algorithm;
 use crate::broadcast::Broadcasting;
 use crate::conformance::Suite;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::stamped::Stamped;
-use synod::consensus::Propose;
 use synod::consensus::first_delivered::FirstDelivered;
 use synod::stack::Stack;
-use synod::system::{Faults, Network, Script, System};
+use synod::system::{Faults, Network};
 
 /// Consensus by total order in all its places.
 pub fn algorithm() -> Algorithm {
@@ -49,26 +49,4 @@ fn over<B: Broadcasting>(broadcast: B) -> Stack<FirstDelivered<Value>, B> {
 
 fn on_sequencer(processes: usize) -> Vec<Stack<FirstDelivered<Value>, Sequencer<Value>>> {
     vec![over(Sequencer::new(processes)); processes]
-}
-
-/// Claims that all decide.
-fn terminating<A: Deciding>(actors: Vec<A>) -> System<A, Decisions> {
-    let processes = actors.len();
-    system(actors).finally("termination").history(move |decisions| decisions.by.len() == processes)
-}
-
-/// Claims that somebody decides.
-fn deciding<A: Deciding>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.finally("a decision").history(|decisions| !decisions.decided.is_empty())
-}
-
-fn two_proposals<A: Deciding>(system: System<A, Decisions>) -> System<A, Decisions> {
-    let system = system.network(Network::fifo());
-    let system = system.sometimes("the second proposal wins").history(|decisions| decisions.decided.contains(&2));
-    system.script(0, Script::at_any_time([Propose(1)])).script(1, Script::at_any_time([Propose(2)]))
-}
-
-fn three_proposals<A: Deciding>(system: System<A, Decisions>) -> System<A, Decisions> {
-    let system = two_proposals(system).script(2, Script::at_any_time([Propose(3)]));
-    system.sometimes("the last proposal wins").history(|decisions| decisions.decided.contains(&3))
 }

@@ -7,14 +7,16 @@ use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, System};
 
+pub mod arbiter;
 pub mod first_delivered;
 pub mod paxos;
 pub mod raft;
+pub mod runs;
 pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![first_delivered::algorithm(), paxos::algorithm(), raft::algorithm()]
+    vec![arbiter::algorithm(), first_delivered::algorithm(), paxos::algorithm(), raft::algorithm()]
 }
 
 /// The values of the systems: small numbers.

@@ -14,7 +14,9 @@
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
+pub mod arbiter;
 pub mod first_delivered;
+pub mod impatient;
 pub mod paxos;
 pub mod raft;
 

@@ -5,72 +5,24 @@
 //! In their normal form the least round is the first, and in these the duel is a circle.
 
 use crate::consensus::{Decisions, Value};
-use stateright::actor::Id;
 use std::sync::Arc;
 use std::time::Duration;
+use synod::consensus::Propose;
+use synod::consensus::impatient::Impatient;
 use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, Proposal, State};
-use synod::consensus::{Decide, Propose};
 use synod::quorum::Majority;
-use synod::stack::{Layer, Outputs, Stack};
+use synod::stack::Stack;
 use synod::system::{Life, Parts, Script, System, View};
-
-/// Proposes what it was asked to propose, and again whenever its patience has run out, until it hears of a decision.
-#[derive(Clone, Debug)]
-pub struct Impatient;
-
-/// The name of the timer: patience has run out.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Again;
-
-impl Impatient {
-    fn propose(value: Value, out: &mut Outputs<Self>) {
-        out.request(Propose(value));
-        out.set_timer(Again, PATIENCE..PATIENCE);
-    }
-}
 
 const PATIENCE: Duration = Duration::from_secs(1);
 
-impl Layer for Impatient {
-    type Request = Propose<Value>;
-    type Indication = Decide<Value>;
-    type RequestBelow = Propose<Value>;
-    type IndicationBelow = Decide<Value>;
-    /// What it proposes, until something is decided.
-    type State = Option<Value>;
-    type Storage = ();
-    type Timer = Again;
-    type Random = ();
-
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> Option<Value> {
-        None
-    }
-
-    fn on_request(&self, _me: Id, state: &mut Option<Value>, Propose(value): Propose<Value>, out: &mut Outputs<Self>) {
-        *state = Some(value);
-        Self::propose(value, out);
-    }
-
-    fn on_indication(&self, _me: Id, state: &mut Option<Value>, decided: Decide<Value>, out: &mut Outputs<Self>) {
-        *state = None;
-        out.cancel_timer(Again);
-        out.indicate(decided);
-    }
-
-    fn on_timeout(&self, _me: Id, state: &mut Option<Value>, _timer: &Again, out: &mut Outputs<Self>) {
-        if let Some(value) = state {
-            Self::propose(*value, out);
-        }
-    }
-}
-
 /// A proposer that does not wait.
-pub type Duellist = Stack<Impatient, Paxos<Value, Majority>>;
+pub type Duellist = Stack<Impatient<Value>, Paxos<Value, Majority>>;
 
 /// Two of them on perfect links, as long as their ballots and messages are not too many: that a duel is found among these
 /// states shows that there is one.
 pub fn duel() -> System<Duellist, Decisions> {
-    let duellists = vec![Stack::new(Impatient, Paxos::new(Majority::new(2))); 2];
+    let duellists = vec![Stack::new(Impatient::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
     crate::consensus::system(duellists)
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))

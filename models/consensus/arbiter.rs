@@ -1,0 +1,45 @@
+//! The systems of [`synod::consensus::arbiter`].
+
+use super::runs::{deciding, terminating, three_proposals, two_proposals};
+use super::{Value, spec, system};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use synod::consensus::arbiter::Arbiter;
+use synod::system::{Faults, Network};
+
+/// Consensus by an arbiter in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "arbiter",
+        family: "consensus",
+        summary: "the simplest consensus: one process decides the first proposal that reaches it",
+        spec: "Consensus.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+/// The states of `pair`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the arbiter has been asked or not,
+/// and process 1 knows or not: 4. The arbiter's has won; process 1 knows or not, and its proposal is not made, under way, or gone: 6.
+const PAIR: u64 = 2 + 4 + 6;
+
+systems! {
+    /// two processes, both of which propose: counted by hand
+    pair: verified(PAIR, two_proposals(terminating(group(2))));
+    /// three processes, all of which propose
+    three: verified(88, three_proposals(terminating(group(3))));
+    /// the same, where any two stop
+    stops: verified(337, three_proposals(system(group(3)).crash_stop(2)));
+    /// the arbiter stops: expects that nobody decides
+    arbiter_stops: violated(22, "a decision", 2, two_proposals(deciding(system(group(2))).crash_stop(Faults::at_most(1).among([0]))));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    spec::suite(group, Network::fifo(), 78, "proposals that come late")
+}
+
+fn group(n: usize) -> Vec<Arbiter<Value>> {
+    vec![Arbiter::new(n); n]
+}

@@ -1,0 +1,73 @@
+//! Consensus by an arbiter: one process decides the first proposal that reaches it, and tells everyone. It is the simplest module that
+//! solves consensus, so layers are checked on it, and run on [Paxos](super::paxos).
+//!
+//! **Guarantees** agreement, validity and integrity. While the arbiter is up, everyone decides once a correct process has proposed.
+//!
+//! **Model**: asynchronous processes that crash for good; links that lose nothing, and may duplicate and reorder.
+//!
+//! **Source** of the problem: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.4.
+//!
+//! **Cost** among n processes: a message for each proposal and n-1 for the decision, in two message delays. Nothing is saved.
+//!
+//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/consensus/Consensus.tla`;
+//! errors put into its source, each of which must be noticed. `docs/runs/arbiter.md` shows what it does not guarantee.
+
+use crate::consensus::{Decide, Propose};
+use crate::event::{Data, Emit, Event, others};
+use crate::stack::Instance;
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::marker::PhantomData;
+
+/// A process that decides a value `V`. Process 0 is the arbiter.
+#[derive(Clone, Debug)]
+pub struct Arbiter<V> {
+    processes: usize,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<V> Arbiter<V> {
+    /// Creates one of so many processes.
+    pub fn new(processes: usize) -> Self {
+        Arbiter { processes, values: PhantomData }
+    }
+}
+
+impl<V: Data> Actor for Arbiter<V> {
+    /// A value that is sent to the arbiter is a proposal; one that comes from it is the decision.
+    type Msg = Event<Propose<V>, Decide<V>, V>;
+    /// Whether the process has decided.
+    type State = bool;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> bool {
+        false
+    }
+
+    fn on_msg(&self, id: Id, has_decided: &mut Cow<bool>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        // Without this: mutant decides_every_proposal.
+        if **has_decided {
+            return;
+        }
+        let arbiter = Id::from(0);
+        match event {
+            Event::Request(Propose(value)) => out.wire(arbiter, value),
+            Event::Wire(value) => {
+                *has_decided.to_mut() = true;
+                if id == arbiter {
+                    out.wire_all(others(self.processes, id), &value);
+                }
+                out.indicate(id, Decide(value));
+            }
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn name(&self) -> String {
+        "Arbiter".to_string()
+    }
+}
+
+impl<V: Data> Instance for Arbiter<V> {}

@@ -1,0 +1,82 @@
+//! A layer on any consensus that proposes again until a value is decided.
+//!
+//! [Paxos](super::paxos) starts one ballot for each proposal. That ballot fails when its messages are lost, or a rival overtakes it and
+//! stops. With this layer on it, one proposal is enough.
+//!
+//! **Guarantees** what the consensus below does. Two proposers can still overtake one another for ever (`synod check paxos/duel`); a
+//! patience that is drawn from a wide range makes that unlikely. A proposal is forgotten in a crash.
+
+use crate::consensus::{Decide, Propose};
+use crate::event::{Data, Module};
+use crate::stack::{Instance, Layer, Outputs, Stack};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::marker::PhantomData;
+use std::ops::Range;
+use std::time::Duration;
+
+/// The layer that repeats a proposal of a value `V`.
+#[derive(Clone, Debug)]
+pub struct Impatient<V> {
+    patience: Range<Duration>,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<V> Impatient<V> {
+    /// Creates a layer that waits so long for a decision. Paxos needs two round trips, with a write in each.
+    pub fn new(patience: Range<Duration>) -> Self {
+        Impatient { patience, values: PhantomData }
+    }
+}
+
+/// The timer after which a proposal is repeated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Again;
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum State<V> {
+    /// The application has not proposed.
+    Idle,
+    /// The process proposes this value.
+    Proposing(V),
+    /// A value is decided, so further proposals are ignored.
+    Decided,
+}
+
+impl<V: Data> Layer for Impatient<V> {
+    type Request = Propose<V>;
+    type Indication = Decide<V>;
+    type RequestBelow = Propose<V>;
+    type IndicationBelow = Decide<V>;
+    type State = State<V>;
+    type Storage = ();
+    type Timer = Again;
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<V> {
+        State::Idle
+    }
+
+    fn on_request(&self, me: Id, state: &mut State<V>, Propose(value): Propose<V>, out: &mut Outputs<Self>) {
+        if *state == State::Idle {
+            *state = State::Proposing(value);
+            self.on_timeout(me, state, &Again, out);
+        }
+    }
+
+    fn on_indication(&self, _me: Id, state: &mut State<V>, decided: Decide<V>, out: &mut Outputs<Self>) {
+        *state = State::Decided;
+        out.cancel_timer(Again);
+        out.indicate(decided);
+    }
+
+    fn on_timeout(&self, _me: Id, state: &mut State<V>, _timer: &Again, out: &mut Outputs<Self>) {
+        if let State::Proposing(value) = state {
+            out.request(Propose(value.clone()));
+            out.set_timer(Again, self.patience.clone());
+        }
+    }
+}
+
+impl<V: Data, C: Module<Request = Propose<V>, Indication = Decide<V>>> Instance for Stack<Impatient<V>, C> {}
