@@ -19,6 +19,7 @@ pub mod fifo;
 pub mod gossip;
 pub mod happens;
 mod order;
+pub mod rounds;
 pub mod runs;
 pub mod sequencer;
 pub mod spec;
@@ -32,7 +33,7 @@ pub use order::{Order, Sequence};
 #[macro_export]
 macro_rules! broadcasts {
     ($then:ident) => {
-        $then! { best_effort eager gossip uniform fifo causal sequencer stamped agreed }
+        $then! { best_effort eager gossip uniform fifo causal sequencer stamped agreed rounds }
     };
 }
 

@@ -78,6 +78,11 @@ fn causal_order_is_allowed_by_its_spec() {
     is_allowed_in(&*judge("causal"), |n| Stack::new(Causal::new(), on_links(Eager::new(n))), &actions);
 }
 
+#[test]
+fn rounds_of_paxos_are_allowed_by_their_spec() {
+    is_allowed_in(&*judge("rounds"), synod_models::broadcast::rounds::over_links, &["NextDeliver"]);
+}
+
 /// What one broadcasts, another delivers.
 fn one_word<A: Talking>(algorithm: &'static str, make: fn(usize) -> A, folder: &Path) {
     let cluster = Cluster::start(algorithm, make, folder);

@@ -1,0 +1,94 @@
+//! The systems of [`synod::broadcast::rounds`].
+
+use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, fifo_order, happens, in_total_order, runs};
+use crate::Algorithm;
+use crate::conformance::{Conformance, Suite};
+use std::time::Duration;
+use synod::broadcast::eager::Eager;
+use synod::broadcast::fifo::Numbered;
+use synod::broadcast::rounds::{Batch, Rounds};
+use synod::consensus::arbiter::Arbiter;
+use synod::consensus::impatient::Impatient;
+use synod::consensus::paxos::Paxos;
+use synod::event::Data;
+use synod::quorum::Majority;
+use synod::stack::{Both, Linked, Many, Stack};
+use synod::system::{Faults, Network, System};
+
+/// Total order in rounds in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "rounds",
+        family: "broadcast",
+        summary: "total order by any consensus: each round decides which messages come next",
+        spec: "Delivery.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// three processes on an arbiter, of which the two others broadcast, and one of these may stop
+    two_senders: verified(16_206, senders(in_total_order(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
+    /// two processes, of which one broadcasts three times: a round may have several messages
+    batches: verified(422, three_messages(in_total_order(group(2))));
+    /// the same on links that keep the order, where the broadcast below does so too
+    fifo: verified(58, three_messages(fifo_order(in_total_order(group(2)))).network(Network::fifo()));
+    /// two processes on Paxos, both of which broadcast, and wait as long as it takes
+    on_paxos: verified(115, senders(in_total_order(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
+    /// the broadcast below reorders: expects that a message is decided before an earlier one of its sender
+    not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(in_total_order(group(2)))));
+    /// the arbiter stops, and so consensus does not end: expects that nothing is delivered
+    undecided: violated(42, "validity", 2, senders(in_total_order(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let asked = |processes, scripts| {
+        let system = delivery::asking(group(processes), Network::unordered(), scripts);
+        delivery::ordered("MCDeliveryTotal", system.crash_stop(1))
+    };
+    Suite {
+        instances: vec![asked(2, &[&[1], &[2, 3]]).taking(470).besides("relays and proposals")],
+        walks: 100,
+        sampled: vec![asked(3, &[&[1, 3], &[2], &[4]])],
+        mutants: Vec::new(),
+    }
+}
+
+/// The layer on eager broadcast and the consensus `C`.
+pub type On<P, C> = Stack<Rounds<P>, Both<Eager<Numbered<P>>, Many<u64, C>>>;
+
+/// The process that nodes run.
+pub type OnPaxos<P> = On<P, Stack<Impatient<Batch<P>>, Paxos<Batch<P>, Majority>>>;
+
+/// One of so many processes, on Paxos.
+pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
+    let patience = Duration::from_millis(100)..Duration::from_millis(300);
+    let consensus = Stack::new(Impatient::new(patience), Paxos::new(Majority::new(processes)));
+    Stack::new(Rounds::new(), Both::new(Eager::new(processes), Many::new(consensus)))
+}
+
+/// One of so many processes, over perfect links.
+pub fn over_links<P: Data>(processes: usize) -> Linked<OnPaxos<P>> {
+    runs::over_perfect_links(process(processes))
+}
+
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
+/// `stops` stop.
+pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
+    delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
+}
+
+fn group(n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
+    vec![Stack::new(Rounds::new(), Both::new(Eager::new(n), Many::new(Arbiter::new(n)))); n]
+}
+
+fn senders<A: Broadcasting>(system: System<A, Deliveries>, [one, other]: [usize; 2]) -> System<A, Deliveries> {
+    happens::everything_arrives(broadcasting(broadcasting(system, one, [1]), other, [2]), 2)
+}
+
+fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    happens::everything_arrives(broadcasting(system, 1, [1, 2, 3]), 3)
+}

@@ -1,0 +1,117 @@
+//! Total order by consensus in rounds, as a layer on a broadcast and any consensus: each round decides which messages come next.
+//!
+//! **Guarantees** no duplication, no creation and total order. While the consensus below terminates, also validity and uniform agreement.
+//! On a broadcast in FIFO order, FIFO order too.
+//!
+//! **Model**: that of the modules below; processes crash for good. The broadcast needs agreement where the consensus waits for the
+//! proposals of several processes, or where the news of a decision can end with its sender, as in Paxos.
+//!
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.5.
+//!
+//! **Cost** of a message: a broadcast, and a consensus, which it shares with all messages that have arrived during the round before.
+//!
+//! **Bounds.** The consensus of each round is kept, with its messages. [`agreed`](super::agreed) can forget, and survives restarts.
+//!
+//! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It waits for its turn.
+//!
+//! **Checked by** systems of two and three processes on an arbiter and on Paxos, with stops; what they deliver against
+//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/rounds.md` shows what it does not
+//! guarantee.
+
+use crate::broadcast::fifo::Numbered;
+use crate::broadcast::{Broadcast, Deliver};
+use crate::consensus::{Decide, Propose};
+use crate::event::Data;
+use crate::in_order::InOrder;
+use crate::received::Received;
+use crate::stack::{Either, Keyed, Layer, Outputs};
+use stateright::actor::Id;
+use std::collections::{BTreeMap, BTreeSet};
+use std::marker::PhantomData;
+
+/// The layer of total order of payloads `P`: `Stack::new(Rounds::new(), Both::new(broadcast, Many::new(consensus)))`.
+#[derive(Clone, Debug)]
+pub struct Rounds<P> {
+    payloads: PhantomData<fn() -> P>,
+}
+
+impl<P> Rounds<P> {
+    /// Creates the layer of one process.
+    pub fn new() -> Self {
+        Rounds { payloads: PhantomData }
+    }
+}
+
+impl<P> Default for Rounds<P> {
+    fn default() -> Self {
+        Rounds::new()
+    }
+}
+
+/// The messages of a round, in the order of delivery: by sender, and then by number.
+pub type Batch<P> = BTreeSet<Deliver<Numbered<P>>>;
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<P> {
+    /// The number of messages that the process has broadcast.
+    pub broadcast: u64,
+    /// The messages that have arrived, and are not delivered yet.
+    pub unordered: Batch<P>,
+    /// The numbers of each sender's delivered messages.
+    pub delivered: BTreeMap<Id, Received>,
+    /// The current round, and the decisions of later ones.
+    pub rounds: InOrder<Batch<P>>,
+    /// Whether the process has proposed in the current round.
+    pub has_proposed: bool,
+}
+
+impl<P: Data> Layer for Rounds<P> {
+    type Request = Broadcast<P>;
+    type Indication = Deliver<P>;
+    type RequestBelow = Either<Broadcast<Numbered<P>>, Keyed<u64, Propose<Batch<P>>>>;
+    type IndicationBelow = Either<Deliver<Numbered<P>>, Keyed<u64, Decide<Batch<P>>>>;
+    type State = State<P>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<P> {
+        let (unordered, delivered, rounds) = Default::default();
+        State { broadcast: 0, unordered, delivered, rounds, has_proposed: false }
+    }
+
+    fn on_request(&self, _me: Id, state: &mut State<P>, Broadcast(payload): Broadcast<P>, out: &mut Outputs<Self>) {
+        out.request(Either::First(Broadcast(Numbered { sequence: state.broadcast, payload })));
+        state.broadcast += 1;
+    }
+
+    fn on_indication(&self, _me: Id, state: &mut State<P>, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        match below {
+            Either::First(message) => {
+                // Without this: mutant orders_again.
+                if !state.delivered.entry(message.sender).or_default().contains(message.payload.sequence) {
+                    state.unordered.insert(message);
+                }
+            }
+            Either::Second(Keyed { key: round, what: Decide(batch) }) => state.rounds.insert(round, batch),
+        }
+        while let Some((_, batch)) = state.rounds.take_next() {
+            state.has_proposed = false;
+            for message in batch {
+                state.unordered.remove(&message);
+                let Deliver { sender, payload: Numbered { sequence, payload } } = message;
+                state.delivered.entry(sender).or_default().insert(sequence);
+                out.indicate(Deliver { sender, payload });
+            }
+        }
+        if !state.has_proposed && !state.unordered.is_empty() {
+            state.has_proposed = true;
+            out.request(Either::Second(Keyed::new(state.rounds.next(), Propose(state.unordered.clone()))));
+        }
+    }
+
+    fn name(&self) -> String {
+        "Total order in rounds".to_string()
+    }
+}
