@@ -1,8 +1,8 @@
-//! A lock that is lent for three seconds, and given back by nobody: it ends by itself. Who has it counts from when it hears so, which is up to
-//! a second later than when it was lent, and what it writes takes a second, too. So the server has to wait longer before it lends the lock again.
+//! A lock that is lent until a deadline, and given back by nobody. The holder writes to a file while its clock says that there is time.
 //!
-//! Where a clock runs slow, or a process may be suspended, that is not enough, and no wait is. So each loan has a number, and the file that
-//! the lock protects refuses smaller ones than it has seen. The checker finds both errors and no third, and so does a simulation.
+//! That fails where the clock runs slow, unless the holder allows for the clock's error. And it fails where a process pauses between the look
+//! at its clock and the write, which no clock can prevent. So each loan has a number, and the file refuses smaller ones than it has seen:
+//! fencing. The checker finds both errors and no third; a simulation shows the pause, and its cure.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -10,43 +10,50 @@ use std::time::Duration;
 use synod::check::check;
 use synod::event::{Emit, Event};
 use synod::runtime::simulation::{Simulation, Unsimulated};
+use synod::stack::Stack;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Observation, System, Timing};
+use synod::time::clock::{Clock, Reading};
 
 /// Process 0 lends the lock, and keeps the file. All others want the lock once.
-#[derive(Clone)]
+#[derive(Clone, Copy)]
 struct Lock {
-    /// How long the server waits before it lends the lock again.
-    wait: Duration,
-    /// How long three seconds take by the slowest clock.
-    slowest: Duration,
+    /// Whether a holder allows for the error of its clock.
+    is_careful: bool,
+    /// How long a holder may pause before it writes.
+    pause: Duration,
     /// Whether the file compares numbers.
-    compares: bool,
+    fences: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+struct Loan {
+    number: u8,
+    deadline: Duration,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 enum Wire {
     Ask,
-    Lend(u8),
+    Lend(Loan),
     Write(u8),
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 struct State {
-    is_lent: bool,
-    loans: u8,
     waiting: Vec<Id>,
-    largest: u8,     // number that the file has seen
-    has: Option<u8>, // the lock, with this number
+    lent: Option<Loan>,
+    largest: u8, // number that the file has seen
+    held: Option<Loan>,
 }
 
 const SECOND: Duration = Duration::from_secs(1);
 
 impl Actor for Lock {
-    type Msg = Event<(), u8, Wire>; // indication: this number has written
+    type Msg = Event<Reading, u8, Wire>; // request: this is the time; indication: this number has written
     type State = State;
     type Storage = ();
-    type Timer = (); // the time is over, by the clock of whoever set it
+    type Timer = u8; // the pause of the holder of this number
     type Random = ();
 
     fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> State {
@@ -59,16 +66,16 @@ impl Actor for Lock {
     fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
         match event {
-            Event::Wire(Wire::Ask) => {
-                state.waiting.push(from);
-                self.lend(state, out);
+            Event::Request(now) if id == Id::from(0) => lend(state, now, out),
+            Event::Request(now) => {
+                let time = if self.is_careful { now.latest } else { now.earliest };
+                if let Some(loan) = state.held.filter(|loan| time <= loan.deadline) {
+                    out.set_timer(loan.number, Duration::ZERO..self.pause);
+                }
             }
-            Event::Wire(Wire::Lend(number)) => {
-                state.has = Some(number);
-                out.wire(Id::from(0), Wire::Write(number));
-                out.set_timer((), 3 * SECOND..self.slowest);
-            }
-            Event::Wire(Wire::Write(number)) if number >= state.largest || !self.compares => {
+            Event::Wire(Wire::Ask) => state.waiting.push(from),
+            Event::Wire(Wire::Lend(loan)) => state.held = Some(loan),
+            Event::Wire(Wire::Write(number)) if number >= state.largest || !self.fences => {
                 state.largest = number;
                 out.indicate(id, number);
             }
@@ -76,53 +83,50 @@ impl Actor for Lock {
         }
     }
 
-    fn on_timeout(&self, _: Id, state: &mut Cow<State>, (): &(), out: &mut Out<Self>) {
-        let state = state.to_mut();
-        if let Some(number) = state.has.take() {
-            out.wire(Id::from(0), Wire::Write(number)); // the last moment to do so
-        }
-        state.is_lent = false;
-        self.lend(state, out);
+    fn on_timeout(&self, _: Id, _: &mut Cow<State>, number: &u8, out: &mut Out<Self>) {
+        out.wire(Id::from(0), Wire::Write(*number));
     }
 }
 
-impl Lock {
-    fn lend(&self, state: &mut State, out: &mut Out<Self>) {
-        if !state.is_lent && !state.waiting.is_empty() {
-            state.is_lent = true;
-            state.loans += 1;
-            out.wire(state.waiting.remove(0), Wire::Lend(state.loans));
-            out.set_timer((), self.wait..self.wait);
-        }
+/// Lends the lock, once the last deadline has passed for certain, and a write of that moment has had a second to arrive.
+fn lend(state: &mut State, now: Reading, out: &mut Out<Lock>) {
+    if !state.waiting.is_empty() && state.lent.is_none_or(|last| last.deadline + SECOND < now.earliest) {
+        let loan = Loan { number: state.lent.map_or(1, |last| last.number + 1), deadline: now.earliest + 3 * SECOND };
+        state.lent = Some(loan);
+        out.wire(state.waiting.remove(0), Wire::Lend(loan));
     }
 }
 
-fn system(lock: Lock) -> System<Lock, Vec<u8>> {
-    System::new(vec![lock; 3])
+fn system(lock: Lock) -> System<Stack<Clock<Reading, u8>, Lock>, Vec<u8>> {
+    // By the clock of process 1, a second takes up to two.
+    System::new([1, 2, 1].map(|slowest| Stack::new(Clock::new(SECOND..slowest * SECOND, 8), lock)))
         .timing(Timing::Ticks { unit: SECOND }) // a message takes up to a second
-        .observing(vec![], |written: &mut Vec<u8>, seen| {
+        .observing(vec![], |writers: &mut Vec<u8>, seen| {
             if let Observation::Indication { indication, .. } = seen {
-                written.push(*indication);
+                writers.push(*indication);
+                writers.dedup();
             }
         })
         .always("nobody writes after the next one")
-        .history(|written| written.is_sorted())
-        .eventually("the last one has written")
-        .history(|written| written.contains(&2))
+        .history(|writers| writers.is_sorted())
+        .sometimes("both write")
+        .history(|writers| writers.len() == 2)
 }
 
 fn main() -> Result<(), Unsimulated> {
-    let punctual = |wait| system(Lock { wait, slowest: 3 * SECOND, compares: false });
-    let slow = |compares| system(Lock { wait: 6 * SECOND, slowest: 6 * SECOND, compares });
-    println!("{}", check(&punctual(3 * SECOND)).violated("nobody writes after the next one"));
-    println!("{}", check(&punctual(6 * SECOND)).verified());
-    println!("{}", check(&slow(false)).violated("nobody writes after the next one"));
-    println!("{}", check(&slow(true)).verified());
+    let trusting = Lock { is_careful: false, pause: Duration::ZERO, fences: false };
+    let careful = Lock { is_careful: true, ..trusting };
+    let pausing = Lock { pause: 6 * SECOND, ..careful };
+    let fenced = Lock { fences: true, ..pausing };
+    println!("{}", check(&system(trusting)).violated("nobody writes after the next one"));
+    println!("{}", check(&system(careful)).verified());
+    println!("{}", check(&system(pausing)).violated("nobody writes after the next one"));
+    println!("{}", check(&system(fenced)).verified());
 
     // The same systems in virtual time: each seed is another run.
-    let failure = Simulation::new(slow(false))?.search(1, 100_000).expect_err("a clock runs slow");
+    let failure = Simulation::new(system(pausing))?.search(1, 1_000_000).expect_err("a holder pauses");
     println!("{failure}\n{}", failure.shrink());
-    let summary = Simulation::new(slow(true))?.search(1, 100_000).expect("numbers are compared");
+    let summary = Simulation::new(system(fenced))?.search(1, 1_000_000).expect("numbers are compared");
     println!("nothing is wrong in {} runs", summary.runs);
     Ok(())
 }

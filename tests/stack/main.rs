@@ -2,10 +2,12 @@
 //! counted by hand.
 
 mod both;
+mod clock;
 mod fifo;
 mod linked;
 mod many;
 mod misuse;
 mod parts;
+mod stamping;
 mod steps;
 mod toy_layer;
