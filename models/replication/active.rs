@@ -105,3 +105,76 @@ fn conversation<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B
         .script(1, Script::at_any_time([Broadcast(QUESTION)]))
         .script(2, Script::in_turn([Broadcast(4), Broadcast(REPLY)], hears))
 }
+
+/// The table of [`synod::replication`], cell by cell.
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use synod::check::{Verdict, check};
+    use synod::stack::{Layer, Outputs};
+    use synod::stateright::actor::Id;
+
+    /// A set of bits that merges what is delivered, and is broadcast again whenever it has grown.
+    #[derive(Clone)]
+    struct Merging;
+
+    impl Layer for Merging {
+        type Request = Broadcast<Payload>;
+        type Indication = Deliver<Payload>;
+        type RequestBelow = Broadcast<Payload>;
+        type IndicationBelow = Deliver<Payload>;
+        type State = Payload;
+        type Storage = ();
+        type Timer = ();
+        type Random = ();
+
+        fn on_start(&self, _: Id, _: Option<&()>, _: &mut Outputs<Self>) -> Payload {
+            0
+        }
+
+        fn on_request(&self, me: Id, set: &mut Payload, Broadcast(more): Self::Request, out: &mut Outputs<Self>) {
+            if more & !*set != 0 {
+                *set |= more;
+                out.request(Broadcast(*set));
+                out.indicate(Deliver { sender: me, payload: *set });
+            }
+        }
+
+        fn on_indication(&self, me: Id, set: &mut Payload, other: Deliver<Payload>, out: &mut Outputs<Self>) {
+            self.on_request(me, set, Broadcast(other.payload), out);
+        }
+    }
+
+    fn replace(list: &mut List, set: &Payload) -> Payload {
+        *list = vec![*set];
+        *set
+    }
+
+    fn converges<B: Broadcasting>(system: System<Replica<B>>) -> bool {
+        let report = check(&system.crash_stop(Faults::at_most(1).among([1]))).run();
+        let converges = report.verdict == Verdict::Verified;
+        assert!(converges || report.property("copies are equal eventually").verdict == Verdict::Violated, "{report}");
+        converges
+    }
+
+    /// Whether lists, replies, sums and merged sets converge on a broadcast, where a sender may stop. Each case has three broadcasts.
+    fn column<B: Broadcasting + Clone>(below: B) -> [bool; 4] {
+        let machines: [Machine; 3] = [append, reply, sum];
+        let [lists, replies, sums] = machines.map(|machine| converges(conversation(copies(machine, below.clone()))));
+        let sets = copies(replace, Stack::new(Merging, below)).script(1, Script::at_any_time([Broadcast(QUESTION)]));
+        [lists, replies, sums, converges(sets)]
+    }
+
+    #[test]
+    fn each_broadcast_is_enough_for_one_more_machine() {
+        assert_eq!(column(BestEffort::new(3)), [false, false, false, true]);
+        assert_eq!(column(Eager::new(3)), [false, false, true, true]);
+        assert_eq!(column(Stack::new(Causal::new(), Eager::new(3))), [false, true, true, true]);
+        assert_eq!(column(Sequencer::new(3)), [true, true, true, true]);
+    }
+
+    #[test]
+    fn concurrent_changes_merge_on_the_weakest_broadcast() {
+        assert!(converges(two_commands(copies(replace, Stack::new(Merging, BestEffort::new(3))))));
+    }
+}

@@ -8,6 +8,7 @@
 //! | appends to a list | no | no | no | yes |
 //! | takes replies, and drops those to what it does not know | no | no | yes | yes |
 //! | counts | no | yes | yes | yes |
+//! | merges whole states, and sends its own again when it has changed | yes | yes | yes | yes |
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104.
 

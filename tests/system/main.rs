@@ -13,6 +13,7 @@ mod duplication;
 mod happens;
 mod history;
 mod ignored;
+mod inclusions;
 mod itself;
 mod loss;
 mod network;
