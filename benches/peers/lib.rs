@@ -40,3 +40,9 @@ pub trait Cluster {
     /// Sees to it that all servers have the same commands from this one on.
     fn compare(&self, from: u64);
 }
+
+/// The median of some measurements.
+pub fn median(mut rates: Vec<f64>) -> f64 {
+    rates.sort_by(f64::total_cmp);
+    rates[rates.len() / 2]
+}

@@ -4,7 +4,7 @@
 //! The sides take turns, and the median of five is printed, with the ratio of synod's to each.
 
 use std::time::{Duration, Instant};
-use synod_peers::{BATCHES, Cluster, omnipaxos, openraft, raft_rs, synod};
+use synod_peers::{BATCHES, Cluster, median, omnipaxos, openraft, raft_rs, synod};
 
 /// How long one measurement takes, at least.
 const TIME: Duration = Duration::from_millis(500);
@@ -36,11 +36,6 @@ fn main() {
         theirs.map(median).iter().for_each(|theirs| print!("{theirs:>14.0}{:>8.2}x", ours / theirs));
         println!();
     }
-}
-
-fn median(mut rates: Vec<f64>) -> f64 {
-    rates.sort_by(f64::total_cmp);
-    rates[rates.len() / 2]
 }
 
 /// Commits per second.
