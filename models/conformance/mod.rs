@@ -213,6 +213,18 @@ pub struct Suite {
     pub mutants: Vec<RefusedMutant>,
 }
 
+impl Suite {
+    /// One system is explored and a larger one sampled, against the specification of a problem, which knows nothing of messages.
+    pub fn of(explored: Instance, sampled: Conformance) -> Self {
+        Suite {
+            instances: vec![explored.besides("the messages")],
+            walks: 100,
+            sampled: vec![sampled],
+            mutants: Vec::new(),
+        }
+    }
+}
+
 /// A known-wrong variant of an algorithm, in an instance that the spec refuses.
 pub struct RefusedMutant {
     /// Its name among the algorithm's mutants: "votes_below_promise".

@@ -1,13 +1,17 @@
 //! What registers promise, as properties over a history that every algorithm of the family shares.
 
 use std::collections::BTreeSet;
-use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register, Regular};
+use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register, Regular, Safe};
 use synod::event::Module;
 use synod::register::{Indication, Request};
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, Script, System};
 
 pub mod abd;
+#[cfg(test)]
+pub(crate) mod cost;
+pub mod runs;
+pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
@@ -105,6 +109,11 @@ pub fn atomic<A: Keeping>(actors: Vec<A>) -> System<A, Atomic> {
 /// Closes actors off, and claims that they keep a regular register.
 pub fn regular<A: Keeping>(actors: Vec<A>) -> System<A, AtLeastRegular> {
     promising(actors, "regularity", Regular::default())
+}
+
+/// Closes actors off, and claims that they keep a safe register, of which no read returns what nobody has written.
+pub fn safe<A: Keeping>(actors: Vec<A>) -> System<A, Operations<Safe<Value>>> {
+    promising(actors, "safeness", Safe::default())
 }
 
 /// Claims: every operation of a process that stays up ends.

@@ -9,8 +9,8 @@ use std::hash::{BuildHasher, RandomState};
 use synod_models::conformance::{Instance, Manifest, Report, Walks};
 use synod_models::{Algorithm, algorithms};
 
-/// The specification that many algorithms share: with constants of their own, so that no run of TLC is about one of them.
-const PROBLEM: &str = "Delivery";
+/// The specifications that many algorithms share: with constants of their own, so that no run of TLC is about one of them.
+const PROBLEMS: &[&str] = &["Delivery", "Histories"];
 
 /// How long a walk is.
 const STEPS: usize = 40;
@@ -48,7 +48,7 @@ fn explore(instances: &[Instance]) {
     reports.iter().for_each(|report| println!("{report}"));
     Report::conform(&reports);
     for (report, instance) in reports.iter().zip(instances) {
-        if report.spec != PROBLEM {
+        if !PROBLEMS.contains(&report.spec) {
             let pinned = manifest.run(report.config).mapped_states;
             assert_eq!(pinned, Some(report.mapped), "mapped_states of {} (found: right)", report.config);
         }
@@ -80,7 +80,7 @@ fn every_algorithm_is_held_against_its_spec() {
         assert!(!instances.is_empty(), "{name} is held against no specification");
         for Instance { conformance, .. } in &instances {
             assert_eq!(format!("{}.tla", conformance.spec()), spec, "the specification of {name}");
-            if conformance.spec() != PROBLEM {
+            if !PROBLEMS.contains(&conformance.spec()) {
                 explored.insert(conformance.config());
             }
         }

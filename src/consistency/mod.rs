@@ -4,6 +4,7 @@
 //! | --- | --- | --- |
 //! | [`Linearizable`] | any [`Object`] | every operation could have happened at one moment between its call and its answer |
 //! | [`Regular`] | a register with one writer | every read returns the value that was written last before it began, or one that was being written meanwhile |
+//! | [`Safe`] | a register with one writer | every read that overlaps no write returns the value that was written last |
 //!
 //! These judges belong to systems that are checked. The records of the clients of a running store are judged afterwards
 //! by [`linearizable()`], see [`recorded`]; those of any other object, and under weaker models, by [`models`].
@@ -37,6 +38,7 @@ pub mod models;
 pub mod recorded;
 mod register;
 mod regular;
+mod safe;
 #[cfg(test)]
 mod tests;
 
@@ -44,6 +46,7 @@ pub use linearizable::Linearizable;
 pub use recorded::linearizable;
 pub use register::{Answer, Operation, Register};
 pub use regular::Regular;
+pub use safe::Safe;
 
 use crate::event::Data;
 use crate::rename::Rename;

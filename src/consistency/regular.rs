@@ -57,6 +57,11 @@ impl<V: Data> Regular<V> {
         }
     }
 
+    /// Returns the open reads, if a value is being written.
+    pub(super) fn reads_during_a_write(&self) -> impl Iterator<Item = Call> {
+        self.reading.keys().copied().filter(|_| self.writing.is_some() || !self.cut_off.is_empty())
+    }
+
     /// Takes the open write out, if it is this one.
     fn end_write(&mut self, call: Call) -> Option<Write<V>> {
         self.writing.take_if(|write| write.call == call)

@@ -15,7 +15,7 @@
 //! | (1,N) atomic | [`abd::Abd::one_writer`] | one |
 //! | (N,N) atomic | [`abd::Abd::many_writers`] | everyone |
 //!
-//! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the other two.
+//! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
 //!
 //! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Kleppmann, *Distributed Systems* (Cambridge
 //! 2021/22), section 7.2, for linearizability.
@@ -91,6 +91,24 @@ impl<V> Request<V> {
     pub fn number(&self) -> u64 {
         match self {
             Request::Read { number } | Request::Write { number, .. } => *number,
+        }
+    }
+
+    /// Returns the answer of a process that cannot take the request: because it is busy, or because it may not write.
+    pub fn refusal(&self, is_busy: bool, may_write: bool) -> Option<Indication<V>> {
+        let reason = match self {
+            _ if is_busy => Refusal::Busy,
+            Request::Write { .. } if !may_write => Refusal::NotTheWriter,
+            _ => return None,
+        };
+        Some(Indication::Refused { number: self.number(), reason })
+    }
+
+    /// Returns the answer to the request, when the register has this value.
+    pub fn answer(&self, value: Option<V>) -> Indication<V> {
+        match *self {
+            Request::Read { number } => Indication::Value { number, value },
+            Request::Write { number, .. } => Indication::Written { number },
         }
     }
 

@@ -1,86 +1,16 @@
 //! What an operation costs where nothing fails: the figures that the algorithm's own documentation gives.
 
 use super::{owned, shared};
-use crate::register::Value;
-use stateright::actor::{Actor, Id};
-use synod::event::processes;
-use synod::quorum::{Majority, ProcessSet, Quorums, ReadWrite, majority};
-use synod::register::abd::{Abd, Message};
-use synod::register::{Indication, Request};
-use synod::step::{Input, InputOf, react, start};
+use crate::register::cost::{Cost, Group};
+use stateright::actor::Id;
+use synod::quorum::{Majority, ProcessSet, ReadWrite, majority};
+use synod::register::Request;
+use synod::register::abd::Abd;
+use synod::step::Input;
 
-/// What an operation costs.
-#[derive(Debug, Default, PartialEq, Eq)]
-struct Cost {
-    /// Messages between processes.
-    messages: usize,
-    /// Round trips until the application is told.
-    round_trips: usize,
-    /// Storage writes.
-    saves: usize,
-}
-
-/// A group in which every message takes one delay.
-struct Group<Q: Quorums> {
-    actors: Vec<Abd<Value, Q>>,
-    states: Vec<<Abd<Value, Q> as Actor>::State>,
-    /// Sender, receiver, message.
-    in_flight: Vec<(Id, Id, Message<Value>)>,
-    told: Vec<Indication<Value>>,
-    saves: usize,
-}
-
-impl<Q: Quorums> Group<Q> {
-    fn new(actors: Vec<Abd<Value, Q>>) -> Self {
-        let n = actors.len();
-        let begin = |id| start(&actors[usize::from(id)], id, n, &None).expect("it starts");
-        let (states, effects): (_, Vec<_>) = processes(n).map(begin).unzip();
-        assert!(effects.iter().all(|effects| effects.saved.is_some()), "one storage write for each start");
-        Group { actors, states, in_flight: Vec::new(), told: Vec::new(), saves: 0 }
-    }
-
-    fn step(&mut self, id: Id, input: InputOf<Abd<Value, Q>>) {
-        let (n, at) = (self.actors.len(), usize::from(id));
-        let (state, effects) = react(&self.actors[at], id, n, &self.states[at], input).expect("it keeps the contract");
-        self.states[at] = state.unwrap_or_else(|| self.states[at].clone());
-        self.saves += usize::from(effects.saved.is_some());
-        self.in_flight.extend(effects.sent.into_iter().map(|(to, message)| (id, to, message)));
-        self.told.extend(effects.indications);
-    }
-
-    /// Lets a process do what its application asks for, and all messages arrive that are sent to processes within `reach`.
-    fn operate(&mut self, id: usize, request: Request<Value>, reach: ProcessSet) -> (Indication<Value>, Cost) {
-        let mut cost = Cost::default();
-        let mut delays = 0;
-        self.saves = 0;
-        self.step(Id::from(id), Input::Request(request.clone()));
-        while !self.in_flight.is_empty() {
-            delays += usize::from(self.told.is_empty());
-            cost.messages += self.in_flight.len();
-            for (from, to, message) in std::mem::take(&mut self.in_flight) {
-                if reach.contains(to) {
-                    self.step(to, Input::Wire { from, message });
-                }
-            }
-        }
-        assert_eq!(delays % 2, 0, "a message to ask and one to answer");
-        (cost.round_trips, cost.saves) = (delays / 2, self.saves);
-        let answer = self.told.pop().expect("an answer");
-        assert!(self.told.is_empty() && request.is_answered_by(&answer), "one answer, and to this request");
-        (answer, cost)
-    }
-
-    fn write(&mut self, id: usize, number: u64, reach: ProcessSet) -> Cost {
-        let (answer, cost) = self.operate(id, Request::Write { number, value: number as Value }, reach);
-        assert_eq!(answer, Indication::Written { number });
-        cost
-    }
-
-    fn read(&mut self, id: usize, number: u64, value: Option<Value>) -> Cost {
-        let (answer, cost) = self.operate(id, Request::Read { number }, ProcessSet::all(self.actors.len()));
-        assert_eq!(answer, Indication::Value { number, value });
-        cost
-    }
+#[test]
+fn each_start_is_one_storage_write() {
+    assert_eq!(Group::new(owned(Majority::new(3))).saves, 3);
 }
 
 #[test]

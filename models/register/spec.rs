@@ -1,0 +1,150 @@
+//! Any register or snapshot object, held against what it promises whatever its protocol: `tla/register/Histories.tla`.
+
+use super::runs::Scripts;
+use super::{Keeping, Value, numbered};
+use crate::conformance::Conformance;
+use crate::conformance::value::*;
+use stateright::actor::Id;
+use synod::event::Module;
+use synod::register::{Indication, Request};
+use synod::system::{Observation, Script, System};
+use tla_eval::State;
+
+/// The run of TLC whose register is atomic.
+pub const ATOMIC: &str = "MCHistoriesAtomic";
+/// The run whose register is regular.
+pub const REGULAR: &str = "MCHistoriesRegular";
+/// The run whose register is safe.
+pub const SAFE: &str = "MCHistoriesSafe";
+
+/// The operations of a run, in the order of their calls.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct History(Vec<Called>);
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Called {
+    process: Id,
+    /// The cell, counted from 1, and the value. A read has none.
+    write: Option<(usize, Value)>,
+    /// The places of the operations that had ended before the call, counted from 1.
+    after: Vec<usize>,
+    /// The cells that the answer shows, once it has come.
+    found: Option<Vec<Option<Value>>>,
+}
+
+impl History {
+    /// Adds a read, or a write of a cell, which is counted from 1.
+    pub fn call(&mut self, process: Id, write: Option<(usize, Value)>) {
+        let after = (1..).zip(&self.0).filter(|(_, called)| called.found.is_some()).map(|(place, _)| place).collect();
+        self.0.push(Called { process, write, after, found: None });
+    }
+
+    /// Ends the last operation of a process. A write finds no cells.
+    pub fn answer(&mut self, process: Id, found: Vec<Option<Value>>) {
+        self.0.iter_mut().rfind(|called| called.process == process).expect("an answer has a call").found = Some(found);
+    }
+
+    /// Whether somebody was asked to write this value.
+    pub fn has_write(&self, value: Value) -> bool {
+        self.0.iter().any(|called| called.write.is_some_and(|(_, written)| written == value))
+    }
+
+    fn state(&self) -> State {
+        let operation = |called: &Called| {
+            let (cell, value) = called.write.unwrap_or_default();
+            record([
+                ("process", process(called.process)),
+                ("cell", number(cell)),
+                ("value", number(value)),
+                ("after", set(called.after.iter().copied().map(number))),
+                ("open", tla_eval::Value::Bool(called.found.is_none())),
+                ("found", tuple(called.found.iter().flatten().map(|cell| number(cell.unwrap_or(0))))),
+            ])
+        };
+        variables([("history", tuple(self.0.iter().map(operation)))])
+    }
+}
+
+/// The processes of a register, which make these operations.
+pub fn recording<A: Keeping>(actors: Vec<A>, scripts: Scripts) -> System<A, History> {
+    let system = (0..).zip(scripts).fold(System::new(actors), |system, (process, script)| {
+        system.script(process, Script::in_turn(numbered(script), Request::is_answered_by))
+    });
+    system.observing(History::default(), |history, seen| match *seen {
+        Observation::Request { process, request: Request::Read { .. } } => history.call(process, None),
+        Observation::Request { process, request: Request::Write { value, .. } } => {
+            history.call(process, Some((1, value)))
+        }
+        Observation::Indication { process, indication: Indication::Value { value, .. } } => {
+            history.answer(process, vec![value])
+        }
+        Observation::Indication { process, indication: Indication::Written { .. } } => {
+            history.answer(process, Vec::new())
+        }
+        _ => {}
+    })
+}
+
+/// Holds a system against the promise of a run: [`ATOMIC`], [`REGULAR`] or [`SAFE`].
+pub fn held<A: Module>(promise: &'static str, system: System<A, History>) -> Conformance {
+    let processes = system.process_count();
+    Conformance::new("Histories", promise, system, |view| view.history.state())
+        .constant("N", number(processes))
+        .constant("Writers", set((0..processes).map(number)))
+        .constant("Values", number(3))
+        .constant("Operations", number(u8::MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::register::JudgeOfRegisters;
+    use synod::consistency::{Answer, Call, Linearizable, Operation, Register, Regular, Safe};
+    use tla_eval::{Evaluator, Spec};
+
+    /// Compares a judge with a predicate on all histories of three processes that have up to so many further events. Returns how many
+    /// both refuse.
+    fn compare(judge: &impl JudgeOfRegisters, holds: &dyn Fn(&History) -> bool, history: &History, events: u8) -> u64 {
+        assert_eq!(judge.is_satisfied(), holds(history), "{history:?}");
+        if events == 0 || !judge.is_satisfied() {
+            return u64::from(!judge.is_satisfied());
+        }
+        let mut refused = 0;
+        for process in synod::event::processes(3) {
+            for value in [None, Some(1), Some(2)] {
+                let open = history.0.iter().find(|called| called.process == process && called.found.is_none());
+                let (call, mut judge, mut history) = (Call { process, number: 0 }, judge.clone(), history.clone());
+                match open.map(|called| called.write) {
+                    None if value.is_none() || process == Id::from(0) => {
+                        judge.call(call, value.map_or(Operation::Read, Operation::Write));
+                        history.call(process, value.map(|value| (1, value)));
+                    }
+                    Some(None) => {
+                        judge.answer(call, Answer::Value(value));
+                        history.answer(process, vec![value]);
+                    }
+                    Some(Some(_)) if value.is_none() => {
+                        judge.answer(call, Answer::Written);
+                        history.answer(process, Vec::new());
+                    }
+                    _ => continue,
+                }
+                refused += compare(&judge, holds, &history, events - 1);
+            }
+        }
+        refused
+    }
+
+    #[test]
+    fn the_judges_agree_with_the_specification_on_all_histories_of_six_events() {
+        let spec = Spec::parse(include_str!("../../tla/register/Histories.tla")).unwrap();
+        // The predicates read no constant but the number of cells.
+        let constants = ["N", "Writers", "Cells", "Values", "Operations", "Promise"].map(|name| (name, number(1)));
+        let evaluator = &Evaluator::new(&spec, variables(constants)).unwrap();
+        let holds = |name| move |history: &History| evaluator.holds_at(name, &history.state()).unwrap();
+        let empty = History::default();
+        assert!(compare(&Linearizable::new(Register(None)), &holds("IsAtomic"), &empty, 6) > 0);
+        assert!(compare(&Regular::default(), &holds("IsRegular"), &empty, 6) > 0);
+        assert!(compare(&Safe::default(), &holds("IsSafe"), &empty, 6) > 0);
+    }
+}

@@ -1,0 +1,63 @@
+//! Safeness of a register with one writer.
+//!
+//! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1.
+
+use super::{Answer, Call, Judge, Operation, Regular};
+use crate::event::Data;
+use crate::rename::Rename;
+use stateright::actor::Id;
+use std::collections::BTreeSet;
+
+/// Judges whether a register with one writer is safe: a read that overlaps no write returns the value that was written last. A write that
+/// a crash cut off counts as being written ever after; one that is refused, until the refusal.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+pub struct Safe<V> {
+    regular: Regular<V>,
+    /// The open reads that have overlapped a write.
+    excused: BTreeSet<Call>,
+}
+
+impl<V> Default for Safe<V> {
+    /// Creates a judge of a register on which nothing has been called yet.
+    fn default() -> Self {
+        Safe { regular: Regular::default(), excused: BTreeSet::new() }
+    }
+}
+
+impl<V: Data> Judge for Safe<V> {
+    type Operation = Operation<V>;
+    type Answer = Answer<V>;
+
+    /// # Panics
+    ///
+    /// When a read of that name is open, or when a write is called while another is open.
+    fn call(&mut self, call: Call, operation: Operation<V>) {
+        self.regular.call(call, operation);
+        self.excused.extend(self.regular.reads_during_a_write());
+    }
+
+    fn answer(&mut self, call: Call, answer: Answer<V>) {
+        match answer {
+            Answer::Value(_) if self.excused.contains(&call) => self.refuse(call),
+            answer => self.regular.answer(call, answer),
+        }
+    }
+
+    fn refuse(&mut self, call: Call) {
+        self.excused.remove(&call);
+        self.regular.refuse(call);
+    }
+
+    fn crash(&mut self, process: Id) {
+        self.excused.retain(|call| call.process != process);
+        self.regular.crash(process);
+    }
+
+    fn is_satisfied(&self) -> bool {
+        self.regular.is_satisfied()
+    }
+
+    fn is_idle(&self) -> bool {
+        self.regular.is_idle()
+    }
+}
