@@ -8,6 +8,7 @@ use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, Script, System};
 
 pub mod abd;
+pub mod announcing;
 #[cfg(test)]
 pub(crate) mod cost;
 pub mod runs;
@@ -15,7 +16,7 @@ pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![abd::algorithm()]
+    vec![abd::algorithm(), announcing::algorithm()]
 }
 
 /// The values of the systems: small numbers, each written once.

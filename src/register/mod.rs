@@ -14,6 +14,8 @@
 //! | (1,N) regular | [`abd::Abd::regular`] | one |
 //! | (1,N) atomic | [`abd::Abd::one_writer`] | one |
 //! | (N,N) atomic | [`abd::Abd::many_writers`] | everyone |
+//! | (1,N) regular, with read repair | [`abd::Abd::repairing`] | one |
+//! | atomic, with cheaper reads | [`announcing::Announcing`] | one, or everyone |
 //!
 //! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
 //!
@@ -24,6 +26,7 @@ use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
 pub mod abd;
+pub mod announcing;
 
 /// A request of an application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

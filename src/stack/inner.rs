@@ -50,3 +50,31 @@ pub fn pass_on<A, L>(
         }
     }
 }
+
+/// Passes on the commands of an actor as those of another one around it, whose messages and indications are made by `wire` and `indicate`.
+///
+/// # Panics
+///
+/// When the actor sends a request.
+pub fn forward<A, B>(
+    process: Id,
+    commands: Out<A>,
+    out: &mut Out<B>,
+    wire: impl Fn(A::Wire) -> B::Wire,
+    indicate: impl Fn(A::Indication) -> B::Indication,
+) where
+    A: Module,
+    B: Module<Storage = A::Storage, Timer = A::Timer, Random = A::Random>,
+{
+    for command in commands {
+        match command {
+            Command::Send(to, Event::Wire(message)) => out.send(to, Event::Wire(wire(message))),
+            Command::Send(to, Event::Indication(indication)) => out.send(to, Event::Indication(indicate(indication))),
+            Command::Send(_, Event::Request(_)) => refuse(Misuse::SentRequest { process }),
+            Command::Save(storage) => out.save(storage),
+            Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
+            Command::CancelTimer(timer) => out.cancel_timer(timer),
+            Command::ChooseRandom(key, values) => out.choose_random(key, values),
+        }
+    }
+}

@@ -2,8 +2,10 @@
 
 use super::{owned, shared};
 use crate::register::cost::{Cost, Group};
+use crate::register::{regular, runs};
 use stateright::actor::Id;
-use synod::quorum::{Majority, ProcessSet, ReadWrite, majority};
+use synod::check::check;
+use synod::quorum::{Majority, ProcessSet, Quorums, ReadWrite, majority};
 use synod::register::Request;
 use synod::register::abd::Abd;
 use synod::step::Input;
@@ -78,5 +80,45 @@ fn a_regular_read_never_writes_back() {
         let mut group = Group::new(vec![Abd::regular(Majority::new(n), Id::from(0)); n]);
         group.write(0, 1, ProcessSet::all(majority(n)));
         assert_eq!(group.read(n - 1, 1, Some(1)), Cost { messages: 2 * (n - 1), round_trips: 1, saves: 0 });
+    }
+}
+
+/// Thresholds that need not meet, which the library's own refuse.
+#[derive(Clone, Debug)]
+struct Thresholds {
+    processes: usize,
+    read: usize,
+    write: usize,
+}
+
+impl Quorums for Thresholds {
+    fn processes(&self) -> usize {
+        self.processes
+    }
+
+    fn is_read_quorum(&self, answered: ProcessSet) -> bool {
+        answered.len() >= self.read
+    }
+
+    fn is_write_quorum(&self, answered: ProcessSet) -> bool {
+        answered.len() >= self.write
+    }
+}
+
+/// The least that a read and a write can wait for.
+#[test]
+fn a_read_finds_the_last_write_exactly_if_the_quorums_meet() {
+    for processes in 2..=4 {
+        for (read, write) in (1..=processes).flat_map(|read| (1..=processes).map(move |write| (read, write))) {
+            let group = vec![Abd::repairing(Thresholds { processes, read, write }, Id::from(0)); processes];
+            let system = runs::doing(regular(group), runs::PAIR);
+            let meet = read + write > processes;
+            assert_eq!(ReadWrite::new(processes, read, write).is_ok(), meet);
+            if meet {
+                check(&system).verified()
+            } else {
+                check(&system).violated("regularity")
+            };
+        }
     }
 }

@@ -12,6 +12,7 @@ use self::properties::Abdlike;
 use super::{Atomic, JudgeOfRegisters, Operations, Value, impatient, operating, termination};
 use crate::Algorithm;
 use stateright::actor::Id;
+use synod::consistency::Judge;
 use synod::consistency::Operation::{self, Read, Write};
 use synod::quorum::{Configuration, Grid, Majority, ProcessSet, Quorums, ReadWrite};
 use synod::register::abd::Abd;
@@ -81,6 +82,12 @@ systems! {
     write_and_read: verified(6_415_713, write_and_read(shared(three()))).slow();
     /// as one_writer, for the regular register
     regular: verified(40_126, one_writer(super::regular(regular())));
+    /// one writes twice, and another reads twice with read repair: the register stays regular
+    repairing: verified(70_904, super::runs::doing(super::regular(repairing()), super::runs::TWICE));
+    /// a write is lost on its way to a replica, and a read makes up for it
+    repaired: verified(257, repaired());
+    /// read repair does not wait, so it does not make the register atomic: expects the new value, and then the old one
+    repair_is_late: violated(13_597, "atomicity", 7, inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4]));
     /// read quorums are rows and write quorums columns of a 2×2 grid
     grid: verified(29_861, grid(owned(two_by_two())));
     /// every read asks one process, every write all of them
@@ -142,6 +149,21 @@ fn shared<Q: Quorums>(quorums: Q) -> Vec<Abd<Value, Q>> {
 /// The processes of a (1,N) regular register, which process 0 writes.
 fn regular() -> Vec<Abd<Value, Majority>> {
     vec![Abd::regular(Majority::new(3), Id::from(0)); 3]
+}
+
+fn repairing() -> Vec<Abd<Value, Majority>> {
+    vec![Abd::repairing(three(), Id::from(0)); 3]
+}
+
+/// Process 0 writes at one replica, and reads at all; a message is lost.
+fn repaired() -> System<Abd<Value, ReadWrite>, super::AtLeastRegular> {
+    let system = super::regular(vec![Abd::repairing(read_all_write_one(), Id::from(0)); 3]);
+    super::runs::doing(system.network(Network::unordered().loss(1)), &[&[Write(1), Read]])
+        .without_property("operations end")
+        .finally("a read that ends leaves no replica behind")
+        .everything(|view| {
+            !view.history.judge.is_idle() || view.processes.stored().all(|(_, replica)| replica.version.is_some())
+        })
 }
 
 fn two_by_two() -> Grid {

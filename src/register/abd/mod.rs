@@ -22,6 +22,7 @@
 //! | write, many writers | 2 | 4(n-1) |
 //! | read, atomic | 1 or 2 | 2(n-1), and 2 for each other process that is told of the version |
 //! | read, regular | 1 | 2(n-1) |
+//! | read, [repairing](Abd::repairing) | 1 | as the atomic one |
 //!
 //! A read takes one round trip, and tells no process of a version, if a write quorum answers with the latest version,
 //! or nothing is written yet. Otherwise it tells all that did not answer with it, itself included; and if it is the
@@ -81,6 +82,8 @@ pub struct Abd<V, Q> {
 enum Reads {
     /// A read returns the latest version that it finds.
     Regular,
+    /// A read also sends that version to those that may lack it, and does not wait for them.
+    Repairing,
     /// A read also makes sure that no later read finds an earlier version.
     Atomic,
 }
@@ -109,6 +112,16 @@ impl<V, Q: Quorums> Abd<V, Q> {
     /// When `writer` is not among the processes of `quorums`.
     pub fn regular(quorums: Q, writer: Id) -> Self {
         Self::new(quorums, Some(writer), Reads::Regular)
+    }
+
+    /// Creates a process of a regular register with read repair: a read that gets different answers returns at once, and sends the latest
+    /// version to all that have not answered with it. So replicas catch up that have missed a write.
+    ///
+    /// # Panics
+    ///
+    /// When `writer` is not among the processes of `quorums`.
+    pub fn repairing(quorums: Q, writer: Id) -> Self {
+        Self::new(quorums, Some(writer), Reads::Repairing)
     }
 
     /// Creates a process. All processes of a register are made alike.
@@ -259,6 +272,12 @@ impl<V: Data, Q: Quorums> Abd<V, Q> {
             (Request::Write { value, .. }, latest) => {
                 let version = next_version(timestamp(&latest), id, value.clone());
                 self.spread(state, request, version, ProcessSet::new(), out);
+            }
+            (Request::Read { .. }, Some(latest))
+                if self.reads == Reads::Repairing && answers.holders != answers.from =>
+            {
+                self.spread(state, request.clone(), latest.clone(), answers.holders, out);
+                self.end(id, state, request, Some(latest), out);
             }
             // Without this: mutants quorum_of_half, read_quorum_knows_already, reads_without_writing_back.
             (Request::Read { .. }, Some(latest))

@@ -1,0 +1,116 @@
+//! [ABD](super::abd) with announced writes: a process whose version has reached a write quorum tells everyone, and a read that finds an
+//! announced version does not write it back.
+//!
+//! **Guarantees** and **model**: those of the atomic ABD. An announcement that is lost, or forgotten in a crash, costs a round trip.
+//!
+//! **Source**: Lynch, MIT 6.852 (2009), class 23, the optimisation of ABD's reads.
+//!
+//! **Cost** among n processes: n-1 more messages for each write and each write-back. A read of an announced version takes one round trip,
+//! however few of the answers have it. That pays from four replicas on: of three, the reader and one holder are a majority.
+//!
+//! **Checked by** systems of two to four processes, with crashes and recoveries; what their applications see against
+//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/announcing.md` shows what it
+//! does not guarantee.
+
+use crate::event::{Data, Emit, Event, processes};
+use crate::quorum::Quorums;
+use crate::register::abd::{self, Abd, Operation, Phase, Replica, Timestamp};
+use crate::register::{Indication, Request};
+use crate::rename::Rename;
+use crate::stack::inner;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::convert::identity;
+
+/// A process that keeps an atomic register for values `V` over the quorum system `Q`, and announces its writes.
+#[derive(Clone, Debug)]
+pub struct Announcing<V, Q> {
+    processes: usize,
+    register: Abd<V, Q>,
+}
+
+impl<V, Q: Quorums> Announcing<V, Q> {
+    /// Creates a process of a register that `writer` alone may write.
+    ///
+    /// # Panics
+    ///
+    /// When `writer` is not among the processes of `quorums`.
+    pub fn one_writer(quorums: Q, writer: Id) -> Self {
+        Announcing { processes: quorums.processes(), register: Abd::one_writer(quorums, writer) }
+    }
+
+    /// Creates a process of a register that every process may write.
+    pub fn many_writers(quorums: Q) -> Self {
+        Announcing { processes: quorums.processes(), register: Abd::many_writers(quorums) }
+    }
+}
+
+/// A message between processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename, Serialize, Deserialize)]
+pub enum Message<V> {
+    /// A message of ABD.
+    Register(abd::Message<V>),
+    /// To all: a write quorum holds the version of this timestamp, or later ones.
+    Complete(Timestamp),
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+pub struct State<V> {
+    /// The state of ABD.
+    pub register: abd::State<V>,
+    /// The latest timestamp that was announced to this process.
+    pub complete: Option<Timestamp>,
+}
+
+impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
+    type Msg = Event<Request<V>, Indication<V>, Message<V>>;
+    type State = State<V>;
+    type Storage = Replica<V>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Replica<V>>, out: &mut Out<Self>) -> State<V> {
+        let mut commands = Out::new();
+        let register = self.register.on_start(id, storage, &mut commands);
+        inner::forward(id, commands, out, Message::Register, identity);
+        State { register, complete: None }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let State { register, complete } = state.to_mut();
+        let event = match event {
+            Event::Request(request) => Event::Request(request),
+            Event::Wire(Message::Register(message)) => Event::Wire(message),
+            Event::Wire(Message::Complete(timestamp)) => {
+                *complete = Some(timestamp).max(*complete);
+                return;
+            }
+            Event::Indication(_) => return,
+        };
+        let was_storing = match &register.operation {
+            Some(Operation { phase: Phase::Storing { version, .. }, .. }) => Some(version.timestamp),
+            _ => None,
+        };
+        let commands = inner::handle(register, |register, out| self.register.on_msg(id, register, from, event, out));
+        match (was_storing, &register.operation) {
+            // Without this: mutant any_announcement_will_do.
+            (None, Some(Operation { request, phase: Phase::Storing { version, .. } }))
+                if Some(version.timestamp) <= *complete =>
+            {
+                // The commands would begin phase 2, whose aim is reached already.
+                out.indicate(id, request.answer(Some(version.value.clone())));
+                register.operation = None;
+                return;
+            }
+            (Some(timestamp), None) => out.wire_all(processes(self.processes), &Message::Complete(timestamp)),
+            _ => {}
+        }
+        inner::forward(id, commands, out, Message::Register, identity);
+    }
+
+    fn name(&self) -> String {
+        "ABD with announced writes".to_string()
+    }
+}
