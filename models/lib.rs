@@ -23,6 +23,7 @@ pub mod mutex;
 pub mod register;
 pub mod replication;
 pub mod share;
+pub mod shared_memory;
 pub mod snapshot;
 
 pub use algorithm::Algorithm;
@@ -37,6 +38,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         broadcast::algorithms(),
         consensus::algorithms(),
         register::algorithms(),
+        shared_memory::algorithms(),
         commit::algorithms(),
         detector::algorithms(),
         election::algorithms(),

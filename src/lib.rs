@@ -9,6 +9,7 @@
 //! | [`broadcast`] | carry a message to everyone, in this order or that |
 //! | [`consensus`] | make all decide the same value, or the same sequence of commands |
 //! | [`register`] | keep one value on several processes |
+//! | [`shared_memory`] | let all use one object, or scan the values of all at one moment |
 //! | [`commit`] | commit the parts of a transaction everywhere, or nowhere |
 //! | [`detector`] | tell each process which others have stopped |
 //! | [`election`] | make all name the same process, which is up |
@@ -79,6 +80,7 @@ pub mod replication;
 #[cfg(feature = "runtime")]
 pub mod runtime;
 pub mod service;
+pub mod shared_memory;
 pub mod snapshot;
 pub mod stack;
 pub mod step;

@@ -98,7 +98,7 @@ impl<V> Request<V> {
     }
 
     /// Returns the answer of a process that cannot take the request: because it is busy, or because it may not write.
-    pub fn refusal(&self, is_busy: bool, may_write: bool) -> Option<Indication<V>> {
+    pub fn refusal<W>(&self, is_busy: bool, may_write: bool) -> Option<Indication<W>> {
         let reason = match self {
             _ if is_busy => Refusal::Busy,
             Request::Write { .. } if !may_write => Refusal::NotTheWriter,

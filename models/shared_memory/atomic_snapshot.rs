@@ -1,0 +1,148 @@
+//! The systems of [`synod::shared_memory::atomic_snapshot`].
+
+use crate::Algorithm;
+use crate::conformance::{Suite, value};
+use crate::register::runs::{PAIR, Scripts};
+use crate::register::spec::{ATOMIC, History, held};
+use crate::register::{Value, numbered};
+use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::consistency::{Call, Judge, Linearizable, Object};
+use synod::event::Module;
+use synod::quorum::Majority;
+use synod::register::abd::Abd;
+use synod::register::{Indication, Request};
+use synod::shared_memory::atomic_snapshot::{AtomicSnapshot, Segment, View};
+use synod::shared_memory::single_copy::{Cells, SingleCopy};
+use synod::stack::{Many, Stack};
+use synod::system::{Faults, Observation, Script, System};
+
+/// The atomic snapshot in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "atomic_snapshot",
+        family: "shared_memory",
+        summary: "a snapshot object on registers: a scan returns the values of all writers as they were at one moment",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+const WRITERS: usize = 2;
+
+/// Each writer updates once, and a third process scans.
+const ONCE: Scripts = &[&[Write(1)], &[Write(2)], &[Read]];
+/// The first writer updates twice, so that a scan can borrow its view.
+const TWICE: Scripts = &[&[Write(1), Write(3)], &[Write(2)], &[Read]];
+
+systems! {
+    /// two processes update, a third scans, and a fourth owns the cells; a writer may stop
+    once: verified(10_211, linearizable(asking(group(3), ONCE)).crash_stop(Faults::at_most(1).among([0])));
+    /// one of them updates twice, so that a scan may borrow its view
+    borrowing: verified(57_409, linearizable(asking(group(3), TWICE)));
+    /// one writer updates again and again: a scan ends after three collects all the same
+    wait_free: verified(504, wait_free());
+    /// a process that is no writer is asked to update, refuses, and scans twice
+    no_writer: verified(20, linearizable(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
+    /// two processes on registers of ABD: one updates, and one scans
+    on_abd: verified(203, linearizable(asking(vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2], PAIR)));
+    /// the owner of the cells stops: expects that an operation does not end
+    memory_stops: violated(25, "operations end", 3, linearizable(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let recording = |owner, scripts| {
+        let system = asking(group(owner), scripts).observing(History::default(), |history, seen| match seen {
+            Observation::Request { process, request } => {
+                history.call(*process, update(*process, request).map(|(writer, value)| (writer + 1, value)));
+            }
+            Observation::Indication { process, indication } => history.answer(*process, view(indication)),
+            _ => {}
+        });
+        held(ATOMIC, system).constant("Cells", value::number(WRITERS))
+    };
+    Suite::of(recording(1, ONCE).taking(140), recording(0, TWICE))
+}
+
+trait Scanning: Module<Request = Request<Value>, Indication = Indication<View<Value>>> {}
+impl<A: Module<Request = Request<Value>, Indication = Indication<View<Value>>>> Scanning for A {}
+
+type Process = Stack<AtomicSnapshot<Value>, Cells<Id, Segment<Value>>>;
+
+fn group(owner: usize) -> Vec<Process> {
+    vec![Stack::new(AtomicSnapshot::new(WRITERS), SingleCopy::cells(Id::from(owner))); 4]
+}
+
+fn asking<A: Scanning>(actors: Vec<A>, scripts: Scripts) -> System<A> {
+    (0..).zip(scripts).fold(System::new(actors), |system, (process, script)| {
+        system.script(
+            process,
+            Script::in_turn(numbered(script), |request, answer: &A::Indication| request.number() == answer.number()),
+        )
+    })
+}
+
+/// The sequential snapshot object.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Memory(View<Value>);
+
+impl Object for Memory {
+    /// The writer and the value of an update; `None` for a scan.
+    type Operation = Option<(usize, Value)>;
+    type Answer = View<Value>;
+
+    fn apply(&mut self, operation: &Self::Operation) -> View<Value> {
+        let Some((writer, value)) = *operation else { return self.0.clone() };
+        if let Some(cell) = self.0.get_mut(writer) {
+            *cell = Some(value);
+        }
+        View::new()
+    }
+
+    fn changes_nothing(operation: &Self::Operation) -> bool {
+        operation.is_none()
+    }
+}
+
+fn update(process: Id, request: &Request<Value>) -> Option<(usize, Value)> {
+    if let Request::Write { value, .. } = request { Some((usize::from(process), *value)) } else { None }
+}
+
+fn view(answer: &Indication<View<Value>>) -> View<Value> {
+    if let Indication::Value { value: Some(view), .. } = answer { view.clone() } else { View::new() }
+}
+
+fn linearizable<A: Scanning>(system: System<A>) -> System<A, Linearizable<Memory>> {
+    system
+        .observing(Linearizable::new(Memory(vec![None; WRITERS])), |judge, seen| match *seen {
+            Observation::Request { process, ref request } => {
+                judge.call(Call { process, number: request.number() }, update(process, request))
+            }
+            Observation::Indication { process, indication: Indication::Refused { number, .. } } => {
+                judge.refuse(Call { process, number })
+            }
+            Observation::Indication { process, ref indication } => {
+                judge.answer(Call { process, number: indication.number() }, view(indication))
+            }
+            Observation::Crash { process } => judge.crash(process),
+            _ => {}
+        })
+        .always("atomicity")
+        .history(Judge::is_satisfied)
+        .finally("operations end")
+        .history(Judge::is_idle)
+        .sometimes("an operation is under way")
+        .history(|judge| !judge.is_idle())
+}
+
+fn wait_free() -> System<Process, Linearizable<Memory>> {
+    let reads = 3 * WRITERS as u64;
+    linearizable(asking(group(0), &[&[Write(1), Write(2), Write(3), Write(4)], &[Read]]))
+        .always("a scan takes three collects at most")
+        .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses <= reads))
+        .sometimes("it takes three")
+        .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses == reads))
+}

@@ -1,0 +1,49 @@
+//! The systems of [`synod::shared_memory::single_copy`].
+
+use crate::Algorithm;
+use crate::conformance::Suite;
+use crate::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
+use crate::register::spec::{ATOMIC, held, recording};
+use crate::register::{Value, atomic};
+use stateright::actor::Id;
+use synod::shared_memory::single_copy::{Register, SingleCopy};
+use synod::system::Faults;
+
+/// The single copy in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "single_copy",
+        family: "shared_memory",
+        summary: "any object in a single copy: one process owns it, and applies the requests of all",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+/// The states of `pair`. The write is not asked for, under way, applied, or answered. The read is not asked for: 4. It is under way: 4, and
+/// 1 more, as it began before the write was answered or after. Its answer is under way with nothing: 4, or with the value: 2 + 1. It has
+/// ended: 4, and 1 more where it has shown the value of the open write.
+const PAIR_STATES: u64 = 4 + 5 + (4 + 3) + 5;
+
+systems! {
+    /// one process writes, another reads, and a third owns the register: counted by hand
+    pair: verified(PAIR_STATES, doing(atomic(group()), PAIR));
+    /// both write and read, and both may stop
+    two_writers: verified(424, doing(atomic(group()), TWO_WRITERS).crash_stop(Faults::at_most(2).among([0, 1])));
+    /// the owner stops: expects that an operation does not end
+    owner_stops: violated(25, "operations end", 3, doing(atomic(group()), PAIR).crash_stop(Faults::at_most(1).among([2])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    Suite::of(
+        held(ATOMIC, recording(group(), TWO_WRITERS)).taking(306),
+        held(ATOMIC, recording(group(), TWICE).crash_stop(1)),
+    )
+}
+
+fn group() -> Vec<Register<Value>> {
+    vec![SingleCopy::register(Id::from(2)); 3]
+}

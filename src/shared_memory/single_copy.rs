@@ -1,0 +1,123 @@
+//! Any object in a single copy: one process owns it, and applies the requests of all.
+//!
+//! **Guarantees** that the object is linearizable: a request takes effect when the owner gets it. Requests are answered while the owner is up.
+//! A process may have several under way.
+//!
+//! **Model**: asynchronous processes that crash for good; perfect links. Where they recover, or links lose, see [`call`](crate::link::call).
+//!
+//! **Source**: Lynch, MIT 6.852 (2009), class 23, the single-copy simulation of shared memory.
+//!
+//! **Cost** of a request: two messages in one round trip, and none at the owner. Nothing is saved.
+//!
+//! **Checked by** systems of three processes, with stops; what their applications see against `tla/register/Histories.tla`; errors put
+//! into its source, each of which must be noticed. `docs/runs/single_copy.md` shows what it does not guarantee.
+
+use crate::event::{Data, Emit, Event};
+use crate::register::{Indication, Request};
+use crate::shared_memory::{Access, Accessed};
+use crate::stack::Keyed;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+/// A process that shares an object with the state `S`, which takes requests `R` and answers with indications `I`.
+#[derive(Clone, Debug)]
+pub struct SingleCopy<S, R, I> {
+    owner: Id,
+    first: S,
+    apply: fn(&mut S, R) -> I,
+}
+
+/// A register in a single copy.
+pub type Register<V> = SingleCopy<Option<V>, Request<V>, Indication<V>>;
+
+/// A register for each key, in a single copy.
+pub type Cells<K, V> = SingleCopy<BTreeMap<K, V>, Access<K, V>, Accessed<K, V>>;
+
+impl<S, R, I> SingleCopy<S, R, I> {
+    /// Creates a process of an object that begins in the state `first`. What `apply` does must depend on its arguments alone.
+    pub fn new(owner: Id, first: S, apply: fn(&mut S, R) -> I) -> Self {
+        SingleCopy { owner, first, apply }
+    }
+}
+
+impl<V: Data> Register<V> {
+    /// Creates a process of a register that everyone may write.
+    pub fn register(owner: Id) -> Self {
+        SingleCopy::new(owner, None, access)
+    }
+}
+
+impl<K: Data, V: Data> Cells<K, V> {
+    /// Creates a process of a register for each key.
+    pub fn cells(owner: Id) -> Self {
+        SingleCopy::new(owner, BTreeMap::new(), |cells, Keyed { key, what: request }| {
+            let mut cell = cells.remove(&key);
+            let answer = access(&mut cell, request);
+            cells.extend(cell.map(|value| (key.clone(), value)));
+            Keyed::new(key, answer)
+        })
+    }
+}
+
+fn access<V: Clone>(register: &mut Option<V>, request: Request<V>) -> Indication<V> {
+    match request {
+        Request::Read { number } => Indication::Value { number, value: register.clone() },
+        Request::Write { number, value } => {
+            *register = Some(value);
+            Indication::Written { number }
+        }
+    }
+}
+
+/// A message between processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<R, I> {
+    /// To the owner: a request.
+    Invoke(R),
+    /// From the owner: the answer.
+    Respond(I),
+}
+
+impl<S: Data, R: Data, I: Data> Actor for SingleCopy<S, R, I> {
+    type Msg = Event<R, I, Message<R, I>>;
+    /// The object. That of the owner alone ever changes.
+    type State = S;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> S {
+        self.first.clone()
+    }
+
+    fn on_msg(&self, id: Id, object: &mut Cow<S>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        match event {
+            Event::Request(request) => out.wire(self.owner, Message::Invoke(request)),
+            Event::Wire(Message::Invoke(request)) => {
+                out.wire(from, Message::Respond((self.apply)(object.to_mut(), request)))
+            }
+            Event::Wire(Message::Respond(answer)) => out.indicate(id, answer),
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn name(&self) -> String {
+        "Single copy".to_string()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cell_keeps_its_own_value_and_a_read_leaves_no_trace() {
+        let SingleCopy { first: mut cells, apply, .. } = SingleCopy::cells(Id::from(0));
+        apply(&mut cells, Keyed::new('a', Request::Write { number: 1, value: 7 }));
+        let found = ['a', 'b']
+            .map(|key| crate::shared_memory::found(apply(&mut cells, Keyed::new(key, Request::Read { number: 2 }))));
+        assert_eq!((found, cells), ([Some(7), None], BTreeMap::from([('a', 7)])));
+    }
+}
