@@ -11,12 +11,14 @@ pub mod abd;
 pub mod announcing;
 #[cfg(test)]
 pub(crate) mod cost;
+pub mod many_readers;
+pub mod many_writers;
 pub mod runs;
 pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![abd::algorithm(), announcing::algorithm()]
+    vec![abd::algorithm(), announcing::algorithm(), many_readers::algorithm(), many_writers::algorithm()]
 }
 
 /// The values of the systems: small numbers, each written once.

@@ -16,6 +16,8 @@
 //! | (N,N) atomic | [`abd::Abd::many_writers`] | everyone |
 //! | (1,N) regular, with read repair | [`abd::Abd::repairing`] | one |
 //! | atomic, with cheaper reads | [`announcing::Announcing`] | one, or everyone |
+//! | (1,N) atomic, from (1,1) cells | [`many_readers::ManyReaders`] | one |
+//! | (N,N) atomic, from (1,N) cells | [`many_writers::ManyWriters`] | several |
 //!
 //! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
 //!
@@ -27,6 +29,8 @@ use serde::{Deserialize, Serialize};
 
 pub mod abd;
 pub mod announcing;
+pub mod many_readers;
+pub mod many_writers;
 
 /// A request of an application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

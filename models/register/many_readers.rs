@@ -1,0 +1,46 @@
+//! The systems of [`synod::register::many_readers`].
+
+use super::runs::{PAIR, TWICE, TWO_READERS, doing, hurried};
+use super::spec::{ATOMIC, held, recording};
+use super::{Value, atomic};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::register::abd::Version;
+use synod::register::many_readers::ManyReaders;
+use synod::shared_memory::single_copy::{Cells, SingleCopy};
+use synod::stack::Stack;
+use synod::system::Faults;
+
+/// The register with many readers in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "many_readers",
+        family: "register",
+        summary: "an atomic register with many readers, from cells with one reader each",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// one process writes, two read, and a fourth owns the cells; the writer may stop
+    two_readers: verified(8_983, doing(atomic(group(3)), TWO_READERS).crash_stop(Faults::at_most(1).among([0])));
+    /// one writes twice, and another reads twice
+    twice: verified(1_905, doing(atomic(group(3)), TWICE));
+    /// a request comes before the one before it is answered
+    hurried: verified(36, hurried(atomic(group(3))));
+    /// the owner of the cells stops: expects that an operation does not end
+    memory_stops: violated(49, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    Suite::of(held(ATOMIC, recording(group(2), TWO_READERS)).taking(150), held(ATOMIC, recording(group(3), TWICE)))
+}
+
+fn group(owner: usize) -> Vec<Stack<ManyReaders<Value>, Cells<(Id, Id), Version<Value>>>> {
+    vec![Stack::new(ManyReaders::new(3, Id::from(0)), SingleCopy::cells(Id::from(owner))); 4]
+}

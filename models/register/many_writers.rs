@@ -1,0 +1,52 @@
+//! The systems of [`synod::register::many_writers`].
+
+use super::operating;
+use super::runs::{PAIR, Scripts, TWO_WRITERS, doing, hurried};
+use super::spec::{ATOMIC, held, recording};
+use super::{Value, atomic};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::register::abd::Version;
+use synod::register::many_writers::ManyWriters;
+use synod::shared_memory::single_copy::{Cells, SingleCopy};
+use synod::stack::Stack;
+use synod::system::Faults;
+
+/// The register with many writers in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "many_writers",
+        family: "register",
+        summary: "an atomic register with many writers, from cells with one writer each",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+const THREE: Scripts = &[&[Write(1)], &[Write(2)], &[Read, Read]];
+
+systems! {
+    /// two processes write and read, and another owns the cells; a writer may stop
+    two_writers: verified(2_939, doing(atomic(group(3)), TWO_WRITERS).crash_stop(Faults::at_most(1).among([0])));
+    /// two write, and a third reads twice
+    three: verified(7_082, doing(atomic(group(3)), THREE));
+    /// the third is asked to write, and refuses
+    no_writer: verified(2, operating(atomic(group(3)), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused));
+    /// a request comes before the one before it is answered
+    hurried: verified(32, hurried(atomic(group(3))));
+    /// the owner of the cells stops: expects that an operation does not end
+    memory_stops: violated(48, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    Suite::of(held(ATOMIC, recording(group(3), TWO_WRITERS)).taking(306), held(ATOMIC, recording(group(3), THREE)))
+}
+
+fn group(owner: usize) -> Vec<Stack<ManyWriters<Value>, Cells<Id, Version<Value>>>> {
+    vec![Stack::new(ManyWriters::new(2), SingleCopy::cells(Id::from(owner))); 4]
+}
