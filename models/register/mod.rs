@@ -11,14 +11,23 @@ pub mod abd;
 pub mod announcing;
 #[cfg(test)]
 pub(crate) mod cost;
+pub mod locked;
 pub mod many_readers;
 pub mod many_writers;
+pub mod read_one;
 pub mod runs;
 pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![abd::algorithm(), announcing::algorithm(), many_readers::algorithm(), many_writers::algorithm()]
+    vec![
+        abd::algorithm(),
+        announcing::algorithm(),
+        many_readers::algorithm(),
+        many_writers::algorithm(),
+        read_one::algorithm(),
+        locked::algorithm(),
+    ]
 }
 
 /// The values of the systems: small numbers, each written once.

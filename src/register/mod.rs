@@ -18,6 +18,8 @@
 //! | atomic, with cheaper reads | [`announcing::Announcing`] | one, or everyone |
 //! | (1,N) atomic, from (1,1) cells | [`many_readers::ManyReaders`] | one |
 //! | (N,N) atomic, from (1,N) cells | [`many_writers::ManyWriters`] | several |
+//! | (1,N) regular, on a perfect detector | [`read_one::ReadOne`] | one |
+//! | (N,N) atomic, by locks | [`locked::Locked`] | everyone |
 //!
 //! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
 //!
@@ -29,8 +31,10 @@ use serde::{Deserialize, Serialize};
 
 pub mod abd;
 pub mod announcing;
+pub mod locked;
 pub mod many_readers;
 pub mod many_writers;
+pub mod read_one;
 
 /// A request of an application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

@@ -1,0 +1,64 @@
+//! The systems of [`synod::register::read_one`].
+
+use super::runs::{PAIR, TWICE, TWO_READERS, doing, hurried};
+use super::spec::{REGULAR, held, recording};
+use super::{Value, atomic, regular};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::detector::oracle::{Obituary, Oracle};
+use synod::event::Data;
+use synod::link::plain::PlainLinks;
+use synod::register::read_one::{Message, ReadOne};
+use synod::stack::{Both, Either, Stack};
+use synod::system::System;
+
+/// Read one, write all in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "read_one",
+        family: "register",
+        summary: "read one, write all: a regular register on a perfect detector, whose reads send no message",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+/// The states of `pair`. The write is not asked for, under way, stored, or answered, and the read is made or not. One more, where the read
+/// has shown the value of the open write.
+const PAIR_STATES: u64 = 4 * 2 + 1;
+
+systems! {
+    /// two processes, of which one writes and one reads: counted by hand
+    pair: verified(PAIR_STATES, doing(regular(group(2)), PAIR));
+    /// three processes: one writes twice, another reads twice, and any two stop
+    stops: verified(795, stopping(doing(regular(group(3)), TWICE), 2));
+    /// a request comes before the one before it is answered
+    hurried: verified(8, hurried(regular(group(2))));
+    /// it is not atomic: expects that a read returns an older value than the one before it
+    inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
+    /// the writer suspects the reader wrongly: expects that a read misses a write that has ended
+    suspected: violated(24, "regularity", 3, doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let twice = |processes, stops| held(REGULAR, stopping(recording(group(processes), TWICE), stops));
+    Suite::of(twice(3, 1).taking(154), twice(5, 3))
+}
+
+type Process = Stack<ReadOne<Value>, Both<Oracle, PlainLinks<Message<Value>>>>;
+
+fn process(n: usize, detector: Oracle) -> Process {
+    Stack::new(ReadOne::new(n, Id::from(0)), Both::new(detector, PlainLinks::new()))
+}
+
+fn group(n: usize) -> Vec<Process> {
+    vec![process(n, Oracle::new()); n]
+}
+
+fn stopping<H: Data>(system: System<Process, H>, stops: u8) -> System<Process, H> {
+    system.crash_stop(stops).obituaries(|stopped| Either::First(Obituary(stopped)))
+}

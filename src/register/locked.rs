@@ -1,0 +1,152 @@
+//! A register by two-phase locking, over any quorum system: an operation locks the replicas of a quorum, reads or writes, and releases them.
+//!
+//! **Guarantees** an atomic register that everyone may write. Operations end while no process stops: all take their locks in the order of
+//! the ids, so none waits for another in a circle.
+//!
+//! **Model**: asynchronous processes that crash for good; perfect links. A process that stops with a lock blocks the others.
+//!
+//! **Source**: Lynch, MIT 6.852 (2009), class 23: the multi-copy schemes, read-one write-all and majority voting.
+//!
+//! **Cost**: three messages and a round trip for each other replica that is locked. A read locks a read quorum; a write a set that is both a
+//! read and a write quorum. Nothing is saved.
+//!
+//! **Deviations.** The source leaves open which quorum is locked: here the process itself and as many of the next ones as it takes. All locks
+//! are exclusive.
+//!
+//! **Checked by** systems of two and three processes over two quorum systems, with stops; what their applications see against
+//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/locked.md` shows what it does
+//! not guarantee.
+
+use crate::event::{Data, Emit, Event, processes};
+use crate::quorum::{ProcessSet, Quorums};
+use crate::register::abd::{Timestamp, Version, timestamp};
+use crate::register::{Indication, Request};
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::VecDeque;
+use std::marker::PhantomData;
+
+/// A process that keeps a register for values `V` over the quorum system `Q`.
+#[derive(Clone, Debug)]
+pub struct Locked<V, Q> {
+    quorums: Q,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<V, Q: Quorums> Locked<V, Q> {
+    /// Creates a process. All have to use the same quorum system.
+    pub fn new(quorums: Q) -> Self {
+        Locked { quorums, values: PhantomData }
+    }
+}
+
+/// A message between processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<V> {
+    /// Asks for the lock of a replica.
+    Lock,
+    /// The receiver has the lock, and this is the replica's version.
+    Granted(Option<Version<V>>),
+    /// Gives the lock back, with the version that the replica is to have.
+    Release(Option<Version<V>>),
+}
+
+/// An operation that collects its locks.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Operation<V> {
+    /// The request of the application.
+    pub request: Request<V>,
+    /// The replicas whose locks it holds.
+    pub locked: ProcessSet,
+    /// The latest version among them.
+    pub latest: Option<Version<V>>,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<V> {
+    /// The version of the replica.
+    pub version: Option<Version<V>>,
+    /// The holder of the replica's lock, and behind it those that wait.
+    pub queue: VecDeque<Id>,
+    /// The operation that the process conducts for its application.
+    pub operation: Option<Operation<V>>,
+}
+
+impl<V: Data, Q: Quorums> Actor for Locked<V, Q> {
+    type Msg = Event<Request<V>, Indication<V>, Message<V>>;
+    type State = State<V>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<V> {
+        State { version: None, queue: VecDeque::new(), operation: None }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(request) => match request.refusal(state.operation.is_some(), true) {
+                Some(refusal) => out.indicate(id, refusal),
+                None => self.advance(id, state, Operation { request, locked: ProcessSet::new(), latest: None }, out),
+            },
+            Event::Wire(Message::Lock) => {
+                // Without this: mutant no_locks.
+                if state.queue.is_empty() {
+                    out.wire(from, Message::Granted(state.version.clone()));
+                }
+                state.queue.push_back(from);
+            }
+            Event::Wire(Message::Granted(version)) => {
+                let Some(mut operation) = state.operation.take() else { return };
+                operation.locked.insert(from);
+                operation.latest = operation.latest.take().max(version);
+                self.advance(id, state, operation, out);
+            }
+            Event::Wire(Message::Release(version)) => {
+                state.version = version;
+                state.queue.pop_front();
+                out.wire_all(state.queue.front().copied(), &Message::Granted(state.version.clone()));
+            }
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn name(&self) -> String {
+        "Two-phase locking".to_string()
+    }
+}
+
+impl<V: Data, Q: Quorums> Locked<V, Q> {
+    /// Asks for the next lock. With all of them, the operation takes effect and ends.
+    fn advance(&self, id: Id, state: &mut State<V>, operation: Operation<V>, out: &mut Out<Self>) {
+        let missing = self.quorum(id, &operation.request).difference(operation.locked);
+        // Without this: mutant own_lock_first.
+        if let Some(next) = missing.iter().next() {
+            state.operation = Some(operation);
+            return out.wire(next, Message::Lock);
+        }
+        let Operation { request, locked, mut latest } = operation;
+        if let Request::Write { value, .. } = &request {
+            latest = Some(Version { timestamp: Timestamp::after(timestamp(&latest), id), value: value.clone() });
+        }
+        out.wire_all(locked.iter(), &Message::Release(latest.clone()));
+        out.indicate(id, request.answer(latest.map(|latest| latest.value)));
+    }
+
+    /// Returns the replicas that a request to process `id` locks.
+    fn quorum(&self, id: Id, request: &Request<V>) -> ProcessSet {
+        let (n, mut members) = (self.quorums.processes(), ProcessSet::new());
+        for next in processes(n).cycle().skip(usize::from(id)).take(n) {
+            members.insert(next);
+            if self.quorums.is_read_quorum(members)
+                && (matches!(request, Request::Read { .. }) || self.quorums.is_write_quorum(members))
+            {
+                break;
+            }
+        }
+        members
+    }
+}

@@ -1,0 +1,121 @@
+//! Read one, write all, as a layer on a failure detector and links: a write waits for every process that is up, so a read asks nobody.
+//!
+//! **Guarantees** a regular register with one writer, whose operations end however many processes stop.
+//!
+//! **Model**: fail-stop: processes that crash for good, perfect links, and a perfect detector. No write waits again for a process that was
+//! suspected once, so after a false suspicion its reads may be out of date.
+//!
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.1.
+//!
+//! **Cost** among n processes: 2(n-1) messages in one round trip for a write, and none for a read. Nothing is saved.
+//!
+//! **Checked by** systems of two and three processes, with stops and a false suspicion; what their applications see against
+//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/read_one.md` shows what it does
+//! not guarantee.
+
+use crate::detector;
+use crate::event::{Data, processes};
+use crate::link::{Deliver, Send};
+use crate::quorum::ProcessSet;
+use crate::register::{Indication, Request};
+use crate::stack::{Either, Layer, Outputs};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::marker::PhantomData;
+
+/// The layer of a register of values `V`, on `Both::new(detector, links)`.
+#[derive(Clone, Debug)]
+pub struct ReadOne<V> {
+    processes: usize,
+    writer: Id,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<V> ReadOne<V> {
+    /// Creates the layer of one of so many processes.
+    ///
+    /// # Panics
+    ///
+    /// When `writer` is not among them, or there are more than [`ProcessSet::LIMIT`].
+    pub fn new(processes: usize, writer: Id) -> Self {
+        assert!(
+            ProcessSet::all(processes).contains(writer),
+            "the writer is not among the {processes} processes of the register"
+        );
+        ReadOne { processes, writer, values: PhantomData }
+    }
+}
+
+/// A message between processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<V> {
+    /// To all: the new value.
+    Store(V),
+    /// The answer: the sender has it.
+    Stored,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<V> {
+    /// The value of the register.
+    pub value: Option<V>,
+    /// The processes that were never suspected.
+    pub correct: ProcessSet,
+    /// The number of the write that is under way, and the processes that have its value.
+    pub writing: Option<(u64, ProcessSet)>,
+}
+
+impl<V: Data> Layer for ReadOne<V> {
+    type Request = Request<V>;
+    type Indication = Indication<V>;
+    type RequestBelow = Either<detector::Request, Send<Message<V>>>;
+    type IndicationBelow = Either<detector::Indication, Deliver<Message<V>>>;
+    type State = State<V>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<V> {
+        State { value: None, correct: ProcessSet::all(self.processes), writing: None }
+    }
+
+    fn on_request(&self, me: Id, state: &mut State<V>, request: Request<V>, out: &mut Outputs<Self>) {
+        match (request.refusal(state.writing.is_some(), me == self.writer), request) {
+            (Some(refusal), _) => out.indicate(refusal),
+            (None, Request::Read { number }) => out.indicate(Indication::Value { number, value: state.value.clone() }),
+            (None, Request::Write { number, value }) => {
+                state.writing = Some((number, ProcessSet::new()));
+                for to in processes(self.processes) {
+                    out.request(Either::Second(Send { to, message: Message::Store(value.clone()) }));
+                }
+            }
+        }
+    }
+
+    fn on_indication(&self, _me: Id, state: &mut State<V>, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        match below {
+            Either::First(detector::Indication::Suspect(stopped)) => {
+                state.correct.remove(stopped);
+            }
+            Either::First(detector::Indication::Restore(_)) => {}
+            Either::Second(Deliver { from, message: Message::Store(value) }) => {
+                state.value = Some(value);
+                out.request(Either::Second(Send { to: from, message: Message::Stored }));
+            }
+            Either::Second(Deliver { from, message: Message::Stored }) => {
+                if let Some((_, holders)) = &mut state.writing {
+                    holders.insert(from);
+                }
+            }
+        }
+        // Without this: mutant waits_for_a_majority.
+        if let Some((number, _)) = state.writing.take_if(|(_, holders)| state.correct.is_subset(*holders)) {
+            out.indicate(Indication::Written { number });
+        }
+    }
+
+    fn name(&self) -> String {
+        "Read one, write all".to_string()
+    }
+}
