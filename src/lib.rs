@@ -38,6 +38,7 @@
 //! | [`stack`] | algorithms on one another: a layer on a module, an actor over lossy links, an actor for each key |
 //! | [`quorum`] | quorum systems: the sets of processes whose answers are enough |
 //! | [`time`] | the order of events: logical and hybrid clocks, what happened before what, and how far a clock is off |
+//! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
 //! | [`received`] | the received messages of a sender, in bounded memory |
 //! | [`in_order`] | numbered values in order, which keep those that come early |
 //! | [`patch`] | the change from one value to the next, to be saved instead of the whole |
@@ -81,6 +82,7 @@ pub mod replication;
 pub mod runtime;
 pub mod service;
 pub mod shared_memory;
+pub mod signature;
 pub mod snapshot;
 pub mod stack;
 pub mod step;

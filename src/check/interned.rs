@@ -35,7 +35,7 @@ pub(super) struct Interned<'s> {
     /// The next history, by the last history and the observations.
     observed: Memo,
     ticked: HashMap<(u32, Tick), u32>,
-    lies: HashMap<usize, Arc<[u32]>>,
+    lies: HashMap<(usize, u32), Arc<[u32]>>,
 }
 
 /// An outcome. The outcomes of one reaction are adjacent.
@@ -256,8 +256,8 @@ impl Cells for Interned<'_> {
         (kept != PANICKED).then_some(kept)
     }
 
-    fn lies(&mut self, id: usize) -> Arc<[u32]> {
-        self.lies.entry(id).or_insert_with(|| self.source.lies(id).into()).clone()
+    fn lies(&mut self, id: usize, history: &u32) -> Arc<[u32]> {
+        self.lies.entry((id, *history)).or_insert_with(|| self.source.lies(id, *history).into()).clone()
     }
 }
 

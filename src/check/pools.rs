@@ -139,8 +139,9 @@ impl Source for Pools<'_> {
         Some(self.histories.number_shared(kept))
     }
 
-    fn lies(&self, id: usize) -> Vec<u32> {
-        self.system.lies(id).into_iter().map(|lie| self.envelopes.number_shared(lie)).collect()
+    fn lies(&self, id: usize, history: u32) -> Vec<u32> {
+        let lies = self.system.lies(id, &self.histories.get(history));
+        lies.into_iter().map(|lie| self.envelopes.number_shared(lie)).collect()
     }
 
     fn conditions(&self) -> Conditions {

@@ -57,7 +57,7 @@ pub(super) trait Source: Sync {
     fn tick(&self, process: u32, time: Tick) -> u32;
     /// Returns the history after these observations; `None` when the observer panics.
     fn observe(&self, history: u32, seen: u32) -> Option<u32>;
-    fn lies(&self, id: usize) -> Vec<u32>;
+    fn lies(&self, id: usize, history: u32) -> Vec<u32>;
     /// Returns the conditions to be judged.
     fn conditions(&self) -> Conditions;
     /// Returns whether a state satisfies the condition with this index.

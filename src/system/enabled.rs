@@ -258,7 +258,7 @@ impl<M: Cells> Survey<'_, M> {
     }
 
     fn lies(&mut self, id: usize) {
-        let lies = self.cells.lies(id);
+        let lies = self.cells.lies(id, &self.state.history);
         for envelope in lies.iter() {
             let (from, to) = self.cells.ends(envelope);
             if self.severed(from, to) || self.standing(to) != Standing::Up {

@@ -174,7 +174,7 @@ pub(crate) trait Cells {
     fn tick(&mut self, process: &Self::Process, tick: Tick) -> Self::Process;
     /// Returns the history after the observer has seen an outcome; `None` if the observer panics.
     fn observe(&mut self, history: &Self::History, reaction: &Self::Reaction, which: usize) -> Option<Self::History>;
-    fn lies(&mut self, id: usize) -> Arc<[Self::Envelope]>;
+    fn lies(&mut self, id: usize, history: &Self::History) -> Arc<[Self::Envelope]>;
 }
 
 /// An [`Outcome`](super::local::Outcome) without messages and observations.

@@ -138,6 +138,8 @@ pub struct System<A: Module, H: Data = ()> {
     pub(crate) rules: Rules,
     pub(crate) actors: Arc<[Arc<A>]>,
     lies: Option<Lies<A::Wire>>,
+    /// Whether a lie can be told after a history; `None` where all always can.
+    quotable: Option<Arc<dyn Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync>>,
     pub(crate) obituaries: Option<Obituaries<A::Wire>>,
     /// The declaration of messages that may leave before their step is durable.
     pub(crate) early: Option<Arc<MayPrecedeSave<A>>>,
@@ -165,6 +167,7 @@ impl<A: Module> System<A> {
             scripts: actors.iter().map(|_| Script::silent()).collect(),
             actors,
             lies: None,
+            quotable: None,
             obituaries: None,
             early: None,
             first_history: Arc::new(()),
@@ -193,10 +196,12 @@ impl<A: Module> System<A> {
             "a system's history is declared before its properties"
         );
         assert!(matches!(self.reduction, Reduction::None), "a system's history is declared before what renames it");
+        assert!(self.quotable.is_none(), "a system's history is declared before the lies that quote it");
         System {
             rules: self.rules,
             actors: self.actors,
             lies: self.lies,
+            quotable: None,
             obituaries: self.obituaries,
             early: self.early,
             scripts: self.scripts,
@@ -328,6 +333,12 @@ impl<A: Module, H: Data> System<A, H> {
         System { lies: Some(lies), ..self }
     }
 
+    /// Lets a [liar](System::byzantine) quote only what was said: a lie is told only where `was_said` holds of the history and the lie. So
+    /// a lie can carry the [signature](crate::signature) of a correct process once that process has signed, and not before.
+    pub fn quoting(self, was_said: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
+        System { quotable: Some(Arc::new(was_said)), ..self }
+    }
+
     /// Sets the meaning of timers. By default a timer may fire at any time.
     ///
     /// # Panics
@@ -385,8 +396,10 @@ impl<A: Module, H: Data> System<A, H> {
         &self.first_history
     }
 
-    pub(crate) fn lies(&self, liar: usize) -> Vec<EnvelopeOf<A>> {
-        self.lies.as_ref().map(|lies| lies(Id::from(liar))).unwrap_or_default()
+    pub(crate) fn lies(&self, liar: usize, history: &H) -> Vec<EnvelopeOf<A>> {
+        let mut lies = self.lies.as_ref().map(|lies| lies(Id::from(liar))).unwrap_or_default();
+        lies.retain(|lie| self.quotable.as_ref().is_none_or(|was_said| was_said(history, lie)));
+        lies
     }
 }
 
@@ -396,6 +409,7 @@ impl<A: Module, H: Data> Clone for System<A, H> {
             rules: self.rules.clone(),
             actors: self.actors.clone(),
             lies: self.lies.clone(),
+            quotable: self.quotable.clone(),
             obituaries: self.obituaries.clone(),
             early: self.early.clone(),
             scripts: self.scripts.clone(),

@@ -88,8 +88,8 @@ impl<A: Module, H: Data> Cells for Plain<'_, A, H> {
         observe(self.0, history, &reaction[which].seen).ok()
     }
 
-    fn lies(&mut self, id: usize) -> Arc<[Self::Envelope]> {
-        self.0.lies(id).into_iter().map(Arc::new).collect()
+    fn lies(&mut self, id: usize, history: &Self::History) -> Arc<[Self::Envelope]> {
+        self.0.lies(id, history).into_iter().map(Arc::new).collect()
     }
 }
 

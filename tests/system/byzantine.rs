@@ -155,3 +155,16 @@ fn a_lie_to_nobody_is_refused() {
     let system = System::new([Toy::new()]).byzantine(1, |_| vec![(Id::from(1), 7)]);
     check(&system).verified();
 }
+
+#[test]
+fn a_liar_quotes_only_what_was_said() {
+    // Before the request: correct; Byzantine, and {} or {7} was told. After it: correct; Byzantine, and {}, {7}, {8} or {7, 8}.
+    // Steps: 2 + 2 + 1, and 1 + 2 + 1 + 1 + 0.
+    let system = liar(Network::unordered())
+        .script(1, Script::at_any_time([8]))
+        .observing(false, |was_said, seen| *was_said |= matches!(seen, Observation::Request { .. }))
+        .quoting(|was_said, lie| lie.message == 7 || *was_said)
+        .sometimes("told both")
+        .that(is_in(1, [7, 8]));
+    counted(&system, 3 + 5, 1 + 5 + 5);
+}

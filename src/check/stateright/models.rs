@@ -248,7 +248,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         after.ok().map(|after| self.histories.number(after))
     }
 
-    fn lies(&self, _: usize) -> Vec<u32> {
+    fn lies(&self, _: usize, _: u32) -> Vec<u32> {
         Vec::new()
     }
 

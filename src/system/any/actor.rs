@@ -146,6 +146,7 @@ pub(super) fn of_any_actors<A: Module, H: Data>(system: &System<A, H>) -> System
         rules: system.rules.clone(),
         actors: system.actors.iter().map(|actor| Arc::new(AnyActor(actor.clone()))).collect(),
         lies: None,
+        quotable: None,
         obituaries,
         early,
         scripts: system.scripts.iter().map(script).collect(),

@@ -44,7 +44,7 @@ pub(crate) trait Behaviour: Send + Sync {
     fn nothing_seen(&self) -> Value;
     /// Returns the history after the observer has seen these observations; `None` if the observer panics.
     fn observe(&self, history: &Value, seen: &Value) -> Option<Value>;
-    fn lies(&self, liar: usize) -> Vec<Value>;
+    fn lies(&self, liar: usize, history: &Value) -> Vec<Value>;
 
     fn claims(&self) -> Vec<Claimed>;
     /// Returns the parts of a state that the cuts read.
@@ -268,9 +268,9 @@ impl<A: Module, H: Data> Behaviour for System<A, H> {
         Some(plain::observe(self, &shared(history), seen).ok()?)
     }
 
-    fn lies(&self, liar: usize) -> Vec<Value> {
+    fn lies(&self, liar: usize, history: &Value) -> Vec<Value> {
         let mut lies: Vec<Value> = Vec::new();
-        for lie in System::lies(self, liar) {
+        for lie in System::lies(self, liar, known(&**history)) {
             lies.push(Arc::new(lie));
         }
         lies

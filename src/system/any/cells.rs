@@ -116,8 +116,8 @@ impl Cells for AnyCells<'_> {
         })
     }
 
-    fn lies(&mut self, id: usize) -> Arc<[Digested]> {
-        self.system.lies(id).into_iter().map(Digested::from).collect()
+    fn lies(&mut self, id: usize, history: &Digested) -> Arc<[Digested]> {
+        self.system.lies(id, &history.value).into_iter().map(Digested::from).collect()
     }
 }
 

@@ -1,0 +1,71 @@
+//! The signatures of nodes. Ed25519 draws no random numbers, so handlers stay pure and records can be replayed.
+
+use super::Signatures;
+use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
+use serde::Serialize;
+use stateright::actor::Id;
+use std::sync::Arc;
+
+/// The secret key of one process, and the public keys of all.
+///
+/// ```
+/// use synod::signature::{Ed25519, Signatures};
+/// use synod::stateright::actor::Id;
+///
+/// let secrets = [[1; 32], [2; 32]]; // in earnest, each process draws its own at random
+/// let public = secrets.each_ref().map(Ed25519::public_key);
+/// let signature = Ed25519::new("prices", &secrets[0], public).sign(&"tea: 3");
+/// let keys = Ed25519::new("prices", &secrets[1], public);
+/// assert!(keys.verify(Id::from(0), &"tea: 3", &signature));
+/// assert!(!keys.verify(Id::from(0), &"tea: 4", &signature));
+/// assert!(!keys.verify(Id::from(1), &"tea: 3", &signature) && !keys.verify(Id::from(2), &"tea: 3", &signature));
+/// assert!(!Ed25519::new("wages", &secrets[1], public).verify(Id::from(0), &"tea: 3", &signature));
+/// ```
+#[derive(Clone, Debug)]
+pub struct Ed25519 {
+    context: String,
+    own: Arc<Ed25519KeyPair>,
+    public: Vec<[u8; 32]>,
+}
+
+impl Ed25519 {
+    /// Creates the keys of the process with this secret; `public` has those of all processes, by id.
+    ///
+    /// `context` is signed with each message. Give each register and each agreement its own, or a liar can quote in one what was signed in
+    /// another.
+    ///
+    /// # Panics
+    ///
+    /// When the public key of the secret is not among `public`.
+    pub fn new(context: &str, secret: &[u8; 32], public: impl Into<Vec<[u8; 32]>>) -> Self {
+        let public = public.into();
+        assert!(public.contains(&Self::public_key(secret)), "the secret key belongs to none of the public keys");
+        Ed25519 { context: context.to_string(), own: Arc::new(pair(secret)), public }
+    }
+
+    /// Returns the public key of a secret one.
+    pub fn public_key(secret: &[u8; 32]) -> [u8; 32] {
+        pair(secret).public_key().as_ref().try_into().expect("a public key has 32 bytes")
+    }
+
+    fn content(&self, message: &impl Serialize) -> Vec<u8> {
+        postcard::to_stdvec(&(&self.context, message)).expect("what nodes send can be written down")
+    }
+}
+
+fn pair(secret: &[u8; 32]) -> Ed25519KeyPair {
+    Ed25519KeyPair::from_seed_unchecked(secret).expect("any 32 bytes are a secret key")
+}
+
+impl<M: Serialize> Signatures<M> for Ed25519 {
+    type Signature = Vec<u8>;
+
+    fn sign(&self, message: &M) -> Vec<u8> {
+        self.own.sign(&self.content(message)).as_ref().to_vec()
+    }
+
+    fn verify(&self, signer: Id, message: &M, signature: &Vec<u8>) -> bool {
+        let key = self.public.get(usize::from(signer));
+        key.is_some_and(|key| UnparsedPublicKey::new(&ED25519, key).verify(&self.content(message), signature).is_ok())
+    }
+}
