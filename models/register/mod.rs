@@ -11,11 +11,14 @@ pub mod abd;
 pub mod announcing;
 #[cfg(test)]
 pub(crate) mod cost;
+pub mod lies;
 pub mod locked;
 pub mod many_readers;
 pub mod many_writers;
+pub mod masking;
 pub mod read_one;
 pub mod runs;
+pub mod signed;
 pub mod spec;
 
 /// The algorithms of the family.
@@ -27,6 +30,8 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
         many_writers::algorithm(),
         read_one::algorithm(),
         locked::algorithm(),
+        signed::algorithm(),
+        masking::algorithm(),
     ]
 }
 

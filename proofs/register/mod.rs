@@ -1,3 +1,4 @@
 //! Registers.
 
 mod abd;
+mod masking;

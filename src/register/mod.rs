@@ -20,6 +20,8 @@
 //! | (N,N) atomic, from (1,N) cells | [`many_writers::ManyWriters`] | several |
 //! | (1,N) regular, on a perfect detector | [`read_one::ReadOne`] | one |
 //! | (N,N) atomic, by locks | [`locked::Locked`] | everyone |
+//! | (1,N) regular, where less than a third lie | [`signed::Signed`] | one |
+//! | (1,N) safe, where less than a quarter lie | [`masking::Masking`] | one |
 //!
 //! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
 //!
@@ -34,7 +36,9 @@ pub mod announcing;
 pub mod locked;
 pub mod many_readers;
 pub mod many_writers;
+pub mod masking;
 pub mod read_one;
+pub mod signed;
 
 /// A request of an application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

@@ -173,7 +173,7 @@ pub struct State<V> {
 
 impl<V> State<V> {
     /// Returns the name of the last query.
-    fn query(&self) -> Query {
+    pub fn query(&self) -> Query {
         Query { incarnation: self.replica.incarnation, number: self.queries }
     }
 }

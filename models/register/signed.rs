@@ -1,0 +1,90 @@
+//! The systems of [`synod::register::signed`].
+
+use super::lies::{self, INVENTED};
+use super::runs::{PAIR, Scripts, TWICE, doing, restarted_reader};
+use super::spec::{History, REGULAR, held, recording};
+use super::{JudgeOfRegisters, Operations, Value, atomic, regular};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::event::{Data, processes};
+use synod::register::abd::{Message, Version};
+use synod::register::signed::Signed;
+use synod::signature::{Ideal, Signatures};
+use synod::system::{Faults, Network, System};
+
+/// The signed register in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "signed",
+        family: "register",
+        summary: "a regular register on replicas of which less than a third lie: the writer signs each version",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// four processes: one writes, one reads, and one lies
+    four: verified(13_684, with_a_liar(regular(group(4)), PAIR));
+    /// two writes, on links that keep the order, so that the liar can quote an old version
+    old_version: verified(90_207, with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo()));
+    /// only one process reads, and nobody writes
+    unwritten: verified(62, with_a_liar(regular(group(4)), &[&[], &[Read]]));
+    /// three processes and no liar: the reader crashes and recovers, and messages are lost and duplicated
+    restarted_reader: verified(13_738, restarted_reader(regular(group(3))));
+    /// it is not atomic: expects that a read returns an older value than the one before it
+    inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
+    /// one of three lies: expects that it acknowledges a write, and hides it from the reader
+    three: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let four = |scripts| held(REGULAR, lying(recording(group(4), scripts), History::has_write));
+    Suite::of(four(PAIR).taking(24), four(TWICE))
+}
+
+type Process = Signed<Value, Ideal>;
+
+/// So many processes, which are ready for as many liars as they can be.
+fn group(n: usize) -> Vec<Process> {
+    processes(n).map(|id| Signed::new(n, (n - 1) / 3, Id::from(0), Ideal(id)).expect("less than a third")).collect()
+}
+
+fn with_a_liar<J: JudgeOfRegisters>(
+    system: System<Process, Operations<J>>,
+    scripts: Scripts,
+) -> System<Process, Operations<J>> {
+    lying(doing(system, scripts), |seen, value| seen.writes.contains(&value))
+}
+
+/// The last process lies. It has the writer's signature of each value that `is_written`, and forges in three ways: it signs a version itself,
+/// gives an old value a late timestamp, and gives a timestamp another value.
+fn lying<H: Data>(system: System<Process, H>, is_written: fn(&H, Value) -> bool) -> System<Process, H> {
+    let (n, writer) = (system.process_count(), Id::from(0));
+    let version = |time, value, signer, signed| Version {
+        timestamp: lies::version(time).timestamp,
+        value: (value, Ideal(signer).sign(&lies::version(signed))),
+    };
+    system
+        .byzantine(Faults::at_most(1).among([n - 1]), move |liar| {
+            let quoted = [version(1, 1, writer, 1), version(2, 2, writer, 2)];
+            let forged = [
+                version(INVENTED, INVENTED, liar, INVENTED),
+                version(4, 1, writer, 1),
+                version(1, INVENTED, writer, 1),
+            ];
+            lies::about(&[&quoted[..], &forged].concat(), n, liar)
+        })
+        .quoting(move |history, lie| match &lie.message {
+            Message::Store { version } | Message::Answer { version: Some(version), .. } => {
+                let (_, (signer, signed)) = &version.value;
+                *signer == lie.from || is_written(history, signed.value)
+            }
+            _ => true,
+        })
+}

@@ -1,0 +1,35 @@
+//! The masking register: among the answers of a quorum, the vouched one is the last write, whatever the liars say.
+
+use crate::choices::any_within;
+use synod::register::masking::vouched;
+
+/// The size of a masking quorum of nine processes, of which two lie.
+const ANSWERS: usize = 7;
+/// The last version that was written. Only liars know a later one.
+const LAST: usize = 2;
+
+fn the_last_write_is_found(vouched: fn(&[usize], usize) -> Option<&usize>) {
+    let liars = any_within("liars", 0..=2);
+    let answers = [(); ANSWERS].map(|()| any_within("version", 0..=LAST + 1));
+    kani::assume(answers.iter().filter(|version| **version > LAST).count() <= liars);
+    kani::assume(answers.iter().filter(|version| **version == LAST).count() > liars);
+    assert!(vouched(&answers, liars) == Some(&LAST), "another version than the last is believed");
+}
+
+#[kani::proof]
+#[kani::unwind(8)]
+fn the_vouched_version_is_the_last_write() {
+    the_last_write_is_found(vouched);
+}
+
+#[cfg(all(test, not(kani)))]
+#[test]
+fn neither_the_latest_nor_the_most_frequent_answer_will_do() {
+    let wrong = "another version than the last is believed";
+    kani::stand_in::assert_refuted(wrong, || the_last_write_is_found(|answers, _| answers.iter().max()));
+    kani::stand_in::assert_refuted(wrong, || {
+        the_last_write_is_found(|answers, _| {
+            answers.iter().max_by_key(|one| answers.iter().filter(|other| other == one).count())
+        });
+    });
+}

@@ -1,0 +1,114 @@
+//! A safe register on replicas of which some lie, without signatures: [ABD](super::abd) runs on masking quorums, and a read believes a
+//! version only if more replicas tell it than can lie.
+//!
+//! **Guarantees** that a read of a correct process which overlaps no write returns the value that was written last. Another read returns some
+//! value that was written, or nothing. Operations end.
+//!
+//! **Model**: that of ABD, on links that tell the true sender. Of n > 4f processes, f may be Byzantine, but not the writer.
+//!
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1.2.
+//!
+//! **Cost**: that of the regular ABD, with quorums of more than (n + 2f) / 2.
+//!
+//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A version that anybody but the writer sends
+//! to be stored is ignored, and so is a second answer to a query.
+//!
+//! **Checked by** systems of four and five processes, of which one lies; what their applications see against
+//! `tla/register/Histories.tla`; the harness `proofs/register/masking.rs`; errors put into its source, each of which must be noticed.
+//! `docs/runs/masking.md` shows what it does not guarantee.
+
+use crate::event::{Data, Event};
+use crate::quorum::{Byzantine, QuorumError};
+use crate::register::abd::{self, Abd, Message, Operation, Phase, Replica, Version};
+use crate::register::{Indication, Request};
+use crate::stack::inner;
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::convert::identity;
+
+/// A process that keeps a register for values `V`.
+#[derive(Clone, Debug)]
+pub struct Masking<V> {
+    register: Abd<V, Byzantine>,
+    writer: Id,
+    liars: usize,
+}
+
+impl<V> Masking<V> {
+    /// Creates one of so many processes, of which `liars` may be Byzantine.
+    ///
+    /// # Errors
+    ///
+    /// Unless there are more than four processes for each liar.
+    ///
+    /// # Panics
+    ///
+    /// When `writer` is not among the processes.
+    pub fn new(processes: usize, liars: usize, writer: Id) -> Result<Self, QuorumError> {
+        Ok(Masking { register: Abd::regular(Byzantine::masking(processes, liars)?, writer), writer, liars })
+    }
+}
+
+/// Returns the largest of the answers that more processes have given than can lie.
+pub fn vouched<T: Ord>(answers: &[T], liars: usize) -> Option<&T> {
+    answers.iter().filter(|answer| answers.iter().filter(|other| other == answer).count() > liars).max()
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<V> {
+    /// The state of ABD.
+    pub register: abd::State<V>,
+    /// The versions in the answers to the read that is under way, in order.
+    pub told: Vec<Version<V>>,
+}
+
+impl<V: Data> Actor for Masking<V> {
+    type Msg = Event<Request<V>, Indication<V>, Message<V>>;
+    type State = State<V>;
+    type Storage = Replica<V>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Replica<V>>, out: &mut Out<Self>) -> State<V> {
+        let mut commands = Out::new();
+        let register = self.register.on_start(id, storage, &mut commands);
+        inner::forward(id, commands, out, identity, identity);
+        State { register, told: Vec::new() }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, mut event: Self::Msg, out: &mut Out<Self>) {
+        let State { register, told } = state.to_mut();
+        match (&mut event, &register.operation) {
+            // Without this: mutant anybody_stores.
+            (Event::Wire(Message::Store { .. }), _) if from != self.writer => return,
+            (
+                Event::Wire(Message::Answer { query, version }),
+                Some(Operation { phase: Phase::Asking { answers }, .. }),
+            ) => {
+                // Without this: mutant a_liar_answers_twice.
+                if *query != register.query() || answers.from.contains(from) {
+                    return;
+                }
+                // ABD counts the answer, and does not see its version.
+                told.extend(version.take());
+                told.sort();
+            }
+            _ => {}
+        }
+        let commands = inner::handle(register, |register, out| self.register.on_msg(id, register, from, event, out));
+        inner::forward(id, commands, out, identity, |indication| match indication {
+            Indication::Value { number, .. } => {
+                Indication::Value { number, value: vouched(told, self.liars).map(|version| version.value.clone()) }
+            }
+            other => other,
+        });
+        if register.operation.is_none() {
+            told.clear();
+        }
+    }
+
+    fn name(&self) -> String {
+        "Masking register".to_string()
+    }
+}

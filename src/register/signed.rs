@@ -1,0 +1,108 @@
+//! A regular register on replicas of which some lie: the writer signs each version, and [ABD](super::abd) runs on Byzantine quorums and sees
+//! no version without that signature.
+//!
+//! A liar can only hide a version, or tell an old one. Any two quorums have a correct process in common, which tells the latest.
+//!
+//! **Guarantees** that the reads and writes of correct processes are regular, and end.
+//!
+//! **Model**: that of ABD, on links that tell the true sender. Of n > 3f processes, f may be Byzantine, but not the writer.
+//!
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1.
+//!
+//! **Cost**: that of the regular ABD; a signature for each write, and a verification for each message with a version.
+//!
+//! **Deviations.** In the source a replica stores a version without verifying it, and the answer "nothing" lacks a signature, so that no read
+//! ends before the first write. Here the first is verified, and the second needs no signature. Its other two gaps are closed in ABD.
+//!
+//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A forged message is ignored.
+//!
+//! **Checked by** systems of three and four processes, of which one lies; what their applications see against
+//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/signed.md` shows what it does
+//! not guarantee.
+
+use crate::event::{Data, Event};
+use crate::quorum::{Byzantine, QuorumError};
+use crate::register::abd::{Abd, Message, Replica, State, Timestamp, Version};
+use crate::register::{Indication, Request};
+use crate::signature::Signatures;
+use crate::stack::inner;
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::convert::identity;
+
+/// A process that keeps a register for values `V`, with the keys `K`. Its replica holds a value together with the signature of its version.
+#[derive(Clone, Debug)]
+pub struct Signed<V, K: Signatures<Version<V>>> {
+    register: Abd<(V, K::Signature), Byzantine>,
+    writer: Id,
+    keys: K,
+}
+
+impl<V: Data, K: Signatures<Version<V>>> Signed<V, K> {
+    /// Creates one of so many processes, of which `liars` may be Byzantine.
+    ///
+    /// # Errors
+    ///
+    /// Unless there are more than three processes for each liar.
+    ///
+    /// # Panics
+    ///
+    /// When `writer` is not among the processes.
+    pub fn new(processes: usize, liars: usize, writer: Id, keys: K) -> Result<Self, QuorumError> {
+        Ok(Signed { register: Abd::regular(Byzantine::new(processes, liars)?, writer), writer, keys })
+    }
+
+    fn is_authentic(&self, message: &Message<(V, K::Signature)>) -> bool {
+        match message {
+            Message::Store { version } | Message::Answer { version: Some(version), .. } => {
+                let Version { timestamp, value: (value, signature) } = version;
+                self.keys.verify(self.writer, &Version { timestamp: *timestamp, value: value.clone() }, signature)
+            }
+            Message::Ask { .. } | Message::Answer { version: None, .. } | Message::Stored { .. } => true,
+        }
+    }
+}
+
+impl<V: Data, K: Signatures<Version<V>>> Actor for Signed<V, K> {
+    type Msg = Event<Request<V>, Indication<V>, Message<(V, K::Signature)>>;
+    type State = State<(V, K::Signature)>;
+    type Storage = Replica<(V, K::Signature)>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
+        let mut commands = Out::new();
+        let state = self.register.on_start(id, storage, &mut commands);
+        inner::forward(id, commands, out, identity, without_signature);
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let event = match event {
+            Event::Request(Request::Read { number }) => Event::Request(Request::Read { number }),
+            Event::Request(Request::Write { number, value }) => {
+                // The only writer gives its next version this timestamp.
+                let version = Version { timestamp: Timestamp::after(state.replica.timestamp(), id), value };
+                let signature = self.keys.sign(&version);
+                Event::Request(Request::Write { number, value: (version.value, signature) })
+            }
+            Event::Wire(message) if self.is_authentic(&message) => Event::Wire(message),
+            Event::Wire(_) | Event::Indication(_) => return,
+        };
+        let mut commands = Out::new();
+        self.register.on_msg(id, state, from, event, &mut commands);
+        inner::forward(id, commands, out, identity, without_signature);
+    }
+
+    fn name(&self) -> String {
+        "Signed register".to_string()
+    }
+}
+
+fn without_signature<V, S>(indication: Indication<(V, S)>) -> Indication<V> {
+    match indication {
+        Indication::Value { number, value } => Indication::Value { number, value: value.map(|(value, _)| value) },
+        Indication::Written { number } => Indication::Written { number },
+        Indication::Refused { number, reason } => Indication::Refused { number, reason },
+    }
+}
