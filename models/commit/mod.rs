@@ -8,11 +8,16 @@ use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, System, history};
 
+pub mod first_vote;
+pub mod paxos_commit;
+pub mod runs;
+pub mod spec;
+pub mod three_phase;
 pub mod two_phase;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![two_phase::algorithm()]
+    vec![two_phase::algorithm(), three_phase::algorithm(), first_vote::algorithm(), paxos_commit::algorithm()]
 }
 
 /// An actor that commits transactions.

@@ -1,12 +1,19 @@
 //! Atomic commitment: the parts of a transaction at several processes are all committed, or all aborted.
 //!
-//! | property | meaning | two-phase |
-//! | --- | --- | --- |
-//! | atomicity | no two processes decide differently, not even if one of them has crashed or crashes later | yes |
-//! | validity | commit is decided only if every participant has voted yes, so that a no means abort | yes |
-//! | stability | a process that has decided never decides differently, whatever it forgets in a crash | yes |
-//! | non-triviality | if all vote yes, and nothing fails or times out, the decision is commit | yes |
-//! | termination | every process decides that does not crash for good | only if the coordinator does not |
+//! | property | meaning |
+//! | --- | --- |
+//! | atomicity | no two processes decide differently, not even if one of them has crashed or crashes later |
+//! | validity | commit is decided only if every participant has voted yes, so that a no means abort |
+//! | stability | a process that has decided never decides differently, whatever it forgets in a crash |
+//! | non-triviality | if all vote yes, and nothing fails or times out, the decision is commit |
+//! | termination | every process decides that does not crash for good |
+//!
+//! | algorithm | stands on | terminates | a false suspicion | recoveries |
+//! | --- | --- | --- | --- | --- |
+//! | [`two_phase`] | any network | while the coordinator is up | aborts | yes |
+//! | [`paxos_commit`] | consensus | while a majority is up | aborts | yes |
+//! | [`first_vote`] | total order, a detector | while the order goes on | aborts | no |
+//! | [`three_phase`] | perfect links, a perfect detector | whoever stops | breaks atomicity | no |
 //!
 //! Consensus decides any one of the values that were proposed, and a minority that is down does not hold it up. Here one no
 //! outweighs every yes, and without the vote of a process that is down nothing is committed.
@@ -22,7 +29,13 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt;
 
+pub mod first_vote;
+pub mod paxos_commit;
+pub mod three_phase;
 pub mod two_phase;
+mod voter;
+
+pub use voter::Voter;
 
 /// The name of a transaction, known to all its participants before its commitment begins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

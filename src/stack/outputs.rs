@@ -34,6 +34,11 @@ impl<L: Layer> Outputs<L> {
         self.list.push(Output::Indicate(indication));
     }
 
+    /// Makes each of some indications, such as those of an `Option`.
+    pub fn indicate_all(&mut self, indications: impl IntoIterator<Item = L::Indication>) {
+        self.list.extend(indications.into_iter().map(Output::Indicate));
+    }
+
     /// Saves a value that must survive a crash, in place of the one that the layer saved before. The module below saves
     /// for itself.
     pub fn save(&mut self, storage: L::Storage) {

@@ -62,7 +62,7 @@ systems! {
     /// two proposers with a ballot each on perfect links, of whole runs: eventually everyone decides
     rivals_eventually: verified(50_645, rivals_eventually(three()));
     /// two proposers that propose again and again on perfect links: expects that they may duel for ever
-    duel: violated(3_413, "a decision eventually", 15, duel::duel());
+    duel: violated(3_025, "a decision eventually", 15, duel::duel());
     /// the same with one ballot
     spent_by_one: violated(SPENT_BY_ONE, "a decision eventually", 2, spent(two(), &[1], &[]));
     /// the same with two ballots

@@ -36,6 +36,7 @@ use crate::consensus::{Decide, Propose};
 use crate::event::{Data, Emit, Event, processes};
 use crate::quorum::Quorums;
 use crate::rename::Rename;
+use crate::stack::Instance;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -132,6 +133,8 @@ impl<V: Data, Q: Quorums> Actor for Paxos<V, Q> {
         "Paxos".to_string()
     }
 }
+
+impl<V: Data, Q: Quorums> Instance for Paxos<V, Q> {}
 
 impl<V: Data, Q: Quorums> Paxos<V, Q> {
     fn everyone(&self) -> impl Iterator<Item = Id> + use<V, Q> {

@@ -1,0 +1,98 @@
+//! The systems of [`synod::commit::paxos_commit`].
+
+use super::runs::{ANY, YES, faultless, repeating, terminating, voting};
+use super::{Outcomes, spec};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use std::time::Duration;
+use synod::commit::paxos_commit::{PaxosCommit, Prepare, Seat};
+use synod::commit::{Request, Transaction, Vote};
+use synod::consensus::arbiter::Arbiter;
+use synod::consensus::paxos::Paxos;
+use synod::consensus::{Decide, Propose};
+use synod::link::plain::PlainLinks;
+use synod::quorum::Majority;
+use synod::stack::{Both, Instance, Many, Stack};
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
+
+/// Paxos commit in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "paxos_commit",
+        family: "commit",
+        summary: "atomic commitment that survives its coordinator: a consensus decides the vote of each participant",
+        spec: "Commit.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// three participants on an arbiter, which vote as they like, and wait as long as it takes
+    faultless: verified(2_225, faultless(voting(on_an_arbiter(3), 1, &[0, 1, 2], ANY)).firings(0));
+    /// requests are repeated, and a transaction has no participants
+    repeating: verified(35, repeating(on_an_arbiter(2)).firings(0));
+    /// two participants, which lose patience at any time, and of which one may stop
+    impatient: verified(6_031, impatient(&[1, 2]));
+    /// on Paxos among three: the only participant stops, or the coordinator, and the other decides
+    one_stops: verified(9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])));
+    /// on Paxos among two, of which one crashes and recovers, and messages are lost and duplicated
+    recovers: verified(28_322, recovers());
+    /// half of the acceptors stop: expects that the other does not decide
+    no_majority: violated(54, "termination", 3, terminating(voting(on_paxos(2), 0, &[1], YES)).firings(1).crash_stop(1));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    Suite::of(spec::held(&[1, 2], impatient(&[1, 2])).taking(41), spec::held(&[0, 1, 2], impatient(&[0, 1, 2])))
+}
+
+type On<C> = Stack<PaxosCommit, Both<PlainLinks<Prepare>, Many<Seat, C>>>;
+
+const DELAY: Duration = Duration::from_millis(10);
+
+fn group<C: Instance<Request = Propose<Vote>, Indication = Decide<Vote>> + Clone>(
+    n: usize,
+    consensus: C,
+) -> Vec<On<C>> {
+    vec![Stack::new(PaxosCommit::new(5 * DELAY..5 * DELAY), Both::new(PlainLinks::new(), Many::new(consensus))); n]
+}
+
+fn on_an_arbiter(n: usize) -> Vec<On<Arbiter<Vote>>> {
+    group(n, Arbiter::new(n))
+}
+
+fn on_paxos(n: usize) -> Vec<On<Paxos<Vote, Majority>>> {
+    group(n, Paxos::new(Majority::new(n)))
+}
+
+fn impatient(participants: &[usize]) -> System<On<Arbiter<Vote>>, Outcomes> {
+    terminating(voting(on_an_arbiter(3), 1, participants, YES)).firings(1).crash_stop(Faults::at_most(1).among([1, 2]))
+}
+
+/// Nobody loses patience while a message is under way, so that Paxos terminates.
+fn timely(system: System<On<Paxos<Vote, Majority>>, Outcomes>) -> System<On<Paxos<Vote, Majority>>, Outcomes> {
+    system.network(Network::fifo()).timing(Timing::Synchronous { unit: DELAY })
+}
+
+fn recovers() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
+    let transaction = Transaction { coordinator: Id::from(0), number: 1 };
+    voting(on_paxos(2), 0, &[1], YES)
+        .replace_script(
+            1,
+            Script::at_any_time([Request::Vote { transaction, vote: Vote::Yes }, Request::Applied { transaction }]),
+        )
+        .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
+        .crash_recovery(1)
+        .firings(1)
+        .always("a decision is told again until it is applied")
+        .everything(move |view| {
+            view.processes.states().all(|(id, state)| {
+                let is_applied = state.layer.records.get(&transaction).is_some_and(|record| record.is_applied);
+                let Outcomes { decided, told, .. } = view.history;
+                is_applied || told.contains(&(transaction, id)) == decided.contains_key(&(transaction, id))
+            })
+        })
+}

@@ -1,0 +1,64 @@
+//! The runs of any atomic commitment: who coordinates, who votes, and who has to decide.
+
+use super::{Committing, Outcomes, system};
+use stateright::actor::Id;
+use synod::commit::{Decision, Request, Transaction, Vote};
+use synod::quorum::ProcessSet;
+use synod::system::{Script, System};
+
+/// Every participant votes yes.
+pub const YES: &[Vote] = &[Vote::Yes];
+/// Each participant votes as it likes.
+pub const ANY: &[Vote] = &[Vote::Yes, Vote::No];
+
+/// One transaction. A coordinator that takes part votes when it is asked, the other participants at any time.
+pub fn voting<A: Committing>(
+    actors: Vec<A>,
+    coordinator: usize,
+    participants: &[usize],
+    votes: &[Vote],
+) -> System<A, Outcomes> {
+    let transaction = Transaction { coordinator: Id::from(coordinator), number: 1 };
+    let commit = Request::Commit { number: 1, participants: participants.iter().copied().map(Id::from).collect() };
+    let votes: Vec<_> = votes.iter().map(|vote| Request::Vote { transaction, vote: *vote }).collect();
+    let system = (0..actors.len()).fold(system(actors), |system, process| {
+        let votes = participants.contains(&process).then(|| votes.clone());
+        match process == coordinator {
+            true => system
+                .script(process, Script::choosing([vec![commit]].into_iter().chain(votes)).waiting_for(|_, _| true)),
+            false => system.script(process, Script::choosing(votes)),
+        }
+    });
+    let concerned: ProcessSet = participants.iter().chain([&coordinator]).copied().map(Id::from).collect();
+    system
+        .always("bystanders are not told")
+        .history(move |outcomes| outcomes.decided.keys().all(|(_, told)| concerned.contains(*told)))
+        .sometimes("everyone commits")
+        .history(|outcomes| outcomes.is_everywhere(Decision::Commit))
+}
+
+/// Claims: whoever is up, and has coordinated or voted, decides.
+pub fn terminating<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.finally("termination").everything(|view| {
+        let (up, outcomes): (ProcessSet, _) = (view.processes.states().map(|(id, _)| id).collect(), view.history);
+        outcomes.is_decided_at(up)
+            && outcomes.votes.keys().all(|voted| !up.contains(voted.1) || outcomes.decided.contains_key(voted))
+    })
+}
+
+/// Claims that too, and that nothing but a no aborts: for systems in which nobody stops or is suspected.
+pub fn faultless<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    terminating(system).finally("non-triviality").history(|outcomes| {
+        outcomes.votes.values().any(|vote| *vote == Vote::No) || outcomes.is_everywhere(Decision::Commit)
+    })
+}
+
+/// Process 1 asks twice for a commit, and process 0 takes its vote back. A second transaction has no participants. None of that does harm.
+pub fn repeating<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
+    let transaction = Transaction { coordinator: Id::from(1), number: 1 };
+    let commit = |number, participants| Request::Commit { number, participants: ProcessSet::all(participants) };
+    let vote = |vote| Request::Vote { transaction, vote };
+    faultless(voting(actors, 1, &[0], YES))
+        .replace_script(0, Script::at_any_time([vote(Vote::Yes), vote(Vote::No)]))
+        .replace_script(1, Script::at_any_time([commit(1, 1), commit(1, 1), commit(2, 0), commit(1, 1)]))
+}

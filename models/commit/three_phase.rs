@@ -1,0 +1,67 @@
+//! The systems of [`synod::commit::three_phase`].
+
+use super::runs::{ANY, YES, faultless, repeating, terminating, voting};
+use super::{Outcomes, spec};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::commit::three_phase::{Message, ThreePhase};
+use synod::detector::oracle::{Obituary, Oracle};
+use synod::link::plain::PlainLinks;
+use synod::stack::{Both, Either, Stack};
+use synod::system::{Faults, System};
+
+/// Three-phase commit in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "three_phase",
+        family: "commit",
+        summary: "three-phase commit: on a perfect detector, the participants decide without their coordinator",
+        spec: "Commit.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+/// The states of `pair`. The coordinator is not asked, or its request is under way, and the participant has voted or not: 4. It is asked for
+/// its vote: 1. Each of the four further messages is under way, or all is over: 5.
+const PAIR: u64 = 4 + 1 + 5;
+
+systems! {
+    /// a coordinator and one participant: counted by hand
+    pair: verified(PAIR, faultless(voting(group(2), 0, &[1], YES)));
+    /// three participants that vote as they like, and nothing fails
+    faultless: verified(675, faultless(voting(group(3), 1, &[0, 1, 2], ANY)));
+    /// requests are repeated, and a transaction has no participants
+    repeating: verified(59, repeating(group(2)));
+    /// a coordinator and two participants, of which any two stop
+    stops: verified(6_200, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
+    /// a coordinator and three participants; it stops, and so does its successor
+    succession: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
+    /// coordinator and participant suspect one another wrongly, as in a partition: expects that one commits and the other aborts
+    partition: violated(121, "atomicity", 6, voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let held = |n, participants| spec::held(participants, stopping(voting(group(n), 0, participants, ANY), n));
+    Suite::of(held(3, &[1, 2]).taking(244), held(4, &[0, 1, 2, 3]))
+}
+
+type Process = Stack<ThreePhase, Both<Oracle, PlainLinks<Message>>>;
+
+fn process(detector: Oracle) -> Process {
+    Stack::new(ThreePhase, Both::new(detector, PlainLinks::new()))
+}
+
+fn group(n: usize) -> Vec<Process> {
+    vec![process(Oracle::new()); n]
+}
+
+/// Two of the first so many processes stop.
+fn stopping(system: System<Process, Outcomes>, mortal: usize) -> System<Process, Outcomes> {
+    terminating(system)
+        .crash_stop(Faults::at_most(2).among(0..mortal))
+        .obituaries(|stopped| Either::First(Obituary(stopped)))
+}

@@ -1,0 +1,169 @@
+//! Atomic commitment by total order, as a layer on a failure detector and a broadcast: all votes are broadcast, and so is a no in the name
+//! of each participant that is suspected. Of the votes of a participant, the first that is delivered counts.
+//!
+//! **Guarantees** atomicity, validity and stability, whatever the detector says: a false suspicion may abort a transaction. Everyone decides
+//! while the broadcast delivers, whoever stops.
+//!
+//! **Model**: processes that crash for good; a broadcast in FIFO-total order; a detector that suspects all who have stopped.
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, slides 126 and 127.
+//!
+//! **Cost** with k participants: k+1 broadcasts, two of them one after the other. A transaction is forgotten when its votes decide it.
+//!
+//! **Deviations.** The source sends the request to prepare over links, and a process ignores votes until it has that request. Then one may
+//! count a later vote than the others, and abort what they commit. Here the request is broadcast, so it comes before all votes.
+//!
+//! **Checked by** systems of two and three processes on a sequencer, with stops and false suspicions; what their applications see
+//! against `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed. `docs/runs/first_vote.md` shows what it
+//! does not guarantee.
+
+use crate::broadcast::{Broadcast, Deliver};
+use crate::commit::{Decision, Indication, Request, Transaction, Vote, Voter};
+use crate::detector;
+use crate::quorum::ProcessSet;
+use crate::stack::{Either, Layer, Outputs};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+
+/// The layer of atomic commitment, on `Both::new(detector, broadcast)`.
+#[derive(Clone, Copy, Debug)]
+pub struct FirstVote;
+
+/// A message that is broadcast.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message {
+    /// These participants are to vote.
+    Prepare(Transaction, ProcessSet),
+    /// The vote of this participant, or one in its name.
+    Vote(Transaction, Id, Vote),
+}
+
+/// A transaction that concerns this process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct Open {
+    /// The application's part in it.
+    pub voter: Voter,
+    /// The participants of which no vote was delivered; none before they are known.
+    pub missing: ProcessSet,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct State {
+    /// The transactions that their votes have not decided yet.
+    pub open: BTreeMap<Transaction, Open>,
+    /// The number of each coordinator's last transaction.
+    pub last: BTreeMap<Id, u64>,
+    /// The processes that are suspected.
+    pub suspected: ProcessSet,
+}
+
+impl Layer for FirstVote {
+    type Request = Request;
+    type Indication = Indication;
+    type RequestBelow = Either<detector::Request, Broadcast<Message>>;
+    type IndicationBelow = Either<detector::Indication, Deliver<Message>>;
+    type State = State;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State {
+        State::default()
+    }
+
+    fn on_request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
+        match request {
+            Request::Commit { number, participants } => {
+                broadcast(Message::Prepare(Transaction { coordinator: me, number }, participants), out);
+            }
+            Request::Vote { transaction, vote }
+                if state.is_new(transaction) || state.open.contains_key(&transaction) =>
+            {
+                let voter = &mut state.open.entry(transaction).or_default().voter;
+                if let Some(vote) = voter.vote(vote) {
+                    broadcast(Message::Vote(transaction, me, vote), out);
+                } else if state.suspected.contains(transaction.coordinator) {
+                    out.indicate_all(voter.withdraw(transaction));
+                }
+            }
+            Request::Vote { .. } | Request::Applied { .. } => {}
+        }
+    }
+
+    fn on_indication(&self, me: Id, state: &mut State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        match below {
+            Either::First(detector::Indication::Suspect(process)) => state.suspect(process, out),
+            Either::First(detector::Indication::Restore(process)) => {
+                state.suspected.remove(process);
+            }
+            Either::Second(Deliver { payload, .. }) => match payload {
+                Message::Prepare(transaction, participants) => state.prepare(me, transaction, participants, out),
+                Message::Vote(transaction, participant, vote) => state.count(transaction, participant, vote, out),
+            },
+        }
+    }
+
+    fn name(&self) -> String {
+        "Commit by the first vote".to_string()
+    }
+}
+
+impl State {
+    fn is_new(&self, transaction: Transaction) -> bool {
+        self.last.get(&transaction.coordinator) < Some(&transaction.number)
+    }
+
+    fn prepare(&mut self, me: Id, transaction: Transaction, participants: ProcessSet, out: &mut Outputs<FirstVote>) {
+        if !self.is_new(transaction) {
+            return;
+        }
+        self.last.insert(transaction.coordinator, transaction.number);
+        let mut voter = self.open.remove(&transaction).unwrap_or_default().voter;
+        if participants.contains(me) {
+            match voter.prepare() {
+                Some(vote) => broadcast(Message::Vote(transaction, me, vote), out),
+                None => out.indicate(Indication::Prepare { transaction }),
+            }
+        } else if me != transaction.coordinator {
+            return;
+        } else if participants.is_empty() {
+            return out.indicate_all(voter.decide(transaction, Decision::Commit));
+        }
+        self.open.insert(transaction, Open { voter, missing: participants });
+        for suspect in participants.intersection(self.suspected).iter() {
+            broadcast(Message::Vote(transaction, suspect, Vote::No), out);
+        }
+    }
+
+    fn suspect(&mut self, suspect: Id, out: &mut Outputs<FirstVote>) {
+        self.suspected.insert(suspect);
+        for (transaction, open) in &mut self.open {
+            if open.missing.contains(suspect) {
+                broadcast(Message::Vote(*transaction, suspect, Vote::No), out);
+            } else if transaction.coordinator == suspect {
+                out.indicate_all(open.voter.withdraw(*transaction));
+            }
+        }
+    }
+
+    fn count(&mut self, transaction: Transaction, participant: Id, vote: Vote, out: &mut Outputs<FirstVote>) {
+        let Some(open) = self.open.get_mut(&transaction) else { return };
+        // Without this: mutant counts_once_it_has_voted.
+        if !open.missing.remove(participant) {
+            return;
+        }
+        let decision = match vote {
+            Vote::No => Decision::Abort,
+            Vote::Yes if open.missing.is_empty() => Decision::Commit,
+            Vote::Yes => return,
+        };
+        out.indicate_all(open.voter.decide(transaction, decision));
+        self.open.remove(&transaction);
+    }
+}
+
+fn broadcast(message: Message, out: &mut Outputs<FirstVote>) {
+    out.request(Either::Second(Broadcast(message)));
+}

@@ -1,0 +1,241 @@
+//! Three-phase commit, as a layer on a failure detector and links: nobody commits before every participant that is up is *precommitted*,
+//! which means that it knows that all have voted yes. So the participants can decide without their coordinator.
+//!
+//! When the leader stops, the least participant that is up takes over. It first brings everyone to its own phase, and then decides: commit if
+//! it is precommitted, else abort.
+//!
+//! **Guarantees** atomicity, validity and stability, and that everyone who is up decides, however many stop.
+//!
+//! **Model**: fail-stop: processes that crash for good, perfect links, and a perfect detector. One false suspicion, as in a partition, breaks
+//! atomicity; so on real networks take [`paxos_commit`](super::paxos_commit).
+//!
+//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.3.
+//!
+//! **Cost** with k participants: 5k messages, in five message delays. Nothing is saved, and no transaction is forgotten.
+//!
+//! **Deviations.** In the source the participants commit if they are precommitted themselves, or if all are; a third rule is to commit if any
+//! is. Each of these commits at one process and aborts at another when a participant stops too. They are kept as mutants.
+//!
+//! **Checked by** systems of two to four processes, with stops and a false suspicion; what their applications see against
+//! `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed. `docs/runs/three_phase.md` shows what it does
+//! not guarantee.
+
+use crate::commit::{Decision, Indication, Request, Transaction, Vote, Voter};
+use crate::detector;
+use crate::link::{Deliver, Send};
+use crate::quorum::ProcessSet;
+use crate::stack::{Either, Layer, Outputs};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+
+/// The layer of atomic commitment, on `Both::new(detector, links)`.
+#[derive(Clone, Copy, Debug)]
+pub struct ThreePhase;
+
+/// A message about a transaction with these participants. Any of them may be the first that a process hears of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Message(pub Transaction, pub ProcessSet, pub Body);
+
+/// The content of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Body {
+    /// Phase 1, from the coordinator: asks for a vote.
+    CanCommit,
+    /// The answer.
+    Vote(Vote),
+    /// Phase 2, from a leader: whether the receiver is to be precommitted.
+    PreCommit(bool),
+    /// The answer.
+    Ack,
+    /// Phase 3, from a leader: the decision.
+    Decided(Decision),
+    /// To a new leader, which may not have heard of the transaction.
+    TakeOver,
+}
+
+/// The answers that a leader waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Awaited {
+    /// The votes of these participants.
+    Votes(ProcessSet),
+    /// The acknowledgements of these participants.
+    Acks(ProcessSet),
+}
+
+/// A transaction that concerns this process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Record {
+    /// Its name.
+    pub transaction: Transaction,
+    /// Its participants; none before they are known.
+    pub participants: ProcessSet,
+    /// The application's part in it.
+    pub voter: Voter,
+    /// Whether this process is precommitted.
+    pub is_precommitted: bool,
+    /// The process that this one follows.
+    pub leader: Id,
+    /// The answers that this process waits for, as the leader.
+    pub awaited: Option<Awaited>,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct State {
+    /// All transactions that it has heard of.
+    pub records: BTreeMap<Transaction, Record>,
+    /// The number of the last transaction that it has coordinated.
+    pub last: Option<u64>,
+    /// The processes that have stopped.
+    pub stopped: ProcessSet,
+}
+
+impl Layer for ThreePhase {
+    type Request = Request;
+    type Indication = Indication;
+    type RequestBelow = Either<detector::Request, Send<Message>>;
+    type IndicationBelow = Either<detector::Indication, Deliver<Message>>;
+    type State = State;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State {
+        State::default()
+    }
+
+    fn on_request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
+        match request {
+            Request::Commit { number, participants } if Some(number) > state.last => {
+                state.last = Some(number);
+                let record = state.record(Transaction { coordinator: me, number });
+                (record.participants, record.awaited) = (participants, Some(Awaited::Votes(participants)));
+                record.send(participants.iter(), Body::CanCommit, out);
+            }
+            Request::Vote { transaction, vote } => {
+                let record = state.record(transaction);
+                if let Some(vote) = record.voter.vote(vote) {
+                    record.send([transaction.coordinator], Body::Vote(vote), out);
+                }
+            }
+            Request::Commit { .. } | Request::Applied { .. } => {}
+        }
+        state.advance(me, out);
+    }
+
+    fn on_indication(&self, me: Id, state: &mut State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        match below {
+            Either::First(detector::Indication::Suspect(process)) => {
+                state.stopped.insert(process);
+            }
+            // Without this: mutant heeds_the_dead.
+            Either::Second(Deliver { from, message }) if !state.stopped.contains(from) => {
+                let Message(transaction, participants, body) = message;
+                let record = state.record(transaction);
+                record.participants = participants;
+                record.receive(from, body, out);
+                if let Body::PreCommit(_) = body {
+                    // The sender leads, so all before it have stopped, though the detector here may not know yet.
+                    let predecessors = record.succession().take_while(|process| *process != from).collect();
+                    state.stopped = state.stopped.union(predecessors);
+                }
+            }
+            _ => {}
+        }
+        state.advance(me, out);
+    }
+
+    fn name(&self) -> String {
+        "Three-phase commit".to_string()
+    }
+}
+
+impl State {
+    fn record(&mut self, transaction: Transaction) -> &mut Record {
+        let (participants, voter, leader) = (ProcessSet::new(), Voter::Unasked, transaction.coordinator);
+        let new = Record { transaction, participants, voter, is_precommitted: false, leader, awaited: None };
+        self.records.entry(transaction).or_insert(new)
+    }
+
+    fn advance(&mut self, me: Id, out: &mut Outputs<ThreePhase>) {
+        for record in self.records.values_mut() {
+            if self.stopped.contains(record.leader) {
+                record.elect(me, self.stopped, out);
+            }
+            record.end_phase(self.stopped, out);
+        }
+    }
+}
+
+impl Record {
+    /// Returns the processes in the order in which they lead.
+    fn succession(&self) -> impl Iterator<Item = Id> + use<> {
+        [self.transaction.coordinator].into_iter().chain(self.participants.iter())
+    }
+
+    fn receive(&mut self, from: Id, body: Body, out: &mut Outputs<ThreePhase>) {
+        match (body, &mut self.awaited) {
+            (Body::CanCommit, _) => match self.voter.prepare() {
+                Some(vote) => self.send([from], Body::Vote(vote), out),
+                None => out.indicate(Indication::Prepare { transaction: self.transaction }),
+            },
+            (Body::Vote(Vote::No), Some(Awaited::Votes(_))) => self.decide(Decision::Abort, out),
+            (Body::Vote(Vote::Yes), Some(Awaited::Votes(missing))) | (Body::Ack, Some(Awaited::Acks(missing))) => {
+                missing.remove(from);
+            }
+            (Body::PreCommit(is_precommitted), _) => {
+                (self.leader, self.is_precommitted) = (from, is_precommitted);
+                self.send([from], Body::Ack, out);
+            }
+            (Body::Decided(decision), _) => out.indicate_all(self.voter.decide(self.transaction, decision)),
+            (Body::Vote(_) | Body::Ack | Body::TakeOver, _) => {}
+        }
+    }
+
+    /// Replaces a leader that has stopped.
+    fn elect(&mut self, me: Id, stopped: ProcessSet, out: &mut Outputs<ThreePhase>) {
+        let Some(leader) = self.succession().find(|process| !stopped.contains(*process)) else {
+            return out.indicate_all(self.voter.withdraw(self.transaction));
+        };
+        self.leader = leader;
+        if leader == me {
+            self.precommit(out);
+        } else {
+            self.send([leader], Body::TakeOver, out);
+        }
+    }
+
+    /// Goes on, as the leader, when no answer is missing but those of processes that have stopped.
+    fn end_phase(&mut self, stopped: ProcessSet, out: &mut Outputs<ThreePhase>) {
+        match self.awaited {
+            Some(Awaited::Votes(missing)) if missing.is_empty() => {
+                self.is_precommitted = true;
+                self.precommit(out);
+                self.end_phase(stopped, out);
+            }
+            Some(Awaited::Votes(missing) | Awaited::Acks(missing)) if missing.is_subset(stopped) => {
+                self.decide(if self.is_precommitted { Decision::Commit } else { Decision::Abort }, out);
+            }
+            _ => {}
+        }
+    }
+
+    /// Brings all participants to the phase of this process.
+    fn precommit(&mut self, out: &mut Outputs<ThreePhase>) {
+        self.awaited = Some(Awaited::Acks(self.participants));
+        self.send(self.participants.iter(), Body::PreCommit(self.is_precommitted), out);
+    }
+
+    fn decide(&mut self, decision: Decision, out: &mut Outputs<ThreePhase>) {
+        self.awaited = None;
+        self.send(self.participants.iter(), Body::Decided(decision), out);
+        out.indicate_all(self.voter.decide(self.transaction, decision));
+    }
+
+    fn send(&self, receivers: impl IntoIterator<Item = Id>, body: Body, out: &mut Outputs<ThreePhase>) {
+        for to in receivers {
+            out.request(Either::Second(Send { to, message: Message(self.transaction, self.participants, body) }));
+        }
+    }
+}
