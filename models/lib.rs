@@ -16,6 +16,7 @@ pub mod consensus;
 pub mod detector;
 pub mod election;
 mod explorable;
+pub mod generals;
 pub mod link;
 pub mod live;
 mod mutant;
@@ -37,6 +38,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         link::algorithms(),
         broadcast::algorithms(),
         consensus::algorithms(),
+        generals::algorithms(),
         register::algorithms(),
         shared_memory::algorithms(),
         commit::algorithms(),

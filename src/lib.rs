@@ -8,6 +8,7 @@
 //! | [`link`] | carry a message from one process to another |
 //! | [`broadcast`] | carry a message to everyone, in this order or that |
 //! | [`consensus`] | make all decide the same value, or the same sequence of commands |
+//! | [`generals`] | make all obey the same order, though some lie |
 //! | [`register`] | keep one value on several processes |
 //! | [`shared_memory`] | let all use one object, or scan the values of all at one moment |
 //! | [`commit`] | commit the parts of a transaction everywhere, or nowhere |
@@ -68,6 +69,7 @@ pub mod consistency;
 pub mod detector;
 pub mod election;
 pub mod event;
+pub mod generals;
 pub mod in_order;
 pub mod link;
 pub mod mutex;

@@ -1,0 +1,101 @@
+//! What the Byzantine generals have to achieve, as properties over a history that both algorithms share, and its mapping to
+//! `tla/generals/Generals.tla`.
+
+use crate::conformance::Conformance;
+use crate::conformance::value::*;
+use std::time::Duration;
+use synod::event::{Module, processes};
+use synod::generals::{Obey, Order, commander};
+use synod::quorum::ProcessSet;
+use synod::system::{Observation, Script, System, Timing};
+
+pub mod oral_messages;
+pub mod signed_messages;
+
+/// The algorithms of the family.
+pub fn algorithms() -> Vec<crate::Algorithm> {
+    vec![oral_messages::algorithm(), signed_messages::algorithm()]
+}
+
+/// The longest time that a message takes.
+pub const DELAY: Duration = Duration::from_secs(1);
+/// The shortest round in which every message arrives.
+pub const ROUND: Duration = Duration::from_secs(2);
+
+/// A general whose orders are small numbers; 0 is the default.
+pub trait General: Module<Request = Order<u8>, Indication = Obey<u8>> {}
+impl<A: Module<Request = Order<u8>, Indication = Obey<u8>>> General for A {}
+
+/// What the properties read of a run.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Campaign {
+    /// The order that the commander got before it had obeyed.
+    pub ordered: Option<u8>,
+    /// The orders that each loyal general has obeyed, by its id.
+    pub obeyed: Vec<Vec<u8>>,
+    /// The generals that have turned traitor.
+    pub traitors: ProcessSet,
+}
+
+impl Campaign {
+    fn observe(&mut self, seen: &Observation<Order<u8>, Obey<u8>>) {
+        match *seen {
+            Observation::Request { request: Order(order), .. } if self.obeyed[0].is_empty() => {
+                self.ordered = Some(order)
+            }
+            Observation::Indication { process, indication: Obey(order) } => {
+                self.obeyed[usize::from(process)].push(order)
+            }
+            Observation::Corruption { process } => {
+                self.traitors.insert(process);
+                self.obeyed[usize::from(process)].clear();
+            }
+            _ => {}
+        }
+    }
+
+    fn only(&self, order: u8) -> bool {
+        self.obeyed.iter().flatten().all(|obeyed| *obeyed == order)
+    }
+
+    fn is_over(&self) -> bool {
+        processes(self.obeyed.len())
+            .zip(&self.obeyed)
+            .all(|(id, obeyed)| self.traitors.contains(id) || obeyed.len() == 1)
+    }
+}
+
+/// Closes generals off, whose commander is given the order 1, in time or too late.
+pub fn system<A: General>(generals: Vec<A>) -> System<A, Campaign> {
+    let first = Campaign { ordered: None, obeyed: vec![Vec::new(); generals.len()], traitors: ProcessSet::new() };
+    System::new(generals)
+        .timing(Timing::Ticks { unit: DELAY })
+        .script(0, Script::at_any_time([Order(1)]))
+        .observing(first, Campaign::observe)
+        .always("agreement")
+        .history(|campaign| campaign.obeyed.iter().flatten().all(|order| campaign.only(*order)))
+        .always("validity")
+        .history(|campaign| campaign.traitors.contains(commander()) || campaign.only(campaign.ordered.unwrap_or(0)))
+        .always("the commander obeys at once")
+        .history(|campaign| {
+            campaign.traitors.contains(commander()) || campaign.obeyed[0].starts_with(campaign.ordered.as_slice())
+        })
+        .finally("termination")
+        .history(Campaign::is_over)
+        .sometimes("the order is obeyed in spite of a traitor")
+        .history(|campaign| campaign.is_over() && campaign.only(1) && !campaign.traitors.is_empty())
+}
+
+/// Holds a system against the specification.
+pub fn held<A: General>(system: System<A, Campaign>) -> Conformance {
+    let generals = system.process_count();
+    let conformance = Conformance::new("Generals", "MCGenerals", system, |view| {
+        let Campaign { ordered, obeyed, traitors } = view.history;
+        variables([
+            ("ordered", set(ordered.map(number))),
+            ("obeyed", by_process(obeyed.iter().map(|orders| set(orders.iter().copied().map(number))))),
+            ("traitors", set(traitors.iter().map(process))),
+        ])
+    });
+    conformance.constant("N", number(generals))
+}

@@ -1,0 +1,51 @@
+//! The systems of [`synod::generals::oral_messages`].
+
+use super::{Campaign, DELAY, ROUND, held, system};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use std::time::Duration;
+use synod::event::others;
+use synod::generals::commander;
+use synod::generals::oral_messages::{OralMessages, Report};
+use synod::system::{Faults, Script, System};
+
+/// The generals with oral messages in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "oral_messages",
+        family: "generals",
+        summary: "Byzantine agreement in rounds without signatures, where less than a third are traitors",
+        spec: "Generals.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// among three generals nothing is passed on, so a lieutenant that turns traitor does no harm
+    unheard: verified(134, betrayed(3, ROUND, 2));
+    /// four generals, of which a lieutenant may turn traitor
+    lieutenant: verified(21_512, betrayed(4, ROUND, 3));
+    /// four generals, whose commander has no order, and may turn traitor
+    commander: verified(62_435, betrayed(4, ROUND, 0).replace_script(0, Script::silent()));
+    /// one of three is a traitor: expects that the two others obey different orders
+    three: violated(515, "agreement", 10, betrayed(3, ROUND, 0));
+    /// a round is no longer than a message may take: expects that the report of a loyal general comes too late
+    short_rounds: violated(24_685, "validity", 13, betrayed(4, DELAY, 3));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    Suite::of(held(betrayed(4, ROUND, 3)).taking(53), held(betrayed(4, ROUND, 0)))
+}
+
+/// So many generals, which are ready for as many traitors as they can be. One may turn traitor, and then tells anybody a 0 or a 1, as its own
+/// order or as the commander's.
+fn betrayed(n: usize, round: Duration, traitor: usize) -> System<OralMessages<u8>, Campaign> {
+    let general = OralMessages::new(n, (n - 1) / 3, round).expect("less than a third");
+    system(vec![general; n]).byzantine(Faults::at_most(1).among([traitor]), move |traitor| {
+        let reports = [0, 1].map(|order| [vec![], vec![commander()]].map(|path| Report { path, order })).concat();
+        others(n, traitor).flat_map(|to| reports.iter().map(move |report| (to, report.clone()))).collect()
+    })
+}

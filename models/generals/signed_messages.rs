@@ -1,0 +1,70 @@
+//! The systems of [`synod::generals::signed_messages`].
+
+use super::{Campaign, ROUND, held, system};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::event::{others, processes};
+use synod::generals::commander;
+use synod::generals::signed_messages::{Chain, SignedMessages};
+use synod::signature::{Ideal, Signatures};
+use synod::system::{Faults, System};
+
+/// The generals with signed messages in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "signed_messages",
+        family: "generals",
+        summary: "Byzantine agreement in rounds with signatures, for any number of traitors",
+        spec: "Generals.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// three generals, of which a lieutenant may turn traitor, and tries to pass off another order
+    lieutenant: verified(376, betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2]));
+    /// three generals, of which any one may turn traitor, with three orders to choose from
+    three: verified(45_037, betrayed(3, 1, Faults::at_most(1), &[0, 1, 2]));
+    /// four generals, of which the commander and a lieutenant may
+    two_traitors: verified(116_397, betrayed(4, 2, Faults::at_most(2).among([0, 3]), &[1]));
+    /// the same with the rounds for one traitor: expects that one general alone hears an order at the last moment
+    too_few_rounds: violated(64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    Suite::of(
+        held(betrayed(3, 1, Faults::at_most(1), &[1, 2])).taking(69),
+        held(betrayed(4, 2, Faults::at_most(2), &[1, 2])),
+    )
+}
+
+/// So many generals, which are ready for so many traitors. A traitor sends any of the orders to anybody: unsigned, with the commander's
+/// signature or its own in that place, and with its own behind that or not. It has the commander's once that has signed, or is a traitor too.
+fn betrayed(
+    n: usize,
+    ready: usize,
+    traitors: Faults,
+    orders: &'static [u8],
+) -> System<SignedMessages<u8, Ideal>, Campaign> {
+    let chains = |traitor: Id, order: u8| {
+        let own = (traitor, Ideal(traitor).sign(&order));
+        let [quoted, forged] = [commander(), traitor].map(|signer| (commander(), Ideal(signer).sign(&order)));
+        let mut chains = vec![vec![], vec![quoted], vec![forged], vec![quoted, own], vec![forged, own]];
+        chains.dedup();
+        chains.into_iter().map(move |signatures| Chain { order, signatures })
+    };
+    system(processes(n).map(|id| SignedMessages::new(n, ready, ROUND, Ideal(id))).collect())
+        .byzantine(traitors, move |traitor| {
+            let lies = orders.iter().flat_map(|order| chains(traitor, *order));
+            lies.flat_map(|lie| others(n, traitor).map(move |to| (to, lie.clone()))).collect()
+        })
+        .quoting(|campaign, lie| {
+            let mut signatures = lie.message.signatures.iter();
+            signatures
+                .all(|(_, (signer, order))| campaign.traitors.contains(*signer) || campaign.ordered == Some(*order))
+        })
+}

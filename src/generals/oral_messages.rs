@@ -1,0 +1,171 @@
+//! The generals with oral messages, OM(f): everyone passes on what it has heard, and from whom, for f rounds. Then it takes the majority of
+//! the reports about each general, from the longest paths back to the commander.
+//!
+//! **Guarantees** agreement, validity and termination among more than 3f generals, in the [model of the family](super).
+//!
+//! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2.
+//!
+//! **Cost** among n generals: (n-1) + (n-1)(n-2) + … messages, with f+1 terms: 9 for four generals, 156 for seven.
+//!
+//! **Deviations.** A report is passed on when it arrives, and not at the end of its round. Silence stands for the default order.
+//!
+//! **Bad input**: too many traitors for the number of generals are refused when the actor is built. A report is ignored that is late, is
+//! repeated, or has an impossible path.
+//!
+//! **Checked by** systems of three and four generals with a traitor, and seven with two that lie at random; what their applications see
+//! against `tla/generals/Generals.tla`; errors put into its source, each of which must be noticed. `docs/runs/oral_messages.md` shows
+//! what it does not guarantee.
+
+use crate::event::{Data, Emit, Event};
+use crate::generals::{EndOfRound, Obey, Order, beyond, commander};
+use crate::quorum::{Byzantine, QuorumError};
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+use std::time::Duration;
+
+/// A general whose orders are values `V`.
+#[derive(Clone, Debug)]
+pub struct OralMessages<V> {
+    generals: usize,
+    traitors: usize,
+    round: Duration,
+    orders: PhantomData<fn() -> V>,
+}
+
+impl<V> OralMessages<V> {
+    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message takes.
+    ///
+    /// # Errors
+    ///
+    /// Unless there are more than three generals for each traitor.
+    pub fn new(generals: usize, traitors: usize, round: Duration) -> Result<Self, QuorumError> {
+        Byzantine::new(generals, traitors).map(|_| OralMessages { generals, traitors, round, orders: PhantomData })
+    }
+}
+
+/// A message: the sender has heard this order.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Report<V> {
+    /// The generals through whom the order has come to the sender, from the commander on.
+    pub path: Vec<Id>,
+    /// The order.
+    pub order: V,
+}
+
+/// The state of a general that has not obeyed yet.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct State<V> {
+    /// The current round.
+    pub round: usize,
+    /// The order that has come by each path.
+    pub heard: BTreeMap<Vec<Id>, V>,
+}
+
+impl<V: Data + Default> Actor for OralMessages<V> {
+    type Msg = Event<Order<V>, Obey<V>, Report<V>>;
+    type State = Option<State<V>>;
+    type Storage = ();
+    type Timer = EndOfRound;
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        out.set_timer(EndOfRound, self.round..self.round);
+        Some(State::default())
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let Some(State { round, heard }) = state.to_mut() else { return };
+        let (path, order) = match event {
+            Event::Request(Order(order)) => (Vec::new(), order),
+            Event::Wire(Report { path, order }) => ([path, vec![from]].concat(), order),
+            Event::Indication(_) => return,
+        };
+        let Some(others) = beyond(path.iter().copied().chain([id]), self.generals) else { return };
+        // Without this: mutant late_reports_count.
+        if !(*round..=self.traitors + 1).contains(&path.len()) || heard.contains_key(&path) {
+            return;
+        }
+        heard.insert(path.clone(), order.clone());
+        // Without this: mutant relays_nothing.
+        if path.len() <= self.traitors {
+            out.wire_all(others.iter(), &Report { path, order: order.clone() });
+        }
+        if id == commander() {
+            *state.to_mut() = None;
+            out.indicate(id, Obey(order));
+        }
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, _timer: &EndOfRound, out: &mut Out<Self>) {
+        let Some(State { round, heard }) = state.to_mut().take() else { return };
+        if id == commander() || round > self.traitors {
+            out.indicate(id, Obey(self.believed(id, &heard, &[commander()])));
+        } else {
+            *state.to_mut() = Some(State { round: round + 1, heard });
+            out.set_timer(EndOfRound, self.round..self.round);
+        }
+    }
+
+    fn name(&self) -> String {
+        "Oral messages".to_string()
+    }
+}
+
+impl<V: Data + Default> OralMessages<V> {
+    /// Returns what general `id` takes the last one of a path to have said: the majority of what it has heard itself, and of what it takes
+    /// each of the others to have heard.
+    fn believed(&self, id: Id, heard: &BTreeMap<Vec<Id>, V>, path: &[Id]) -> V {
+        let mut orders = vec![heard.get(path).cloned().unwrap_or_default()];
+        if path.len() <= self.traitors {
+            let others = beyond(path.iter().copied().chain([id]), self.generals).unwrap_or_default();
+            orders.extend(others.iter().map(|other| self.believed(id, heard, &[path, &[other]].concat())));
+        }
+        let majority =
+            orders.iter().find(|order| 2 * orders.iter().filter(|other| other == order).count() > orders.len());
+        majority.cloned().unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::random::Random;
+    use crate::step::{Input, react};
+
+    /// Seven generals, of which the commander orders a 1; `forge` may alter each order that a general sends. Returns what they obey, and
+    /// the number of messages.
+    fn seven(mut forge: impl FnMut(usize, u8) -> u8) -> (Vec<u8>, usize) {
+        let general = OralMessages::new(7, 2, Duration::from_secs(1)).unwrap();
+        let (mut states, mut obeyed, mut messages) = (vec![Some(State::default()); 7], vec![u8::MAX; 7], 0);
+        let mut inputs: Vec<_> = (0..4 * 7).map(|turn| (turn % 7, Input::Timeout(EndOfRound))).collect();
+        inputs.push((0, Input::Request(Order(1))));
+        while let Some((at, input)) = inputs.pop() {
+            let (state, effects) = react(&general, Id::from(at), 7, &states[at], input).unwrap();
+            state.into_iter().for_each(|state| states[at] = state);
+            effects.indications.into_iter().for_each(|Obey(order)| obeyed[at] = order);
+            messages += effects.sent.len();
+            for (to, Report { path, order }) in effects.sent {
+                let message = Report { path, order: forge(at, order) };
+                inputs.push((usize::from(to), Input::Wire { from: Id::from(at), message }));
+            }
+        }
+        (obeyed, messages)
+    }
+
+    #[test]
+    fn seven_generals_agree_though_two_lie_at_random() {
+        assert_eq!(seven(|_, order| order), (vec![1; 7], 156));
+        for seed in 0..300 {
+            let mut random = Random::new(seed);
+            let traitors = [random.below(2), random.below(7)];
+            let (obeyed, _) =
+                seven(|sender, order| if traitors.contains(&sender) { random.below(2) as u8 } else { order });
+            let loyal: Vec<_> =
+                (0..7).filter(|general| !traitors.contains(general)).map(|general| obeyed[general]).collect();
+            assert!(loyal.iter().all(|order| *order == loyal[0]), "seed {seed}: {obeyed:?}, traitors {traitors:?}");
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! The generals with signed messages, SM(f): a general that hears of a new order signs it, and passes it on. In round r an order counts
+//! only with r signatures, so one that comes in the last round was passed on by a loyal general. Whoever knows of exactly one order obeys it.
+//!
+//! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [model of the family](super).
+//!
+//! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2.
+//!
+//! **Cost** among n generals: (n-1)² messages under a loyal commander; a loyal general never passes on more than two orders.
+//!
+//! **Deviations.** Two orders prove the commander a traitor, so further ones are ignored. Each general signs the order alone, and not the
+//! signatures before its own.
+//!
+//! **Bad input**: a message is ignored that is late, forged, or has an impossible path.
+//!
+//! **Checked by** systems of three generals with a traitor, and four with two; what their applications see against
+//! `tla/generals/Generals.tla`; errors put into its source, each of which must be noticed. `docs/runs/signed_messages.md` shows what it
+//! does not guarantee.
+
+use crate::event::{Data, Emit, Event};
+use crate::generals::{EndOfRound, Obey, Order, beyond, commander};
+use crate::quorum::ProcessSet;
+use crate::signature::Signatures;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::marker::PhantomData;
+use std::time::Duration;
+
+/// A general whose orders are values `V`, with the keys `K`.
+#[derive(Clone, Debug)]
+pub struct SignedMessages<V, K> {
+    generals: usize,
+    traitors: usize,
+    round: Duration,
+    keys: K,
+    orders: PhantomData<fn() -> V>,
+}
+
+impl<V, K> SignedMessages<V, K> {
+    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message takes.
+    ///
+    /// # Panics
+    ///
+    /// When no general is loyal, or there are more than [`ProcessSet::LIMIT`].
+    pub fn new(generals: usize, traitors: usize, round: Duration, keys: K) -> Self {
+        assert!(
+            traitors < ProcessSet::all(generals).len(),
+            "{traitors} traitors leave none of {generals} generals loyal"
+        );
+        SignedMessages { generals, traitors, round, keys, orders: PhantomData }
+    }
+}
+
+/// A message: an order, and who vouches for it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Chain<V, S> {
+    /// The order.
+    pub order: V,
+    /// The generals through whom it has passed, from the commander on, each with its signature.
+    pub signatures: Vec<(Id, S)>,
+}
+
+/// The state of a general that has not obeyed yet.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct State<V> {
+    /// The current round.
+    pub round: usize,
+    /// The orders that the commander has signed, two at most.
+    pub orders: BTreeSet<V>,
+}
+
+impl<V: Data + Default, K: Signatures<V>> Actor for SignedMessages<V, K> {
+    type Msg = Event<Order<V>, Obey<V>, Chain<V, K::Signature>>;
+    type State = Option<State<V>>;
+    type Storage = ();
+    type Timer = EndOfRound;
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        out.set_timer(EndOfRound, self.round..self.round);
+        Some(State::default())
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let Some(State { round, orders }) = state.to_mut() else { return };
+        let Chain { order, mut signatures } = match event {
+            Event::Request(Order(order)) => Chain { order, signatures: Vec::new() },
+            Event::Wire(chain) if id != commander() => chain,
+            Event::Wire(_) | Event::Indication(_) => return,
+        };
+        let Some(others) = beyond(signatures.iter().map(|(signer, _)| *signer).chain([id]), self.generals) else {
+            return;
+        };
+        let is_authentic = signatures.iter().all(|(signer, signature)| self.keys.verify(*signer, &order, signature));
+        // Without this: mutants late_orders_count, verifies_nothing.
+        if !is_authentic || signatures.len() < *round || orders.len() == 2 || !orders.insert(order.clone()) {
+            return;
+        }
+        // Without this: mutant relays_nothing.
+        if signatures.len() <= self.traitors {
+            signatures.push((id, self.keys.sign(&order)));
+            out.wire_all(others.iter(), &Chain { order: order.clone(), signatures });
+        }
+        if id == commander() {
+            *state.to_mut() = None;
+            out.indicate(id, Obey(order));
+        }
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, _timer: &EndOfRound, out: &mut Out<Self>) {
+        let Some(State { round, mut orders }) = state.to_mut().take() else { return };
+        if id == commander() || round > self.traitors {
+            out.indicate(id, Obey(orders.pop_first().filter(|_| orders.is_empty()).unwrap_or_default()));
+        } else {
+            *state.to_mut() = Some(State { round: round + 1, orders });
+            out.set_timer(EndOfRound, self.round..self.round);
+        }
+    }
+
+    fn name(&self) -> String {
+        "Signed messages".to_string()
+    }
+}
