@@ -8,6 +8,7 @@ use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, System};
 
 pub mod arbiter;
+pub mod ben_or;
 pub mod first_delivered;
 pub mod paxos;
 pub mod raft;
@@ -16,7 +17,7 @@ pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![arbiter::algorithm(), first_delivered::algorithm(), paxos::algorithm(), raft::algorithm()]
+    vec![arbiter::algorithm(), first_delivered::algorithm(), paxos::algorithm(), raft::algorithm(), ben_or::algorithm()]
 }
 
 /// The values of the systems: small numbers.

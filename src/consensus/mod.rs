@@ -9,12 +9,13 @@
 //!
 //! No deterministic algorithm for asynchronous processes that may crash has all four (Fischer, Lynch and Paterson,
 //! 1985). The algorithms of this family always keep the first three, and the fourth once the system has become stable, or as long as
-//! the broadcast below delivers.
+//! the broadcast below delivers; [`ben_or`] tosses coins, and keeps it with a probability.
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
 pub mod arbiter;
+pub mod ben_or;
 pub mod first_delivered;
 pub mod impatient;
 pub mod paxos;

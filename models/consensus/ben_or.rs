@@ -1,0 +1,153 @@
+//! The systems of [`synod::consensus::ben_or`].
+
+use super::{Decisions, Value, spec, system};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::{Actor, Command, Id, Out};
+use std::borrow::Cow;
+use synod::consensus::ben_or::{BenOr, Message, State};
+use synod::consensus::{Decide, Propose};
+use synod::event::{Data, Emit, Event};
+use synod::system::{Life, Network, Parts, Script, System};
+
+/// Ben-Or's consensus in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "ben_or",
+        family: "consensus",
+        summary: "randomised consensus on one bit, without a leader or a time-out",
+        spec: "Consensus.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// three processes propose the same, and any one stops: the others decide in the first round
+    unanimous: verified(4_427, terminating(proposing(system(group(3, 1)), &[1, 1, 1])).crash_stop(1));
+    /// two processes differ: from the second round on, their coins fall alike in every other one, so 7/8 of the runs decide in four
+    pair: verified(184, likely(proposing(system(group(2, 4)), &[1, 2]), (7, 8)));
+    /// three processes differ, on links that keep the order: the worst scheduler leaves 1/8 of the runs to decide in two rounds
+    three: verified(174_755, likely(proposing(system(group(3, 2)), &[1, 2, 2]).network(Network::fifo()), (1, 8)));
+    /// an application proposes twice, which changes nothing
+    again: verified(29, terminating(proposing(system(group(2, 1)), &[1, 1]).replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))));
+    /// rounds without end: expects that the coins may fall differently for ever
+    unlucky: violated(83, "a decision eventually", 12, unlucky());
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let held = |n, rounds, values| spec::conformance(proposing(System::new(group(n, rounds)), values).crash_stop(1));
+    Suite::of(held(2, 2, &[1, 2]).taking(44), held(3, 4, &[1, 2, 2]))
+}
+
+/// A process whose bits are the values 1 and 2, and whose votes and coins never come from some phase on. Its runs are beginnings of real ones.
+#[derive(Clone)]
+struct Until {
+    process: BenOr,
+    phases: u64,
+}
+
+fn group(n: usize, rounds: u64) -> Vec<Until> {
+    vec![Until { process: BenOr::new(n), phases: rounds.saturating_mul(2) }; n]
+}
+
+impl Actor for Until {
+    type Msg = Event<Propose<Value>, Decide<Value>, Message>;
+    type State = Option<State>;
+    type Storage = ();
+    type Timer = ();
+    type Random = bool;
+
+    fn on_start(&self, id: Id, storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        let mut commands = Out::new();
+        let state = self.process.on_start(id, storage, &mut commands);
+        self.pass_on(&state, commands, out);
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let event = match event {
+            Event::Request(Propose(value)) => Event::Request(Propose(value == 2)),
+            Event::Wire(message) => Event::Wire(message),
+            Event::Indication(_) => return,
+        };
+        let mut commands = Out::new();
+        self.process.on_msg(id, state, from, event, &mut commands);
+        self.pass_on(state, commands, out);
+    }
+
+    fn on_random(&self, id: Id, state: &mut Cow<Self::State>, coin: &bool, out: &mut Out<Self>) {
+        let mut commands = Out::new();
+        self.process.on_random(id, state, coin, &mut commands);
+        self.pass_on(state, commands, out);
+    }
+}
+
+impl Until {
+    fn pass_on(&self, state: &Option<State>, commands: Out<BenOr>, out: &mut Out<Self>) {
+        let is_over = state.as_ref().is_some_and(|state| state.phase >= self.phases);
+        for command in commands {
+            match command {
+                Command::Send(_, Event::Wire(Message::Vote(phase, _))) if phase >= self.phases => {}
+                Command::ChooseRandom(..) if is_over => {}
+                Command::Send(to, Event::Wire(message)) => out.wire(to, message),
+                Command::Send(to, Event::Indication(Decide(bit))) => out.indicate(to, Decide(1 + Value::from(bit))),
+                Command::ChooseRandom(key, sides) => out.choose_random(key, sides),
+                other => panic!("the algorithm has no timers and saves nothing: {other:?}"),
+            }
+        }
+    }
+}
+
+fn proposing<H: Data>(system: System<Until, H>, values: &[Value]) -> System<Until, H> {
+    (0..)
+        .zip(values)
+        .fold(system, |system, (process, value)| system.script(process, Script::at_any_time([Propose(*value)])))
+}
+
+fn terminating(system: System<Until, Decisions>) -> System<Until, Decisions> {
+    system
+        .finally("termination")
+        .everything(|view| view.processes.states().all(|(id, _)| view.history.by.contains(id)))
+        .sometimes("a decision")
+        .history(|decisions| !decisions.decided.is_empty())
+}
+
+fn likely(system: System<Until, Decisions>, probability: (u64, u64)) -> System<Until, Decisions> {
+    let processes = system.process_count();
+    system
+        .with_probability("all decide", probability)
+        .history(move |decisions| decisions.by.len() == processes)
+        .sometimes("the first proposal wins")
+        .history(|decisions| decisions.decided.contains(&1))
+}
+
+fn unlucky() -> System<Until, Decisions> {
+    proposing(system(group(2, u64::MAX)), &[1, 2])
+        .normalise("the earliest round is the first or the second", renumber)
+        .eventually("a decision eventually")
+        .history(|decisions| !decisions.decided.is_empty())
+}
+
+/// Moves all phases back by whole rounds. The first round stays apart, since proposals count in it alone.
+fn renumber(parts: &mut Parts<Until, Decisions>) {
+    let states = parts
+        .processes
+        .iter_mut()
+        .filter_map(|process| if let Life::Up(state) = &mut process.life { state.as_mut() } else { None });
+    let sent = parts
+        .messages
+        .iter_mut()
+        .filter_map(|sent| if let Message::Vote(phase, _) = &mut sent.message { Some(phase) } else { None });
+    let (states, sent): (Vec<_>, Vec<_>) = (states.collect(), sent.collect());
+    let least = states.iter().map(|state| state.phase).chain(sent.iter().map(|phase| **phase)).min().unwrap_or(0);
+    let back = (least / 2).saturating_sub(1) * 2;
+    sent.into_iter().for_each(|phase| *phase -= back);
+    for state in states {
+        state.phase -= back;
+        state.votes =
+            std::mem::take(&mut state.votes).into_iter().map(|(phase, votes)| (phase - back, votes)).collect();
+    }
+}
