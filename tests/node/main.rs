@@ -1,5 +1,6 @@
 //! Actors as nodes: the order of their effects, time, back-pressure, and what happens when something breaks.
 
+mod algorithms;
 mod calls;
 mod catching_up;
 mod choices;

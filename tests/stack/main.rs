@@ -2,6 +2,7 @@
 //! counted by hand.
 
 mod both;
+mod cells;
 mod clock;
 mod fifo;
 mod linked;
