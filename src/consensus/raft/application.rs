@@ -1,13 +1,14 @@
 //! The handlers of proposals, and the application of committed entries to the state machine.
 
-use super::client_sessions::{Clients, Operation};
+use super::client_sessions::Operation;
 use super::durable::{Payload, Proposal};
 use super::log::{Entry, Run};
 use super::message::Body;
+use super::operations::{carry_out, entries_of, fitting, weight_of, weight_of_entry};
 use super::proposal_order::{Sessions, Turn};
 use super::server::Server;
 use super::state::{Role, State, Timer};
-use super::{Indication, Raft, Refusal, StateMachine};
+use super::{Refusal, StateMachine};
 use crate::event::Emit;
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;
@@ -53,7 +54,7 @@ impl<M: StateMachine> Server<'_, M> {
     fn propose_some(&mut self, leader: Id, serial: u64) -> Option<u64> {
         let first = serial.max(self.state.proposals.first());
         let waiting = self.state.proposals.from(first).map(|(_, operation)| operation);
-        let operations: Vec<_> = self.raft.fitting(waiting, weight_of::<M>).cloned().collect();
+        let operations: Vec<_> = fitting(self.raft.batch_weight, waiting, weight_of::<M>).cloned().collect();
         let next = first + operations.len() as u64;
         if operations.is_empty() {
             return None;
@@ -174,76 +175,4 @@ impl<M: StateMachine> Server<'_, M> {
         self.compact();
         others
     }
-}
-
-impl<M: StateMachine> Raft<M> {
-    /// Returns the first of these items, as many as a message may have by their weight, and one at least.
-    pub(super) fn fitting<T>(
-        &self,
-        items: impl Iterator<Item = T>,
-        weight: impl Fn(&T) -> u64,
-    ) -> impl Iterator<Item = T> {
-        let mut room = None;
-        items.take_while(move |item| {
-            let weight = weight(item);
-            let fits = room.is_none_or(|room| weight <= room);
-            room = Some(room.unwrap_or(self.batch_weight).saturating_sub(weight));
-            fits
-        })
-    }
-}
-
-/// Returns the weight of an operation.
-fn weight_of<M: StateMachine>(operation: &&Operation<M::Command>) -> u64 {
-    operation.command().map_or(1, M::weight)
-}
-
-/// Returns the weight of an entry.
-pub(super) fn weight_of_entry<M: StateMachine>(entry: &&Entry<Payload<M::Command>>) -> u64 {
-    match &entry.payload {
-        Payload::Command(proposal) => weight_of::<M>(&&proposal.operation),
-        Payload::Nothing | Payload::Configuration(_) => 1,
-    }
-}
-
-/// Carries out the operation of the entry at `index`. Returns the indication to the application, if its request
-/// `waiting` is for that.
-fn carry_out<M: StateMachine>(
-    machine: &mut M,
-    clients: &mut Clients<M::Output>,
-    index: u64,
-    operation: &Operation<M::Command>,
-    waiting: Option<u64>,
-) -> Option<Indication<M::Output>> {
-    match operation {
-        Operation::Apply(command) => {
-            let output = machine.apply(command);
-            waiting.map(|number| Indication::Applied { number, index, output })
-        }
-        Operation::Open { limit } => {
-            clients.open(index, *limit);
-            waiting.map(|number| Indication::Opened { number, session: index })
-        }
-        Operation::ApplyOnce { session, serial, command } => {
-            let outcome = clients.once(*session, *serial, index, || machine.apply(command));
-            waiting.map(|number| match outcome {
-                Ok((index, output)) => Indication::Applied { number, index, output: output.clone() },
-                Err(reason) => Indication::Refused { number, reason },
-            })
-        }
-    }
-}
-
-/// Returns the entries with the operations that a process proposes, for a leader of this term. The first operation has
-/// this turn.
-fn entries_of<C>(
-    term: u64,
-    process: Id,
-    first: Turn,
-    operations: impl Iterator<Item = Operation<C>>,
-) -> impl Iterator<Item = Entry<Payload<C>>> {
-    (first.serial..).zip(operations).map(move |(serial, operation)| Entry {
-        term,
-        payload: Payload::Command(Proposal { process, turn: Turn { serial, ..first }, operation }),
-    })
 }

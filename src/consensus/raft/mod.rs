@@ -40,6 +40,7 @@
 //! | [`proposal_order`] | the numbers of proposals, by process, and the last of each in a log |
 //! | [`client_sessions`] | sessions of clients: what they ask for again is applied once |
 //! | [`snapshot`], `parts` | what stands for the beginning of a log, and comes to a follower in parts, which are created lazily |
+//! | [`compaction`], [`operations`] | when a snapshot is taken, and of what; how operations are weighed and carried out |
 //! | `request` | what an application asks for, and what it is told |
 //! | `durable`, `state`, `message` | the state that survives a crash; the whole state; the messages between servers |
 //! | `server` | a server while it takes a step: the context of its handlers, and their choice by event |
@@ -91,9 +92,11 @@
 //! reaches, `docs/runs/raft.md` shows what Raft does not guarantee.
 
 pub mod client_sessions;
+pub mod compaction;
 pub mod configuration;
 pub mod configurations;
 pub mod log;
+pub mod operations;
 pub mod progress;
 pub mod proposal_order;
 pub mod snapshot;
@@ -187,16 +190,10 @@ pub struct Raft<M> {
     flight: usize,
     window: usize,
     sessions: u64,
-    compaction: Option<Compaction>,
+    /// The weights between two snapshots, and of what stays in the log.
+    compaction: Option<(u64, u64)>,
     ahead: u64,
     check_quorum: bool,
-}
-
-/// The rule for taking snapshots.
-#[derive(Clone, Copy, Debug)]
-struct Compaction {
-    after: u64,
-    keep: u64,
 }
 
 impl<M> Raft<M> {
@@ -296,7 +293,7 @@ impl<M> Raft<M> {
     /// When `after` is 0.
     pub fn snapshots(self, after: u64, keep: u64) -> Self {
         assert!(after > 0, "a snapshot of nothing new stands for nothing");
-        Raft { compaction: Some(Compaction { after, keep }), ..self }
+        Raft { compaction: Some((after, keep)), ..self }
     }
 
     /// Takes snapshots ahead: a snapshot replaces the beginning of the log only after entries of this weight were applied after it, or of a

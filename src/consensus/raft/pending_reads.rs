@@ -141,6 +141,11 @@ impl Rounds {
         if !configuration.is_quorum(self.confirmed) {
             return BTreeMap::new();
         }
+        self.serve(index)
+    }
+
+    /// Ends the round as [`Rounds::end`] does, for a leader that has other quorums, and has found the confirmations to be one.
+    pub fn serve(&mut self, index: u64) -> BTreeMap<Id, Turn> {
         let readers = std::mem::take(&mut self.readers);
         self.served.extend(readers.iter().map(|(reader, turn)| (*reader, (*turn, index))));
         readers

@@ -1,11 +1,11 @@
 //! The handlers of replication: the leader's log is sent to everyone, and entries are committed.
 
-use super::application::weight_of_entry;
 use super::configuration::Configuration;
 use super::durable::Payload;
 use super::log::{Conflict, Log, Position, Run};
 use super::membership::configurations_named;
 use super::message::Body;
+use super::operations::{fitting, weight_of_entry};
 use super::progress::Progress;
 use super::server::Server;
 use super::state::{Role, Timer};
@@ -90,7 +90,7 @@ impl<M: StateMachine> Server<'_, M> {
         let last = match last - previous.index {
             1 => last,
             _ => {
-                let fitting = self.raft.fitting(log.entries(progress.next..=last), weight_of_entry::<M>);
+                let fitting = fitting(self.raft.batch_weight, log.entries(progress.next..=last), weight_of_entry::<M>);
                 previous.index + fitting.count() as u64
             }
         };

@@ -1,0 +1,143 @@
+//! When a server takes a snapshot, what goes into it, and how much of the log it replaces. None of that depends on how entries are agreed on.
+
+use super::client_sessions::Clients;
+use super::entry::Position;
+use super::operations::weight_of_entry;
+use super::snapshot::{Header, Piece, Snapshot};
+use super::{DurableOf, SnapshotOf, StateMachine};
+use stateright::actor::Id;
+use std::sync::Arc;
+
+/// The number of client sessions in one part of a snapshot.
+const CLIENTS: usize = 256;
+
+/// A snapshot that is taken ahead counts once entries of this part of the machine's size were applied after it, at least. The smaller the
+/// part, the more of the snapshot a store has to write with each entry.
+const AHEAD: u64 = 12;
+
+/// A snapshot is taken ahead when entries of this part of the machine's size were applied after the last one. The smaller the part, the
+/// fewer overwritten values are held in memory. The interval depends on the server's id as well, so that the servers seldom write
+/// their snapshots at the same time.
+const OFTEN: u64 = 7;
+
+/// Where snapshots are taken ahead, the first one is taken so many times earlier than the others: no earlier snapshot can announce it, so
+/// it should be small.
+const FIRST: u64 = 16;
+
+/// The rule for taking snapshots. All three are [weights](StateMachine::weight) of entries.
+#[derive(Clone, Copy, Debug)]
+pub struct Compaction {
+    /// So much is applied between two snapshots, at least.
+    pub after: u64,
+    /// So much stays in the log, for servers that are only a little behind.
+    pub keep: u64,
+    /// So much is applied while the store writes a snapshot [ahead](super::Raft::snapshots_ahead); with 0 it counts at once.
+    pub ahead: u64,
+}
+
+/// The result of the entries that a server has applied.
+pub struct Applied<'a, M: StateMachine> {
+    /// The index of the last of them.
+    pub index: u64,
+    /// The machine.
+    pub machine: &'a M,
+    /// The sessions of clients.
+    pub clients: &'a Clients<M::Output>,
+    /// The weight of those since the last snapshot was taken.
+    pub uncompacted: &'a mut u64,
+}
+
+impl Compaction {
+    /// Takes a snapshot at server `id` if one is due. When a snapshot begins to count, returns its last index; then `durable` is to be saved.
+    pub fn compact<M: StateMachine>(
+        self,
+        id: Id,
+        durable: &mut DurableOf<M>,
+        applied: Applied<'_, M>,
+        header: impl FnOnce(Position) -> Header,
+    ) -> Option<u64> {
+        let (size, snapshot) = (applied.machine.size(), durable.snapshot.as_deref());
+        if let Some(next) = snapshot.and_then(Snapshot::next).cloned() {
+            let is_written = *applied.uncompacted >= self.ahead.max(size / AHEAD);
+            return is_written.then(|| self.begin_log_after(next, durable, &applied));
+        }
+        let due = match (self.ahead, snapshot) {
+            (0, _) => self.after.max(size / 2),
+            (_, None) => self.after / FIRST,
+            (_, Some(_)) => {
+                let due = self.after.max(size / OFTEN);
+                due + due / 8 * (usize::from(id) as u64 % 3)
+            }
+        };
+        if *applied.uncompacted < due {
+            return None;
+        }
+        let last = durable.log.position_at(applied.index).expect("the log has what was applied last");
+        let taken = Arc::new(applied.snapshot(header(last)));
+        *applied.uncompacted = 0;
+        match &durable.snapshot {
+            // The store learns of it with the next save.
+            Some(last) if self.ahead > 0 => {
+                durable.snapshot = Some(Arc::new(last.followed_by(taken)));
+                None
+            }
+            _ => Some(self.begin_log_after(taken, durable, &applied)),
+        }
+    }
+
+    /// Replaces the beginning of the log by a snapshot that this server has taken; returns its last index.
+    fn begin_log_after<M: StateMachine>(
+        self,
+        snapshot: Arc<SnapshotOf<M>>,
+        durable: &mut DurableOf<M>,
+        applied: &Applied<'_, M>,
+    ) -> u64 {
+        let last = snapshot.header.last.index;
+        durable.snapshot = Some(snapshot);
+        // The entries after the snapshot may weigh as much already.
+        let forgotten = if *applied.uncompacted >= self.keep {
+            last
+        } else {
+            self.last_forgotten::<M>(durable, applied.index).min(last)
+        };
+        durable.log.compact(forgotten);
+        last
+    }
+
+    /// Returns the last entry that may be forgotten, of those that are applied up to `index`.
+    fn last_forgotten<M: StateMachine>(self, durable: &DurableOf<M>, index: u64) -> u64 {
+        let base = durable.log.base().index;
+        let applied = || durable.log.entries(base + 1..=index);
+        let mut after: u64 = applied().map(|entry| weight_of_entry::<M>(&entry)).sum();
+        let may_go = |entry: &&_| {
+            after -= weight_of_entry::<M>(entry);
+            after >= self.keep
+        };
+        base + applied().take_while(may_go).count() as u64
+    }
+}
+
+impl<M: StateMachine> Applied<'_, M> {
+    fn snapshot(&self, header: Header) -> SnapshotOf<M> {
+        let clients: Vec<_> = self.clients.iter().map(|(session, client)| (session, client.clone())).collect();
+        let clients: Vec<_> = clients.chunks(CLIENTS).map(|some| Piece::Clients(some.to_vec())).collect();
+        let mut pieces = clients.into_iter().chain(self.machine.parts().map(Piece::Machine)).peekable();
+        match pieces.peek() {
+            Some(_) => Snapshot::made_by(header, pieces),
+            None => Snapshot::new(header, [Piece::Clients(Vec::new())]),
+        }
+    }
+}
+
+/// Gives a machine the state of a snapshot, and returns the sessions of clients in it.
+pub fn restore<M: StateMachine>(machine: &mut M, snapshot: &SnapshotOf<M>) -> Clients<M::Output> {
+    machine.restore(snapshot.parts().filter_map(|piece| match piece {
+        Piece::Machine(part) => Some(part),
+        Piece::Clients(_) => None,
+    }));
+    let clients = snapshot.parts().filter_map(|piece| match piece {
+        Piece::Clients(some) => Some(some.iter().cloned()),
+        Piece::Machine(_) => None,
+    });
+    clients.flatten().collect()
+}

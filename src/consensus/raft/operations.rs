@@ -1,0 +1,74 @@
+//! Operations on their way through a log: how they become entries, what they weigh, and how they are carried out.
+
+use super::client_sessions::{Clients, Operation};
+use super::durable::{Payload, Proposal};
+use super::entry::Entry;
+use super::proposal_order::Turn;
+use super::{Indication, StateMachine};
+use stateright::actor::Id;
+
+/// Returns the first of these items, as many as weigh `limit` together, and one at least.
+pub fn fitting<T>(limit: u64, items: impl Iterator<Item = T>, weight: impl Fn(&T) -> u64) -> impl Iterator<Item = T> {
+    let mut room = None;
+    items.take_while(move |item| {
+        let weight = weight(item);
+        let fits = room.is_none_or(|room| weight <= room);
+        room = Some(room.unwrap_or(limit).saturating_sub(weight));
+        fits
+    })
+}
+
+/// Returns the weight of an operation.
+pub fn weight_of<M: StateMachine>(operation: &&Operation<M::Command>) -> u64 {
+    operation.command().map_or(1, M::weight)
+}
+
+/// Returns the weight of an entry.
+pub fn weight_of_entry<M: StateMachine>(entry: &&Entry<Payload<M::Command>>) -> u64 {
+    match &entry.payload {
+        Payload::Command(proposal) => weight_of::<M>(&&proposal.operation),
+        Payload::Nothing | Payload::Configuration(_) => 1,
+    }
+}
+
+/// Carries out the operation of the entry at `index`. Returns the indication to the application, if its request
+/// `waiting` is for that.
+pub fn carry_out<M: StateMachine>(
+    machine: &mut M,
+    clients: &mut Clients<M::Output>,
+    index: u64,
+    operation: &Operation<M::Command>,
+    waiting: Option<u64>,
+) -> Option<Indication<M::Output>> {
+    match operation {
+        Operation::Apply(command) => {
+            let output = machine.apply(command);
+            waiting.map(|number| Indication::Applied { number, index, output })
+        }
+        Operation::Open { limit } => {
+            clients.open(index, *limit);
+            waiting.map(|number| Indication::Opened { number, session: index })
+        }
+        Operation::ApplyOnce { session, serial, command } => {
+            let outcome = clients.once(*session, *serial, index, || machine.apply(command));
+            waiting.map(|number| match outcome {
+                Ok((index, output)) => Indication::Applied { number, index, output: output.clone() },
+                Err(reason) => Indication::Refused { number, reason },
+            })
+        }
+    }
+}
+
+/// Returns the entries with the operations that a process proposes, for a leader of this term. The first operation has
+/// this turn.
+pub fn entries_of<C>(
+    term: u64,
+    process: Id,
+    first: Turn,
+    operations: impl Iterator<Item = Operation<C>>,
+) -> impl Iterator<Item = Entry<Payload<C>>> {
+    (first.serial..).zip(operations).map(move |(serial, operation)| Entry {
+        term,
+        payload: Payload::Command(Proposal { process, turn: Turn { serial, ..first }, operation }),
+    })
+}
