@@ -10,6 +10,7 @@ use synod::system::{Observation, ObservationOf, System};
 pub mod arbiter;
 pub mod ben_or;
 pub mod first_delivered;
+pub mod multi_paxos;
 pub mod paxos;
 pub mod raft;
 pub mod runs;
@@ -17,7 +18,14 @@ pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![arbiter::algorithm(), first_delivered::algorithm(), paxos::algorithm(), raft::algorithm(), ben_or::algorithm()]
+    vec![
+        arbiter::algorithm(),
+        first_delivered::algorithm(),
+        paxos::algorithm(),
+        multi_paxos::algorithm(),
+        raft::algorithm(),
+        ben_or::algorithm(),
+    ]
 }
 
 /// The values of the systems: small numbers.

@@ -1,4 +1,5 @@
 //! Consensus.
 
+mod multi_paxos;
 mod paxos;
 mod raft;

@@ -18,6 +18,7 @@ pub mod arbiter;
 pub mod ben_or;
 pub mod first_delivered;
 pub mod impatient;
+pub mod multi_paxos;
 pub mod paxos;
 pub mod raft;
 

@@ -190,4 +190,6 @@ pub enum Refusal {
     NoVoter,
     /// The server that was to lead does not lead in time, or another one does.
     InVain,
+    /// The algorithm does not do that: Multi-Paxos keeps its members, and does not hand over.
+    Unsupported,
 }

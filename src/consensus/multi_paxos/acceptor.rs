@@ -1,0 +1,95 @@
+//! The durable state of a server: its promise, and its votes.
+
+use super::votes::{Span, Votes};
+use crate::consensus::raft::{Change, Durable, Payload, Run};
+use crate::patch::Patch;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize};
+
+/// The durable state of a server, for commands `C` and parts of snapshots `P`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Acceptor<C, P> {
+    /// The snapshot, and the value of each later slot. Its term is the promised ballot; the terms of its entries mean nothing.
+    pub durable: Durable<C, P>,
+    /// The ballots of those values. A decision is saved only with the next vote, since it can be learnt again.
+    pub votes: Votes,
+}
+
+impl<C, P> Default for Acceptor<C, P> {
+    fn default() -> Self {
+        Durable::default().into()
+    }
+}
+
+/// A server begins with this log, all of which is decided: one that is restored from a backup.
+impl<C, P> From<Durable<C, P>> for Acceptor<C, P> {
+    fn from(durable: Durable<C, P>) -> Self {
+        Acceptor { votes: Votes { decided: durable.log.last().index, spans: Vec::new() }, durable }
+    }
+}
+
+impl<C: Clone, P> Acceptor<C, P> {
+    /// Returns the promised ballot. Of n servers, the one with id i has the ballots n+i, 2n+i and so on.
+    pub fn promised(&self) -> u64 {
+        self.durable.ballot.term
+    }
+
+    /// Returns the slot up to which all are decided, or voted for in the promised ballot.
+    pub fn reached(&self) -> u64 {
+        self.votes.reached(self.promised())
+    }
+
+    /// Votes for these values of the next slots, in the promised ballot.
+    pub(super) fn vote(&mut self, entries: Run<Payload<C>>) {
+        let reached = self.reached();
+        let (last, log) = (reached + entries.len() as u64, &mut self.durable.log);
+        // Unlike in Raft the later slots stay: each is an instance of its own, and a vote there may have decided it.
+        let later = (last < log.last().index).then(|| log.run(last + 1, log.last().index));
+        log.truncate(reached);
+        log.append(entries);
+        later.into_iter().for_each(|later| log.append(later));
+        self.votes.vote(Span { ballot: self.promised(), last });
+    }
+}
+
+/// A save costs what it does in Raft.
+impl<C, P> Patch for Acceptor<C, P>
+where
+    C: Clone + PartialEq + Serialize + DeserializeOwned,
+    P: Clone + PartialEq + Serialize + DeserializeOwned,
+{
+    type Change = (Change<C, P>, Votes);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        Some((self.durable.change_since(&before.durable)?, self.votes.clone()))
+    }
+
+    fn apply(&mut self, (change, votes): Self::Change) {
+        self.durable.apply(change);
+        self.votes = votes;
+    }
+
+    fn follow(&mut self, now: &Self, _: Self::Change) {
+        *self = now.clone();
+    }
+
+    fn piece(&self, number: usize) -> Option<impl Serialize> {
+        self.durable.piece(number)
+    }
+
+    fn without_pieces(&self) -> Self {
+        Acceptor { durable: self.durable.without_pieces(), votes: self.votes.clone() }
+    }
+
+    fn add_piece<'d, D: Deserializer<'d>>(&mut self, piece: D) -> Result<(), D::Error> {
+        self.durable.add_piece(piece)
+    }
+
+    fn has_pieces_of(&self, other: &Self) -> bool {
+        self.durable.has_pieces_of(&other.durable)
+    }
+
+    fn coming(&self) -> Option<Self> {
+        Some(Acceptor { durable: self.durable.coming()?, votes: self.votes.clone() })
+    }
+}

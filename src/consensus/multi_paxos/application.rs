@@ -1,0 +1,119 @@
+//! The requests of the application: proposals go to the leader, and are answered when their slot is applied.
+
+use super::server::Server;
+use super::{Body, Role};
+use crate::consensus::raft::operations::{carry_out, entries_of, fitting, weight_of, weight_of_entry};
+use crate::consensus::raft::{
+    Indication, Operation, Payload, Proposal, Refusal, Request, SESSIONS, StateMachine, Turn,
+};
+use crate::event::Emit;
+use crate::quorum::{ProcessSet, Quorums};
+use stateright::actor::Id;
+
+/// The term of all entries. Their ballots change, and are kept beside the log.
+const TERM: u64 = 1;
+
+impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
+    pub(super) fn on_request(&mut self, request: Request<M::Command>) {
+        match request {
+            Request::Propose { number, command } => self.propose(number, [Operation::Apply(command)].into_iter()),
+            Request::ProposeAll { number, commands } => {
+                self.propose(number, commands.into_iter().map(Operation::Apply))
+            }
+            Request::Open { number } => self.propose(number, [Operation::Open { limit: SESSIONS }].into_iter()),
+            Request::ProposeOnce { number, session, serial, command } => {
+                self.propose(number, [Operation::ApplyOnce { session, serial, command }].into_iter());
+            }
+            Request::Read { number, query } => self.read(number, query),
+            Request::Reconfigure { number, .. } | Request::Transfer { number, .. } => {
+                self.refuse(number, Refusal::Unsupported)
+            }
+        }
+    }
+
+    pub(super) fn refuse(&mut self, number: u64, reason: Refusal) {
+        self.out.indicate(self.id, Indication::Refused { number, reason });
+    }
+
+    pub(super) fn turn(&self, serial: u64) -> Turn {
+        Turn { incarnation: self.state.acceptor.durable.incarnation, serial }
+    }
+
+    fn propose(&mut self, number: u64, operations: impl ExactSizeIterator<Item = Operation<M::Command>>) {
+        if self.state.proposals.len() + operations.len() > self.paxos.window {
+            return (number..).take(operations.len()).for_each(|number| self.refuse(number, Refusal::Full));
+        }
+        let serial = self.state.proposals.add_all(number, operations);
+        self.submit_all(serial);
+    }
+
+    /// Notes who leads. A new leader is told all that waits.
+    pub(super) fn follow(&mut self, leader: Id) {
+        if self.state.leader.replace(leader).is_none() {
+            self.state.transfers.clear();
+            self.submit_all(self.state.proposals.first());
+            self.ask_to_read();
+        }
+    }
+
+    pub(super) fn ask_leader_again(&mut self) {
+        self.submit(self.state.proposals.first());
+        self.ask_to_read();
+    }
+
+    fn submit_all(&mut self, mut serial: u64) {
+        while let Some(next) = self.submit(serial) {
+            serial = next;
+        }
+    }
+
+    /// Gives the leader as many waiting proposals as fit into a message, from this number on; returns the number after them.
+    fn submit(&mut self, serial: u64) -> Option<u64> {
+        let mut waiting = self.state.proposals.from(serial).peekable();
+        let (leader, first) = (self.state.leader?, self.turn(waiting.peek()?.0));
+        let waiting = waiting.map(|(_, operation)| operation);
+        let operations: Vec<_> = fitting(self.paxos.batch_weight, waiting, weight_of::<M>).cloned().collect();
+        let next = first.serial + operations.len() as u64;
+        match self.state.role {
+            Role::Leader(_) => self.on_propose(leader, first, operations),
+            _ => self.send(leader, Body::Propose(first, operations)),
+        }
+        Some(next)
+    }
+
+    /// Appends those proposals of a server that follow its last one in the log.
+    pub(super) fn on_propose(&mut self, from: Id, first: Turn, mut operations: Vec<Operation<M::Command>>) {
+        let Role::Leader(leader) = &mut self.state.role else { return };
+        let known = leader.sessions.admit_all(from, first, operations.len());
+        if known < operations.len() {
+            let first = Turn { serial: first.serial + known as u64, ..first };
+            self.append(entries_of(TERM, from, first, operations.drain(known..)).collect());
+        }
+    }
+
+    /// Applies the slots up to this one, which are decided. Returns the servers whose proposals they have.
+    pub(super) fn apply(&mut self, decided: u64) -> ProcessSet {
+        let (mut proposers, slots) = (ProcessSet::new(), self.state.decided() + 1..=decided);
+        if slots.is_empty() {
+            return proposers;
+        }
+        let state = &mut *self.state;
+        for (slot, entry) in slots.clone().zip(state.acceptor.durable.log.entries(slots)) {
+            state.uncompacted += weight_of_entry::<M>(&entry);
+            let Payload::Command(Proposal { process, turn, operation }) = &entry.payload else { continue };
+            // Neighbouring slots may be of different leaders, so a proposal may be decided twice, or without the one before it.
+            if state.applied.admit(*process, *turn) {
+                proposers.insert(*process);
+                let is_own = (*process, turn.incarnation) == (self.id, state.acceptor.durable.incarnation);
+                let waiting = if is_own { state.proposals.applied(turn.serial) } else { None };
+                if let Some(answer) = carry_out(&mut state.machine, &mut state.clients, slot, operation, waiting) {
+                    self.out.indicate(self.id, answer);
+                }
+            }
+        }
+        state.acceptor.votes.decide(decided);
+        self.answer_reads();
+        self.compact();
+        proposers
+    }
+}

@@ -1,0 +1,93 @@
+//! Snapshots: each server takes its own, and sends it to a follower or a candidate that needs slots which it has forgotten.
+//!
+//! The receiver asks for one part after the other. The sender keeps to the snapshot with which it has begun, or a slow receiver would never
+//! get to the end.
+
+use super::server::Server;
+use super::{Body, Role, State};
+use crate::consensus::raft::compaction::{Applied, restore};
+use crate::consensus::raft::snapshot::{Arrived, Header, Part, Transfer};
+use crate::consensus::raft::{Indication, PieceOf, SnapshotOf, StateMachine};
+use crate::event::Emit;
+use crate::quorum::Quorums;
+use stateright::actor::Id;
+use std::sync::Arc;
+
+impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
+    pub(super) fn compact(&mut self) {
+        let Some(compaction) = self.paxos.compaction else { return };
+        let State { members, acceptor, machine, clients, applied, uncompacted, .. } = &mut *self.state;
+        let header = |last| Header { last, configuration: *members, sessions: applied.clone() };
+        let applied = Applied { index: acceptor.votes.decided, machine, clients, uncompacted };
+        if compaction.compact(self.id, &mut acceptor.durable, applied, header).is_some() {
+            self.save();
+        }
+    }
+
+    /// Replaces the machine, and all else that slots change, by the state in the server's snapshot.
+    pub(super) fn load_snapshot(&mut self) {
+        let state = &mut *self.state;
+        let Some(snapshot) = &state.acceptor.durable.snapshot else { return };
+        (state.machine, state.applied, state.uncompacted) =
+            (self.paxos.machine.clone(), snapshot.header.sessions.clone(), 0);
+        state.clients = restore(&mut state.machine, snapshot);
+        state.acceptor.votes.decide(snapshot.header.last.index);
+    }
+
+    /// Begins a transfer to a server, or repeats its current part.
+    pub(super) fn send_snapshot(&mut self, to: Id) {
+        let snapshot = self.state.acceptor.durable.snapshot.clone().expect("a snapshot stands for what is forgotten");
+        self.state.transfers.entry(to).or_insert(Transfer { snapshot, number: 0 });
+        self.send_part(to);
+    }
+
+    /// Ends the transfer to a server that has reached its snapshot.
+    pub(super) fn end_transfer(&mut self, to: Id, reached: u64) {
+        if self.state.transfers.get(&to).is_some_and(|transfer| transfer.snapshot.header.last.index <= reached) {
+            self.state.transfers.remove(&to);
+        }
+    }
+
+    fn send_part(&mut self, to: Id) {
+        let Transfer { snapshot, number } = &self.state.transfers[&to];
+        // A late request may be about an earlier snapshot, which had more parts.
+        let part = snapshot.part(*number).or_else(|| snapshot.part(0)).expect("a snapshot has a part");
+        self.send(to, Body::Part(Box::new(part)));
+    }
+
+    pub(super) fn on_needs_part(&mut self, from: Id, number: u64) {
+        if let Some(transfer) = self.state.transfers.get_mut(&from).filter(|transfer| transfer.number != number) {
+            transfer.number = number;
+            self.send_part(from);
+        }
+    }
+
+    pub(super) fn on_part(&mut self, from: Id, part: Part<PieceOf<M>>) {
+        if part.header.last.index <= self.state.acceptor.reached() {
+            return;
+        }
+        self.await_leader();
+        match self.state.arrival.take(part) {
+            Arrived::Needs(number) => self.send(from, Body::NeedsPart(number)),
+            Arrived::Whole(snapshot) => {
+                self.install(snapshot);
+                match self.state.role {
+                    Role::Follower => self.send(from, Body::Accepted(self.state.decided())),
+                    _ => self.recover(),
+                }
+            }
+        }
+    }
+
+    fn install(&mut self, snapshot: SnapshotOf<M>) {
+        self.state.acceptor.durable.log.begin_after(snapshot.header.last);
+        self.state.acceptor.durable.snapshot = Some(Arc::new(snapshot));
+        self.load_snapshot();
+        self.save();
+        let own = self.state.applied.last(self.id).filter(|turn| *turn == self.turn(turn.serial));
+        while let Some(covered) = own.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {
+            self.out.indicate(self.id, Indication::Covered { number: covered.number });
+        }
+        self.answer_reads();
+    }
+}

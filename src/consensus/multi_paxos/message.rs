@@ -1,0 +1,62 @@
+//! The messages between servers.
+
+use super::votes::Votes;
+use crate::consensus::raft::snapshot::Part;
+use crate::consensus::raft::{Operation, Payload, Run, Turn};
+use serde::{Deserialize, Serialize};
+
+/// A message with commands `C` or parts of snapshots `P`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Message<C, P> {
+    /// The ballot that the sender has promised.
+    pub ballot: u64,
+    /// The content.
+    pub body: Body<C, P>,
+}
+
+/// The content of a message.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Body<C, P> {
+    /// Phase 1, from a candidate: asks for a promise for all slots.
+    Prepare,
+    /// The promise, with the ballots of the sender's votes.
+    Promise(Votes),
+    /// From a candidate: asks for the values of some of those votes.
+    Fetch {
+        /// The slot before the first.
+        after: u64,
+        /// The last slot.
+        last: u64,
+    },
+    /// The values of the slots after this one, as many as fit.
+    Fetched(u64, Run<Payload<C>>),
+    /// Phase 2, from the leader: asks for votes. Without entries it is a heartbeat.
+    Accept {
+        /// The slot before the first entry.
+        after: u64,
+        /// The values.
+        entries: Run<Payload<C>>,
+        /// The slots up to this one are decided.
+        decided: u64,
+    },
+    /// The sender has voted up to this slot.
+    Accepted(u64),
+    /// The same, and it lacks the slots between that and what it was sent.
+    Gap(u64),
+    /// To a leader or a candidate: there is a higher ballot.
+    Preempted,
+    /// A part of a snapshot, in place of slots that the sender has forgotten.
+    Part(Box<Part<P>>),
+    /// Asks for the part with this number.
+    NeedsPart(u64),
+    /// To the leader: proposals of the sender, from this one on.
+    Propose(Turn, Vec<Operation<C>>),
+    /// To the leader: asks how far the sender's reads up to this one must wait.
+    Read(Turn),
+    /// The answer: until this slot is applied.
+    MayRead(Turn, u64),
+    /// From the leader, in a round with this number: asks whether its ballot is still the highest.
+    Confirm(u64),
+    /// The answer: it is.
+    Confirmed(u64),
+}

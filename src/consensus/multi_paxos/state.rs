@@ -1,0 +1,111 @@
+//! The state of a server.
+
+use super::acceptor::Acceptor;
+use super::votes::Votes;
+use crate::consensus::raft::snapshot::{Arrival, Transfer};
+use crate::consensus::raft::{
+    Clients, Configuration, Operation, PieceOf, Proposals, Reads, Rounds, Sessions, StateMachine,
+};
+use crate::quorum::ProcessSet;
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+
+/// The state of a server that replicates the machine `M`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<M: StateMachine> {
+    /// All servers.
+    pub members: Configuration,
+    /// The durable part.
+    pub acceptor: Acceptor<M::Command, PieceOf<M>>,
+    /// The role of the server in the promised ballot.
+    pub role: Role,
+    /// The leader of that ballot, once it is known to lead.
+    pub leader: Option<Id>,
+    /// The machine, which has applied all decided slots.
+    pub machine: M,
+    /// The sessions of clients, after those slots.
+    pub clients: Clients<M::Output>,
+    /// The last applied proposal of each server.
+    pub applied: Sessions,
+    /// The weight of the slots that were applied since the last snapshot.
+    pub uncompacted: u64,
+    /// The proposals of the application that wait.
+    pub proposals: Proposals<Operation<M::Command>>,
+    /// Its reads that wait.
+    pub reads: Reads<M::Command>,
+    /// The snapshots on their way to other servers.
+    pub transfers: BTreeMap<Id, Transfer<PieceOf<M>>>,
+    /// The snapshot on its way to this one.
+    pub arrival: Arrival<PieceOf<M>>,
+}
+
+impl<M: StateMachine> State<M> {
+    pub(super) fn new(acceptor: Acceptor<M::Command, PieceOf<M>>, machine: M, servers: usize) -> Self {
+        let members = Configuration::new(ProcessSet::all(servers)).expect("there are servers");
+        let (leader, clients, applied, uncompacted, proposals, reads, transfers, arrival) = Default::default();
+        State {
+            members,
+            acceptor,
+            role: Role::Follower,
+            leader,
+            machine,
+            clients,
+            applied,
+            uncompacted,
+            proposals,
+            reads,
+            transfers,
+            arrival,
+        }
+    }
+
+    /// Returns the slot up to which all are decided, and applied.
+    pub fn decided(&self) -> u64 {
+        self.acceptor.votes.decided
+    }
+}
+
+/// The role of a server in a ballot.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Role {
+    /// The ballot is another's, or of an earlier incarnation.
+    Follower,
+    /// Phase 1: the server collects the promises of a read quorum.
+    Candidate(BTreeMap<Id, Votes>),
+    /// It has these promises, and takes over their votes.
+    Recovering(BTreeMap<Id, Votes>),
+    /// Phase 2.
+    Leader(Leader),
+}
+
+/// The state of a leader.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Leader {
+    /// The progress of each server, by id, the leader's own included.
+    pub followers: Vec<Follower>,
+    /// The last slot that an earlier ballot may have decided.
+    pub recovered: u64,
+    /// The last proposal of each server in the log.
+    pub sessions: Sessions,
+    /// The rounds that confirm reads.
+    pub rounds: Rounds,
+}
+
+/// The progress of a server, as the leader knows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Follower {
+    /// The server has voted up to this slot.
+    pub voted: u64,
+    /// It was sent the slots up to this one.
+    pub sent: u64,
+}
+
+/// A timer of a server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Timer {
+    /// There was no sign of a leader for too long.
+    Election,
+    /// Messages that may have been lost are repeated.
+    Heartbeat,
+}

@@ -1,0 +1,273 @@
+//! Runs that are too long for a search: servers with all features and all faults, at random, and then in peace.
+
+use super::*;
+use crate::consensus::raft::Refusal;
+use crate::patch::Patch;
+use crate::quorum::ReadWrite;
+use crate::random::Random;
+use crate::step::{Change, Effects, Input, InputOf, react, start};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Keeps all commands, and answers with their number.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+struct Journal(Vec<u64>);
+
+impl StateMachine for Journal {
+    type Command = u64;
+    type Output = usize;
+    type Part = Vec<u64>;
+
+    fn apply(&mut self, command: &u64) -> usize {
+        self.0.push(*command);
+        self.0.len()
+    }
+
+    fn read(&self, _: &u64) -> usize {
+        self.0.len()
+    }
+
+    fn snapshot(&self) -> Vec<Vec<u64>> {
+        self.0.chunks(8).map(<[u64]>::to_vec).collect()
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Vec<u64>>) {
+        self.0 = parts.flatten().copied().collect();
+    }
+}
+
+type Paxos = MultiPaxos<Journal, ReadWrite>;
+
+fn paxos(servers: usize, write: usize) -> Paxos {
+    MultiPaxos::new(ReadWrite::new(servers, servers + 1 - write, write).unwrap(), Journal::default()).batch_weight(2)
+}
+
+struct Cluster {
+    paxos: Paxos,
+    states: BTreeMap<usize, State<Journal>>,
+    /// What each server has saved, as a store has it: made of the changes.
+    stored: Vec<<Paxos as Actor>::Storage>,
+    flying: Vec<(usize, InputOf<Paxos>)>,
+    /// The servers that have set their election timer since this was last emptied.
+    patient: BTreeSet<usize>,
+    /// The longest journal that any server has had.
+    history: Vec<u64>,
+    /// The open requests by number: their server, and the length of the history when they were made.
+    open: BTreeMap<u64, (usize, usize)>,
+    told: Vec<Indication<usize>>,
+}
+
+impl Cluster {
+    fn new(paxos: Paxos) -> Self {
+        let stored = vec![Acceptor::default(); paxos.quorums.processes()];
+        let (states, flying, patient, history, open, told) = Default::default();
+        let mut cluster = Cluster { paxos, states, stored, flying, patient, history, open, told };
+        (0..cluster.stored.len()).for_each(|server| cluster.restart(server));
+        cluster
+    }
+
+    fn restart(&mut self, at: usize) {
+        self.open.retain(|_, (server, _)| *server != at);
+        let (state, effects) =
+            start(&self.paxos, Id::from(at), self.stored.len(), &Some(self.stored[at].clone())).unwrap();
+        assert_eq!(state.decided(), self.stored[at].votes.decided);
+        self.states.insert(at, state);
+        self.carry_out(at, effects);
+    }
+
+    fn step(&mut self, at: usize, input: InputOf<Paxos>) {
+        if let Input::Request(request) = &input {
+            self.open.insert(request.number(), (at, self.history.len()));
+        }
+        let (state, effects) = react(&self.paxos, Id::from(at), self.stored.len(), &self.states[&at], input).unwrap();
+        self.states.extend(state.map(|state| (at, state)));
+        self.carry_out(at, effects);
+    }
+
+    fn carry_out(&mut self, at: usize, effects: Effects<Paxos>) {
+        let (State { acceptor, machine: Journal(journal), .. }, stored) = (&self.states[&at], &mut self.stored[at]);
+        if let Some(saved) = effects.saved {
+            let (change, mut following) = (saved.change_since(stored).unwrap(), stored.clone());
+            assert_eq!(saved.has_pieces_of(stored), change.0.snapshot.is_none());
+            following.follow(&saved, change.clone());
+            stored.apply(change);
+            assert!(*stored == saved && following == saved);
+        }
+        let mut with_decisions = stored.clone();
+        with_decisions.votes.decide(acceptor.votes.decided);
+        assert!(with_decisions == *acceptor, "nothing but decisions is unsaved");
+        for command in journal.iter().skip(self.history.len()) {
+            assert!(!self.history.contains(command), "{command} is applied twice");
+            self.history.push(*command);
+        }
+        assert!(self.history.starts_with(journal), "{journal:?} differs from {:?}", self.history);
+        for answer in &effects.indications {
+            let (_, known) = self.open.remove(&answer.number()).expect("each request is answered once");
+            match answer {
+                Indication::Applied { number, output, .. } => assert_eq!(self.history[output - 1], *number),
+                Indication::Covered { number } => assert!(self.history.contains(number)),
+                Indication::Answered { output, .. } => assert!(*output >= known, "a read is out of date"),
+                _ => {}
+            }
+        }
+        self.told.extend(effects.indications);
+        self.patient.extend(
+            effects.changes.iter().any(|change| matches!(change, Change::SetTimer(Timer::Election, _))).then_some(at),
+        );
+        let from = Id::from(at);
+        self.flying
+            .extend(effects.sent.into_iter().map(|(to, message)| (usize::from(to), Input::Wire { from, message })));
+    }
+
+    /// Takes a step, and delivers all messages but those to the `absent`. Returns their number.
+    fn settle(&mut self, at: usize, input: InputOf<Paxos>, absent: &[usize]) -> usize {
+        self.step(at, input);
+        let mut messages = 0;
+        while !self.flying.is_empty() {
+            let (to, message) = self.flying.remove(0);
+            messages += 1;
+            assert!(messages < 10_000, "the messages do not end");
+            if !absent.contains(&to) {
+                self.step(to, message);
+            }
+        }
+        messages
+    }
+}
+
+fn propose(number: u64) -> InputOf<Paxos> {
+    Input::Request(Request::Propose { number, command: number })
+}
+
+fn read(number: u64) -> InputOf<Paxos> {
+    Input::Request(Request::Read { number, query: 0 })
+}
+
+const ELECTION: InputOf<Paxos> = Input::Timeout(Timer::Election);
+const HEARTBEAT: InputOf<Paxos> = Input::Timeout(Timer::Heartbeat);
+
+#[test]
+fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
+    let (mut applied, mut covered) = (0, 0);
+    for seed in 0..300 {
+        let mut random = Random::new(seed);
+        let (servers, write) = [(3, 2), (3, 2), (5, 3), (5, 2), (3, 3), (2, 1)][seed as usize % 6];
+        let compaction =
+            Compaction { after: 2 << random.below(5), keep: random.below(2) as u64, ahead: random.below(2) as u64 };
+        let (mut cluster, mut cut) = (Cluster::new(paxos(servers, write).window(6).snapshots(compaction)), 0);
+        for number in 0..1_500 {
+            let at = random.below(servers);
+            match random.below(200) {
+                0 => cut = random.below(servers + 1),
+                1..3 => cluster.restart(at),
+                3..7 => cluster.step(at, ELECTION),
+                7..22 => cluster.step(at, HEARTBEAT),
+                22..40 => cluster.step(at, propose(number)),
+                40..48 => cluster.step(at, read(number)),
+                fate if !cluster.flying.is_empty() => {
+                    let (to, message) = cluster.flying.swap_remove(random.below(cluster.flying.len()));
+                    cluster.flying.extend((fate < 60).then(|| (to, message.clone())));
+                    if fate < 190 && to != cut {
+                        cluster.step(to, message);
+                    }
+                }
+                _ => {}
+            }
+        }
+        applied += cluster.history.len();
+        covered += cluster.told.iter().filter(|answer| matches!(answer, Indication::Covered { .. })).count();
+        for at in (0..servers).cycle().take(8 * servers) {
+            let is_leaderless = cluster.states.values().all(|state| state.role == Role::Follower);
+            cluster.settle(at, if is_leaderless { ELECTION } else { HEARTBEAT }, &[]);
+        }
+        assert!(cluster.open.is_empty(), "seed {seed}: {:?} are not answered", cluster.open);
+        assert!(
+            cluster.states.values().all(|state| state.machine.0 == cluster.history && state.transfers.is_empty()),
+            "seed {seed}"
+        );
+    }
+    assert!(
+        applied > 2_000 && covered > 100,
+        "too little has happened: {applied} applied, {covered} covered by snapshots"
+    );
+}
+
+#[test]
+fn requests_are_answered_without_a_heartbeat_at_the_stated_cost() {
+    let mut cluster = Cluster::new(paxos(3, 2));
+    assert_eq!(cluster.settle(0, ELECTION, &[]), 8);
+    assert_eq!([propose(1), read(2)].map(|request| cluster.settle(0, request, &[])), [4, 4]);
+    // At a follower: the way to the leader, a heartbeat with the decision and its answer, and for a read the leave.
+    assert_eq!([read(3), propose(4)].map(|request| cluster.settle(1, request, &[])), [8, 7]);
+    // The second of two reads gets the next round.
+    cluster.step(0, read(5));
+    assert_eq!(cluster.settle(0, read(6), &[]), 8);
+    assert!(cluster.open.is_empty());
+}
+
+#[test]
+fn a_server_with_an_empty_log_takes_the_lead_and_nobody_loses_patience_meanwhile() {
+    let mut cluster = Cluster::new(paxos(3, 2).snapshots(Compaction { after: 20, keep: 0, ahead: 0 }));
+    cluster.settle(0, ELECTION, &[2]);
+    (1..=25).for_each(|number| _ = cluster.settle(0, propose(number), &[2]));
+    cluster.step(2, read(26));
+    cluster.step(2, ELECTION);
+    let mut fetched = 0;
+    while let Some((to, input)) = cluster.flying.pop() {
+        let Input::Wire { message: Message { body, .. }, .. } = &input else { continue };
+        let is_fetched = matches!(body, Body::Part(_) | Body::Fetched(..));
+        let is_sign = is_fetched || matches!(body, Body::Accept { .. });
+        if to != 0 {
+            cluster.patient.clear();
+            cluster.step(to, input);
+            fetched += usize::from(is_fetched);
+            assert!(!is_sign || cluster.patient.contains(&to));
+        }
+    }
+    // Three parts, four decided slots in two messages, and the last vote.
+    assert_eq!((fetched, cluster.told.last()), (6, Some(&Indication::Answered { number: 26, output: 25 })));
+}
+
+#[test]
+fn an_acceptor_serves_a_candidate_until_it_leads() {
+    let mut cluster = Cluster::new(paxos(3, 2));
+    cluster.settle(0, ELECTION, &[2]);
+    (1..=3).for_each(|number| _ = cluster.settle(0, propose(number), &[2]));
+    let mut answer = |body| {
+        cluster.patient.clear();
+        cluster.step(1, Input::Wire { from: Id::from(2), message: Message { ballot: 5, body } });
+        let Some((_, Input::Wire { message, .. })) = cluster.flying.pop() else { return None };
+        Some((message.body, cluster.patient.contains(&1)))
+    };
+    let fetch = || Body::Fetch { after: 1, last: 2 };
+    for _ in 0..2 {
+        assert!(matches!(answer(Body::Prepare), Some((Body::Promise(_), true))), "it waits anew each time");
+    }
+    // For the slot after the last, another acceptor may have a higher vote.
+    assert!(matches!(answer(fetch()), Some((Body::Fetched(1, entries), _)) if entries.len() == 1));
+    answer(Body::Accept { after: 0, entries: Default::default(), decided: 0 });
+    assert_eq!(answer(fetch()), None);
+}
+
+#[test]
+fn a_session_applies_once_across_a_snapshot_and_a_restart() {
+    let mut cluster = Cluster::new(paxos(1, 1).snapshots(Compaction { after: 1, keep: 0, ahead: 0 }));
+    cluster.step(0, Input::Request(Request::Open { number: 1 }));
+    for _ in 0..2 {
+        cluster.step(0, ELECTION);
+        cluster.step(0, Input::Request(Request::ProposeOnce { number: 2, session: 1, serial: 1, command: 2 }));
+        assert_eq!(cluster.told.pop(), Some(Indication::Applied { number: 2, index: 2, output: 1 }));
+        cluster.restart(0);
+    }
+}
+
+#[test]
+fn requests_beyond_the_window_and_transfers_are_refused() {
+    let mut cluster = Cluster::new(paxos(3, 2).window(1));
+    let all = Input::Request(Request::ProposeAll { number: 2, commands: vec![2] });
+    for request in [propose(1), all, read(3), read(4), Input::Request(Request::Transfer { number: 5, to: Id::from(1) })]
+    {
+        cluster.step(0, request);
+    }
+    let refused = [(2, Refusal::Full), (4, Refusal::Full), (5, Refusal::Unsupported)];
+    assert_eq!(cluster.told, refused.map(|(number, reason)| Indication::Refused { number, reason }));
+}
