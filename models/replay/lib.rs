@@ -10,7 +10,7 @@
 //! | `raft` | `Raft::new` with all processes as voters, for any state machine | all requests but for single commands and other voters; `check_quorum` |
 //! | `abd` | `many_writers` over majorities, `Stubborn` or not | a request before the answer to the last |
 //! | `two_phase` | | a coordinator with a vote; second votes; votes on what nobody commits |
-//! | `raft_key_value`, `key_value` | as `synod serve` runs them | they are judged by the actor alone |
+//! | `raft_key_value`, `paxos_key_value`, `key_value` | as `synod serve` runs them | they are judged by the actor alone |
 //!
 //! Timers may last as long as they like. A record with what a spec does not know is not judged by it, and [`Verdict`] says why.
 //!
@@ -39,7 +39,7 @@ pub use retold::Ordinal;
 pub use specification::{Held, Unheld};
 
 use synod::quorum::Majority;
-use synod::service::key_value::{keyspace_server, replica};
+use synod::service::key_value::{keyspace_server, paxos_server, replica};
 
 /// Every algorithm whose records can be judged, in the order of the library's own table; then the services.
 pub fn judges() -> Vec<Box<dyn Judge>> {
@@ -50,6 +50,7 @@ pub fn judges() -> Vec<Box<dyn Judge>> {
     judges.push(Box::new(abd::judge()));
     judges.push(Box::new(two_phase::judge()));
     judges.push(Box::new(Actor::new("raft_key_value", keyspace_server).by_changes().with_newcomers()));
+    judges.push(Box::new(Actor::new("paxos_key_value", paxos_server).by_changes()));
     judges.push(Box::new(Actor::new("key_value", |n| replica(Majority::new(n))).by_changes()));
     judges
 }

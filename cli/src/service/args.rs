@@ -152,7 +152,7 @@ The configuration, of which each node has its own with another id:
 
   [application]
   http = \"10.0.0.1:8000\"
-  engine = \"raft\"                   # or \"abd\", which has no leader and cannot compare and set
+  engine = \"raft\"                   # or \"paxos\"; or \"abd\", which cannot compare and set
   timeout = 5.0                     # seconds until a client is told that nobody answers
   connections = 768                 # of clients; while all are in use, others get 503
   patience = 30.0                   # seconds that a client may take for headers, a body, an answer

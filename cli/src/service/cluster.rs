@@ -2,7 +2,7 @@
 
 use super::args::Cluster;
 use super::config::Settings;
-use super::keeper::{Engine, Keeper, Log, Registers};
+use super::keeper::{Engine, Keeper, PaxosLog, RaftLog, Registers};
 use super::member::{Member, Store, unopened};
 use super::members::{Changes, Members};
 use super::{block_on, end, log, refusal};
@@ -34,7 +34,8 @@ pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let data = data.ok_or_else(|| Refusal("there is no folder for the data".to_string()))?;
     let is_new = is_new(data, nodes)?;
     match args.engine {
-        Engine::Raft => block_on(serve::<Log>(args, data, is_new, out)),
+        Engine::Raft => block_on(serve::<RaftLog>(args, data, is_new, out)),
+        Engine::Paxos => block_on(serve::<PaxosLog>(args, data, is_new, out)),
         Engine::Abd => block_on(serve::<Registers>(args, data, is_new, out)),
     }
 }

@@ -3,7 +3,7 @@
 use super::args::Init;
 use super::ask::{self, Roll};
 use super::config::Settings;
-use super::keeper::{Engine, Keeper, Log, Registers};
+use super::keeper::{Engine, Keeper, PaxosLog, RaftLog, Registers};
 use super::member::{Store, is_known};
 use super::members::{Changes, Members, present};
 use super::{block_on, end, refusal};
@@ -23,7 +23,8 @@ pub fn run(args: &Init, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         None => block_on(found(&settings)),
     };
     match settings.engine {
-        Engine::Raft => create::<Log>(&settings, None, members)?,
+        Engine::Raft => create::<RaftLog>(&settings, None, members)?,
+        Engine::Paxos => create::<PaxosLog>(&settings, None, members)?,
         Engine::Abd => create::<Registers>(&settings, None, members)?,
     }
     let (owner, data, config) = (settings.owner(), settings.data.display(), args.config.display());

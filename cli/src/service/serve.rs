@@ -2,7 +2,7 @@
 
 use super::args::Serve;
 use super::config::Settings;
-use super::keeper::{Engine, Keeper, Log, Registers};
+use super::keeper::{Engine, Keeper, PaxosLog, RaftLog, Registers};
 use super::member::{Member, Store, is_known, unopened};
 use super::members::Members;
 use super::{block_on, end, log, machine, refusal};
@@ -16,7 +16,8 @@ use tokio::net::TcpListener;
 pub fn run(args: &Serve, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let settings = Settings::load(&args.config)?;
     match settings.engine {
-        Engine::Raft => serve::<Log>(args, settings, out),
+        Engine::Raft => serve::<RaftLog>(args, settings, out),
+        Engine::Paxos => serve::<PaxosLog>(args, settings, out),
         Engine::Abd => serve::<Registers>(args, settings, out),
     }
 }

@@ -17,6 +17,7 @@ const TIMEOUT: f64 = 0.2;
 #[test]
 fn what_clients_see_of_servers_that_are_cut_off_can_be_explained() {
     cut_off(Engine::Raft);
+    cut_off(Engine::Paxos);
 }
 
 #[test]

@@ -33,6 +33,7 @@ fn write_until(address: SocketAddr, wanted: u16, written: &mut Vec<usize>) -> An
 #[test]
 fn a_server_without_room_says_so_loses_nothing_and_goes_on_when_there_is_room() {
     fill_and_make_room(Engine::Raft);
+    fill_and_make_room(Engine::Paxos);
 }
 
 #[test]

@@ -15,8 +15,8 @@ use synod::random::Random;
 
 const NODES: usize = 3;
 
-/// How many kills of both stores together, unless `SYNOD_KILLS` says otherwise.
-const KILLS: usize = 100;
+/// How many kills of all engines together, unless `SYNOD_KILLS` says otherwise.
+const KILLS: usize = 150;
 
 /// One kill of so many is aimed.
 const AIMED: usize = 2;
@@ -31,6 +31,11 @@ fn what_clients_see_of_servers_that_are_killed_can_be_explained() {
 #[test]
 fn what_clients_see_of_replicas_that_are_killed_can_be_explained() {
     kill(Engine::Abd);
+}
+
+#[test]
+fn what_clients_see_of_acceptors_that_are_killed_can_be_explained() {
+    assert!(kill(Engine::Paxos).compared > 0, "no comparison has succeeded");
 }
 
 fn kill(engine: Engine) -> Worked {

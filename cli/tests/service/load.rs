@@ -56,7 +56,7 @@ impl Load {
                 places: places.clone(),
                 connections: locked(places).iter().map(|_| None).collect(),
                 random: Random::new(seed ^ (number + 1)),
-                compares: engine == Engine::Raft,
+                compares: engine != Engine::Abd,
                 seen: vec![None; KEYS],
                 recorder: recorder.clone(),
             };

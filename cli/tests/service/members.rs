@@ -270,7 +270,19 @@ fn registers_have_the_members_that_founded_them() {
 
 #[test]
 fn a_backup_begins_a_new_cluster_with_a_name_of_its_own() {
-    let mut nodes = Nodes::start(Engine::Raft, 3);
+    back_up_and_restore(Engine::Raft);
+    back_up_and_restore(Engine::Paxos);
+}
+
+#[test]
+fn paxos_has_the_members_that_founded_it() {
+    let mut nodes = Nodes::start(Engine::Paxos, 1);
+    let said = refused(members(nodes.addresses()[0]).args(["add", "127.0.0.1:1"]));
+    assert!(said.contains("restore a backup into a new cluster"), "{said}");
+}
+
+fn back_up_and_restore(engine: Engine) {
+    let mut nodes = Nodes::start(engine, 3);
     let addresses = nodes.addresses();
     let (large, folder) = ("x".repeat(700_000), tempfile::tempdir().expect("a folder"));
     for (key, value) in [("milk", "2 pints"), ("large", &large), ("larger", &large)] {

@@ -90,17 +90,19 @@ impl Drop for Running {
 pub enum Engine {
     Raft,
     Abd,
+    Paxos,
 }
 
 impl Engine {
-    /// Both, for what is the same with both.
-    pub const ALL: [Engine; 2] = [Engine::Raft, Engine::Abd];
+    /// All, for what is the same with each.
+    pub const ALL: [Engine; 3] = [Engine::Raft, Engine::Abd, Engine::Paxos];
 
     /// Its name in configurations and on command lines.
     pub fn name(self) -> &'static str {
         match self {
             Engine::Raft => "raft",
             Engine::Abd => "abd",
+            Engine::Paxos => "paxos",
         }
     }
 }

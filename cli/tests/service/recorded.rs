@@ -32,6 +32,7 @@ fn use_all(addresses: &[SocketAddr]) {
 #[test]
 fn records_of_servers_are_run_again_and_a_line_that_was_altered_is_found() {
     record_and_alter(Engine::Raft, "raft_key_value");
+    record_and_alter(Engine::Paxos, "paxos_key_value");
 }
 
 #[test]

@@ -79,7 +79,7 @@ fn a_configuration_that_is_wrong_is_refused_with_the_key() {
         (good.replace("data = \"data\"\n", ""), "data"),
         (good.replace("http = \"127.0.0.1:0\"\n", ""), "http"),
         (format!("{good}timeout = -1.0\n"), "timeout"),
-        (format!("{good}engine = \"paxos\"\n"), "expected `raft` or `abd`"),
+        (format!("{good}engine = \"chain\"\n"), "expected one of `raft`, `abd`, `paxos`"),
         (format!("{good}[transport]\nframe_limit = 1000000\n"), "transport.frame_limit"),
         (format!("{good}connections = 0\n"), "connections"),
         (format!("{good}patience = 0.0\n"), "patience"),

@@ -121,12 +121,16 @@ fn a_node_tells_how_it_is_doing() {
         assert_eq!(status["engine"], engine.name());
         for number in ["term", "leader", "commit", "applied", "compacted"] {
             assert!(status.as_object().is_some_and(|all| all.contains_key(number)), "{number}: {status}");
-            assert_eq!(status[number].is_u64(), engine == Engine::Raft, "{number}: {status}");
+            assert_eq!(status[number].is_u64(), engine != Engine::Abd, "{number}: {status}");
         }
-        if engine == Engine::Raft {
+        if engine != Engine::Abd {
             let role = if status["leader"] == 1 { "leader" } else { "follower" };
             assert_eq!(status["role"], role);
-            assert!(status["applied"].as_u64() >= Some(2), "the write, and the first entry of a leader: {status}");
+            let entries = 1 + u64::from(engine == Engine::Raft);
+            assert!(
+                status["applied"].as_u64() >= Some(entries),
+                "the write, and with Raft the first entry of a leader: {status}"
+            );
         } else {
             assert_eq!(status["role"], "replica");
         }
@@ -146,7 +150,7 @@ fn a_node_tells_how_it_is_doing() {
             metrics.lines().find(|line| line.starts_with("synod_answers_total{") && line.contains("\"200\""));
         let answered = answered.and_then(|line| line.rsplit(' ').next()?.parse::<f64>().ok());
         assert_eq!(answered, Some(1.0), "the write: {metrics}");
-        if engine == Engine::Raft {
+        if engine != Engine::Abd {
             until("it has the write", || {
                 let metrics = client.get("/metrics").expect("an answer").text();
                 metrics.lines().any(|line| line.starts_with("synod_keys{") && line.ends_with("} 1")).then_some(())
@@ -221,8 +225,13 @@ fn nodes_that_all_lost_power_have_what_they_acknowledged() {
 /// that the others have forgotten what it lacks is sent the store.
 #[test]
 fn a_log_of_large_values_is_bounded_and_a_node_that_was_away_catches_up() {
+    catch_up(Engine::Raft);
+    catch_up(Engine::Paxos);
+}
+
+fn catch_up(engine: Engine) {
     const KEYS: usize = 6;
-    let mut nodes = Nodes::start(Engine::Raft, 3);
+    let mut nodes = Nodes::start(engine, 3);
     let addresses = nodes.addresses();
     nodes.kill(2);
     let compacted = |address| {

@@ -26,7 +26,7 @@ pub use bytes::Bytes;
 pub use desk::{Answer, Desk, Operation, Outcome, Ticket, Withdrawn};
 pub use machine::{Command, Condition, Held, KeyValue, Output};
 pub use parts::{PART, Part};
-pub use server::{KeyspaceServer, Server, keyspace_server, server};
+pub use server::{KeyspaceServer, PaxosServer, Server, keyspace_server, paxos_server, server};
 pub use version::Version;
 
 use crate::quorum::Majority;

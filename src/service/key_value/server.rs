@@ -2,8 +2,11 @@
 
 use super::keyspace::Keyspace;
 use super::{KeyValue, PART};
+use crate::consensus::multi_paxos::MultiPaxos;
+use crate::consensus::raft::compaction::Compaction;
 use crate::consensus::raft::{Configuration, Raft};
 use crate::event::processes;
+use crate::quorum::Majority;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -12,6 +15,9 @@ pub type Server = Raft<KeyValue>;
 
 /// The actor that replicates a [`Keyspace`] by consensus. It can open the store of a [`Server`].
 pub type KeyspaceServer = Raft<Keyspace>;
+
+/// The actor that replicates a [`Keyspace`] by Multi-Paxos.
+pub type PaxosServer = MultiPaxos<Keyspace, Majority>;
 
 /// The time that a server waits for a sign of a leader: a leader must survive a sync that takes half a second.
 const ELECTION_TIMEOUT: Range<Duration> = Duration::from_millis(1000)..Duration::from_millis(2000);
@@ -70,6 +76,19 @@ pub fn server(count: usize) -> Server {
 /// The same as for [`server`].
 pub fn keyspace_server(count: usize) -> KeyspaceServer {
     with_settings(count, Keyspace::default())
+}
+
+/// Creates a server as [`keyspace_server`] does, with the same times and bounds, on Multi-Paxos.
+///
+/// # Panics
+///
+/// The same as for [`server`].
+pub fn paxos_server(count: usize) -> PaxosServer {
+    MultiPaxos::new(Majority::new(count), Keyspace::default())
+        .election_timeout(ELECTION_TIMEOUT)
+        .heartbeat_interval(HEARTBEAT_INTERVAL)
+        .batch_weight(MESSAGE)
+        .snapshots(Compaction { after: LOG, keep: KEPT, ahead: KEPT })
 }
 
 fn with_settings<M>(count: usize, machine: M) -> Raft<M> {

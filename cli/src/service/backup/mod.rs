@@ -9,7 +9,7 @@ pub use file::sections;
 use super::args::{Backup, Restore};
 use super::config::Settings;
 use super::init::create;
-use super::keeper::{Engine, Keeper, Log};
+use super::keeper::{Engine, Keeper, PaxosLog, RaftLog};
 use super::members::{Changes, KEY};
 use super::{ask, block_on, end};
 use crate::exit::{Exit, Refusal};
@@ -58,8 +58,8 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let mut bytes = Vec::new();
     File::open(&args.file).and_then(|mut file| file.read_to_end(&mut bytes)).map_err(|error| wrong(&error))?;
     let Copy { cluster, store } = file::read(&bytes).map_err(|error| wrong(&error))?;
-    if settings.engine != Engine::Raft {
-        return Err(Refusal(format!("{}: only the engine raft takes a backup", args.config.display())));
+    if settings.engine == Engine::Abd {
+        return Err(Refusal(format!("{}: only the engines raft and paxos take a backup", args.config.display())));
     }
     if cluster == settings.node.cluster {
         return Err(Refusal(format!(
@@ -68,7 +68,12 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         )));
     }
     let (keys, founders) = (keys(&store), settings.node.addresses.len());
-    create::<Log>(&settings, Some(&beginning(store, founders)), || Ok((founders, Changes::default())))?;
+    let (beginning, members) = (beginning(store, founders), || Ok((founders, Changes::default())));
+    if settings.engine == Engine::Paxos {
+        create::<PaxosLog>(&settings, Some(&beginning.into()), members)?;
+    } else {
+        create::<RaftLog>(&settings, Some(&beginning), members)?;
+    }
     let (owner, data, config) = (settings.owner(), settings.data.display(), args.config.display());
     out.line(format_args!("the store of {owner}, with {keys} keys, is in {data}; synod serve --config {config}"));
     Ok(Exit::Fine)
@@ -78,7 +83,7 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 fn beginning(
     mut store: KeyValue,
     founders: usize,
-) -> <<Log as Keeper>::Actor as synod::stateright::actor::Actor>::Storage {
+) -> <<RaftLog as Keeper>::Actor as synod::stateright::actor::Actor>::Storage {
     // The members of the old cluster are not those of the new one.
     store.apply(&Command::Delete { key: KEY.into(), condition: Condition::Always });
     let configuration = Configuration::new(processes(founders).collect()).expect("a configuration names its own node");

@@ -2,12 +2,13 @@
 
 mod abd;
 mod clock;
+mod log;
+mod paxos;
 mod quorum;
 mod raft;
 mod readers;
 
 pub use abd::Registers;
-pub use raft::Log;
 
 use super::members::{Change, Members};
 use serde::{Deserialize, Serialize};
@@ -21,10 +22,16 @@ use synod::quorum::ProcessSet;
 use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
-use synod::service::key_value::{Bytes, Command};
+use synod::service::key_value::{Bytes, Command, KeyspaceServer, PaxosServer};
 use synod::stateright::actor::Actor;
 use synod::step::MayPrecedeSave;
 use tokio::sync::watch;
+
+/// The keeper of the engine `raft`.
+pub type RaftLog = log::Log<KeyspaceServer>;
+
+/// The keeper of the engine `paxos`.
+pub type PaxosLog = log::Log<PaxosServer>;
 
 /// How many bytes a key has at most.
 pub const KEY_MAX: usize = 1024;
@@ -41,17 +48,20 @@ pub enum Engine {
     Raft,
     /// A register for each key: there is no leader
     Abd,
+    /// Multi-Paxos replicates a log: as raft, but the members stay
+    Paxos,
 }
 
 impl Engine {
     /// All there are.
-    pub const ALL: [Engine; 2] = [Engine::Raft, Engine::Abd];
+    pub const ALL: [Engine; 3] = [Engine::Raft, Engine::Abd, Engine::Paxos];
 
     /// What its stores and records are called.
     pub fn algorithm(self) -> &'static str {
         match self {
             Engine::Raft => "raft_key_value",
             Engine::Abd => "key_value",
+            Engine::Paxos => "paxos_key_value",
         }
     }
 }
@@ -61,6 +71,7 @@ impl Display for Engine {
         f.write_str(match self {
             Engine::Raft => "raft",
             Engine::Abd => "abd",
+            Engine::Paxos => "paxos",
         })
     }
 }
