@@ -1,7 +1,7 @@
-//! Commits per second of Raft beside omnipaxos, raft-rs and openraft; see [`synod_peers`] for what is measured. Every 1,000th
+//! Commits per second of Raft and Multi-Paxos beside omnipaxos, raft-rs and openraft; see [`synod_peers`] for what is measured. Every 1,000th
 //! round the three logs are compared.
 //!
-//! The sides take turns, and the median of five is printed, with the ratio of synod's to each.
+//! The sides take turns, and the median of five is printed, with its ratio to that of omnipaxos.
 
 use std::time::{Duration, Instant};
 use synod_peers::{BATCHES, Cluster, median, omnipaxos, openraft, raft_rs, synod};
@@ -14,26 +14,27 @@ const LOOK: usize = 16;
 const COMPARED: usize = 1000;
 const RUNS: usize = 5;
 
-/// What measures each of the others, by name.
-const OTHERS: [(&str, fn(usize) -> f64); 3] = [
+/// What measures each side, by name. The first is the one with which all are compared.
+const SIDES: [(&str, fn(usize) -> f64); 5] = [
     ("omnipaxos", rate::<omnipaxos::Servers>),
+    ("synod raft", rate::<synod::RaftServers>),
+    ("multi_paxos", rate::<synod::PaxosServers>),
     ("raft-rs", rate::<raft_rs::Servers>),
     ("openraft", rate::<openraft::Servers>),
 ];
 
 fn main() {
-    print!("{:<8}{:>14}", "batch", "synod/s");
-    OTHERS.iter().for_each(|(name, _)| print!("{:>14}{:>9}", format!("{name}/s"), "ratio"));
+    print!("{:<8}", "batch");
+    SIDES.iter().for_each(|(name, _)| print!("{:>15}{:>7}", format!("{name}/s"), "ratio"));
     println!();
     for batch in BATCHES {
-        let (mut ours, mut theirs) = (Vec::new(), OTHERS.map(|_| Vec::new()));
+        let mut rates = SIDES.map(|_| Vec::new());
         for _ in 0..RUNS {
-            ours.push(rate::<synod::Servers>(batch));
-            OTHERS.iter().zip(&mut theirs).for_each(|((_, rate), rates)| rates.push(rate(batch)));
+            SIDES.iter().zip(&mut rates).for_each(|((_, rate), rates)| rates.push(rate(batch)));
         }
-        let ours = median(ours);
-        print!("{batch:<8}{ours:>14.0}");
-        theirs.map(median).iter().for_each(|theirs| print!("{theirs:>14.0}{:>8.2}x", ours / theirs));
+        let rates = rates.map(median);
+        print!("{batch:<8}");
+        rates.iter().for_each(|rate| print!("{rate:>15.0}{:>7.2}", rate / rates[0]));
         println!();
     }
 }

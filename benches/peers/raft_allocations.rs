@@ -10,7 +10,7 @@ const ROUNDS: u64 = 100;
 fn main() {
     println!("{:<8}{:>12}{:>12}{:>12}{:>12}", "batch", "synod", "omnipaxos", "raft-rs", "openraft");
     for batch in BATCHES {
-        let synod = allocations::<synod::Servers>(batch);
+        let synod = allocations::<synod::RaftServers>(batch);
         let omnipaxos = allocations::<omnipaxos::Servers>(batch);
         let raft_rs = allocations::<raft_rs::Servers>(batch);
         let openraft = allocations::<openraft::Servers>(batch);

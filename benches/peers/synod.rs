@@ -1,4 +1,4 @@
-//! Raft of this library, each server in a [`Core`]. Effects are taken in the order that its contract asks for: what a step saves
+//! Raft and Multi-Paxos of this library, each server in a [`Core`]. Effects are taken in the order that its contract asks for: what a step saves
 //! replaces what was stored, then its messages leave.
 //!
 //! Entries are never changed, so that logs and messages share them. Here the three servers do too, as they are in one
@@ -7,18 +7,19 @@
 use super::{Cluster, LEADER, SERVERS, command};
 use std::collections::VecDeque;
 use std::ops::Range;
+use synod::consensus::multi_paxos::{self, MultiPaxos};
 use synod::consensus::raft::{
-    Configuration, DurableOf, Entry, Indication, MessageOf, Operation, Payload, Proposal, Raft, Request, StateMachine,
-    Timer,
+    Configuration, DurableOf, Entry, Indication, Operation, Payload, Proposal, Raft, Request, StateMachine, Timer,
 };
-use synod::quorum::ProcessSet;
+use synod::event::Module;
+use synod::quorum::{Majority, ProcessSet};
 use synod::runtime::Core;
 use synod::stateright::actor::Id;
 use synod::step::{Effects, Input, InputOf};
 
 /// A state machine that only counts, for a library whose log is all that the other side has.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Count(u64);
+pub struct Count(u64);
 
 impl StateMachine for Count {
     type Command = [u8; 16];
@@ -38,19 +39,67 @@ impl StateMachine for Count {
     }
 }
 
+/// An algorithm of this library that replicates a [`Count`].
+pub trait Consensus: Module<Request = Request<[u8; 16]>, Indication = Indication<()>, Storage: Default> {
+    /// The timer that makes a server a candidate.
+    const ELECTION: Self::Timer;
+    /// The index of the first command.
+    const FIRST: u64;
+
+    /// A server. What is proposed while a message is on the way travels with the next.
+    fn server() -> Self;
+    /// The part of what is stored that has the log.
+    fn durable(stored: &Self::Storage) -> &DurableOf<Count>;
+}
+
+impl Consensus for Raft<Count> {
+    const ELECTION: Timer = Timer::Election;
+    /// The leader begins its term with an entry of its own.
+    const FIRST: u64 = 2;
+
+    fn server() -> Self {
+        let configuration = Configuration::new(ProcessSet::all(SERVERS)).expect("there are voters");
+        Raft::new(configuration, Count::default()).flight(1).batch(1 << 13).window(1 << 13)
+    }
+
+    fn durable(stored: &Self::Storage) -> &DurableOf<Count> {
+        stored
+    }
+}
+
+impl Consensus for MultiPaxos<Count, Majority> {
+    const ELECTION: multi_paxos::Timer = multi_paxos::Timer::Election;
+    const FIRST: u64 = 1;
+
+    fn server() -> Self {
+        MultiPaxos::new(Majority::new(SERVERS), Count::default()).batch_weight(1 << 13).window(1 << 13)
+    }
+
+    fn durable(stored: &Self::Storage) -> &DurableOf<Count> {
+        &stored.durable
+    }
+}
+
+/// Three servers of Raft.
+pub type RaftServers = Servers<Raft<Count>>;
+/// Three servers of Multi-Paxos.
+pub type PaxosServers = Servers<MultiPaxos<Count, Majority>>;
+
 /// Three servers.
-pub struct Servers {
-    servers: Vec<Core<Raft<Count>>>,
-    stored: Vec<DurableOf<Count>>,
-    flying: VecDeque<(usize, usize, MessageOf<Count>)>,
+// rustdoc 1.95 panics when it looks for the auto traits of this type.
+#[doc(hidden)]
+pub struct Servers<A: Consensus> {
+    servers: Vec<Core<A>>,
+    stored: Vec<A::Storage>,
+    flying: VecDeque<(usize, usize, A::Wire)>,
     /// What came of the last step; the next takes its room over.
-    effects: Effects<Raft<Count>>,
+    effects: Effects<A>,
     /// How many proposals the leader's application was told of.
     told: u64,
 }
 
-impl Servers {
-    fn step(&mut self, server: usize, input: InputOf<Raft<Count>>) {
+impl<A: Consensus> Servers<A> {
+    fn step(&mut self, server: usize, input: InputOf<A>) {
         self.servers[server].react_into(input, &mut self.effects).expect("servers keep to the contract");
         self.put_out(server);
     }
@@ -75,26 +124,23 @@ impl Servers {
     }
 }
 
-impl Cluster for Servers {
+impl<A: Consensus> Cluster for Servers<A> {
     fn new() -> Self {
-        let configuration = Configuration::new(ProcessSet::all(SERVERS)).expect("there are voters");
-        // What is proposed while a message is on the way travels with the next.
-        let actor = Raft::new(configuration, Count::default()).flight(1).batch(1 << 13).window(1 << 13);
         let mut cluster = Servers {
             servers: Vec::new(),
-            stored: vec![DurableOf::<Count>::default(); SERVERS],
+            stored: vec![A::Storage::default(); SERVERS],
             flying: VecDeque::new(),
             effects: Effects::none(),
             told: 0,
         };
         for server in 0..SERVERS {
-            let started = Core::start(actor.clone(), Id::from(server), SERVERS, None);
+            let started = Core::start(A::server(), Id::from(server), SERVERS, None);
             let (core, effects) = started.expect("servers keep to the contract");
             cluster.servers.push(core);
             cluster.effects = effects;
             cluster.put_out(server);
         }
-        cluster.step(LEADER, Input::Timeout(Timer::Election));
+        cluster.step(LEADER, Input::Timeout(A::ELECTION));
         cluster.deliver();
         cluster
     }
@@ -113,8 +159,7 @@ impl Cluster for Servers {
 
     fn compare(&self, from: u64) {
         let log = |server: usize| {
-            // The first entry is the one with which the leader began its term.
-            let entries = self.stored[server].log.entries(from + 2..=u64::MAX);
+            let entries = A::durable(&self.stored[server]).log.entries(from + A::FIRST..=u64::MAX);
             entries.filter_map(told).copied().collect::<Vec<_>>()
         };
         let expected: Vec<_> = (from..self.told).map(command).collect();
