@@ -1,5 +1,5 @@
 //! Commits per second of Raft and Multi-Paxos beside omnipaxos, raft-rs and openraft; see [`synod_peers`] for what is measured. Every 1,000th
-//! round the three logs are compared.
+//! round the three logs are compared, off the clock.
 //!
 //! The sides take turns, and the median of five is printed, with its ratio to that of omnipaxos.
 
@@ -42,13 +42,15 @@ fn main() {
 /// Commits per second.
 fn rate<C: Cluster>(batch: usize) -> f64 {
     let mut cluster = C::new();
-    let (mut committed, mut compared, began) = (0, 0, Instant::now());
+    let (mut committed, mut compared, mut began) = (0, 0, Instant::now());
     for round in 1.. {
         cluster.commit(committed..committed + batch as u64);
         committed += batch as u64;
         if round % COMPARED == 0 {
+            // Each side reads its logs back in its own way, which is no part of committing.
+            let paused = Instant::now();
             cluster.compare(compared);
-            compared = committed;
+            (compared, began) = (committed, began + paused.elapsed());
         }
         if round % LOOK == 0 && began.elapsed() >= TIME {
             break;
