@@ -4,7 +4,7 @@ use super::server::Server;
 use super::{Body, Role};
 use crate::consensus::raft::operations::{carry_out, entries_of, fitting, weight_of, weight_of_entry};
 use crate::consensus::raft::{
-    Indication, Operation, Payload, Proposal, Refusal, Request, SESSIONS, StateMachine, Turn,
+    Indication, Operation, Payload, Proposal, Refusal, Request, Run, SESSIONS, Sessions, StateMachine, Turn,
 };
 use crate::event::Emit;
 use crate::quorum::{ProcessSet, Quorums};
@@ -61,33 +61,35 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.ask_to_read();
     }
 
+    /// Gives the leader the waiting proposals, from this number on.
     fn submit_all(&mut self, mut serial: u64) {
+        let (first, proposals) = (self.turn(serial), &self.state.proposals);
+        if let Role::Leader(leader) = &mut self.state.role {
+            let operations = proposals.from(serial).map(|(_, operation)| operation.clone());
+            let entries = admit(&mut leader.sessions, self.id, first, operations);
+            return self.append(entries);
+        }
         while let Some(next) = self.submit(serial) {
             serial = next;
         }
     }
 
-    /// Gives the leader as many waiting proposals as fit into a message, from this number on; returns the number after them.
+    /// Sends the leader as many waiting proposals as fit into a message, from this number on; returns the number after them.
     fn submit(&mut self, serial: u64) -> Option<u64> {
-        let mut waiting = self.state.proposals.from(serial).peekable();
-        let (leader, first) = (self.state.leader?, self.turn(waiting.peek()?.0));
-        let waiting = waiting.map(|(_, operation)| operation);
+        let (leader, waiting) = (self.state.leader?, self.state.proposals.from(serial).map(|(_, operation)| operation));
         let operations: Vec<_> = fitting(self.paxos.batch_weight, waiting, weight_of::<M>).cloned().collect();
-        let next = first.serial + operations.len() as u64;
-        match self.state.role {
-            Role::Leader(_) => self.on_propose(leader, first, operations),
-            _ => self.send(leader, Body::Propose(first, operations)),
+        if operations.is_empty() {
+            return None;
         }
+        let next = serial + operations.len() as u64;
+        self.send(leader, Body::Propose(self.turn(serial), operations));
         Some(next)
     }
 
-    /// Appends those proposals of a server that follow its last one in the log.
-    pub(super) fn on_propose(&mut self, from: Id, first: Turn, mut operations: Vec<Operation<M::Command>>) {
-        let Role::Leader(leader) = &mut self.state.role else { return };
-        let known = leader.sessions.admit_all(from, first, operations.len());
-        if known < operations.len() {
-            let first = Turn { serial: first.serial + known as u64, ..first };
-            self.append(entries_of(TERM, from, first, operations.drain(known..)).collect());
+    pub(super) fn on_propose(&mut self, from: Id, first: Turn, operations: Vec<Operation<M::Command>>) {
+        if let Role::Leader(leader) = &mut self.state.role {
+            let entries = admit(&mut leader.sessions, from, first, operations.into_iter());
+            self.append(entries);
         }
     }
 
@@ -116,4 +118,17 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.compact();
         proposers
     }
+}
+
+/// Returns the entries of those proposals of a server that follow its last one in the log.
+fn admit<C>(
+    sessions: &mut Sessions,
+    server: Id,
+    first: Turn,
+    mut operations: impl ExactSizeIterator<Item = Operation<C>>,
+) -> Run<Payload<C>> {
+    let known = sessions.admit_all(server, first, operations.len());
+    // `skip` would hide the length, and the entries would be copied once more.
+    operations.by_ref().take(known).for_each(drop);
+    entries_of(TERM, server, Turn { serial: first.serial + known as u64, ..first }, operations).collect()
 }

@@ -12,6 +12,9 @@ use stateright::actor::Id;
 impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     /// Gives the next slots these values, as the leader.
     pub(super) fn append(&mut self, entries: Run<Payload<M::Command>>) {
+        if entries.is_empty() {
+            return;
+        }
         let before = self.state.acceptor.reached();
         self.state.acceptor.vote(entries);
         self.save();

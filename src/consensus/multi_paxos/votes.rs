@@ -24,17 +24,20 @@ pub struct Votes {
 
 impl Votes {
     /// Returns the slot up to which all are decided, or voted for in this ballot.
+    #[inline]
     pub fn reached(&self, ballot: u64) -> u64 {
         self.spans.first().filter(|span| span.ballot == ballot).map_or(self.decided, |span| span.last)
     }
 
     /// Votes for all undecided slots up to the last one of the span. The votes for later slots stay.
+    #[inline]
     pub fn vote(&mut self, span: Span) {
         self.spans.retain(|earlier| earlier.last > span.last);
         self.spans.insert(0, span);
     }
 
     /// Notes that the slots up to this one are decided.
+    #[inline]
     pub fn decide(&mut self, decided: u64) {
         self.decided = decided;
         self.spans.retain(|span| span.last > decided);

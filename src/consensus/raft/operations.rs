@@ -33,6 +33,7 @@ pub fn weight_of_entry<M: StateMachine>(entry: &&Entry<Payload<M::Command>>) -> 
 
 /// Carries out the operation of the entry at `index`. Returns the indication to the application, if its request
 /// `waiting` is for that.
+#[inline]
 pub fn carry_out<M: StateMachine>(
     machine: &mut M,
     clients: &mut Clients<M::Output>,
