@@ -18,6 +18,16 @@
 //! | [`replication`] | keep copies of one machine equal |
 //! | [`snapshot`] | record the state of all processes while they go on |
 //!
+//! Some subjects of the field stand inside [`register::abd`] and [`consensus::paxos`]:
+//!
+//! | in the textbooks | here |
+//! | --- | --- |
+//! | the regular register by majority voting | `Abd::regular`; with read repair, `Abd::repairing` |
+//! | the (N,N) atomic register | `Abd::many_writers` |
+//! | quorum configurations | `Abd`, `Paxos` or `MultiPaxos` on any `Quorums` |
+//! | no register survives the crash of half of its processes | smaller quorums lose atomicity, and majorities wait |
+//! | no deterministic consensus always terminates (Fischer, Lynch, Paterson) | two proposers of Paxos overtake one another for ever |
+//!
 //! The page of a family compares the promises of its algorithms; that of an algorithm says what it guarantees, under
 //! which model, at what cost, where it comes from, and what checks it. An algorithm has one name in all places. For
 //! `broadcast::causal`:
