@@ -57,6 +57,7 @@
 //! | [`rename`](mod@rename) | exchanging the names of processes in data |
 //! | [`service`] | the state machines of services: a key-value store |
 //! | [`system`] | a closed system: actors, network, faults, time, applications, properties |
+//! | [`by_hand`] | processes that a test drives step by step |
 //! | [`check`] | the engine that explores a system |
 //! | [`consistency`] | checkers of histories: whether the answers that applications got are consistent |
 //! | `runtime` | the same actors as nodes, in production and in simulation (feature `runtime`) |
@@ -72,6 +73,7 @@ extern crate self as synod;
 pub use stateright;
 
 pub mod broadcast;
+pub mod by_hand;
 pub mod check;
 pub mod commit;
 pub mod consensus;

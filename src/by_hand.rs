@@ -1,0 +1,137 @@
+//! Processes that a test drives by hand: it makes each request, and decides which messages arrive.
+//!
+//! That suits a single run that is longer than any search. Timers fire when the caller says so, whether they are armed or not.
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, eager::Eager};
+//! use synod::by_hand::Cluster;
+//!
+//! let mut cluster = Cluster::new(vec![Eager::new(3); 3]);
+//! cluster.request(0, Broadcast("tea"));
+//! cluster.settle_but(|from, to| (from, to) == (0, 2)); // this link loses everything
+//! assert_eq!(cluster.told[2][0].payload, "tea");
+//! ```
+
+use crate::event::Module;
+use crate::step::{self, Effects, Input, InputOf};
+use stateright::actor::Id;
+use std::collections::VecDeque;
+
+/// One process. Its methods panic when the actor [breaks the contract](step::Misuse).
+pub struct Process<A: Module> {
+    actor: A,
+    id: Id,
+    processes: usize,
+    /// The state.
+    pub state: A::State,
+    /// The value that was saved last.
+    pub storage: Option<A::Storage>,
+}
+
+impl<A: Module> Process<A> {
+    /// Starts one of so many processes. What it sends and indicates at its start is lost.
+    pub fn new(actor: A, id: usize, processes: usize) -> Self {
+        let (state, effects) = step::start(&actor, Id::from(id), processes, &None).expect(CONTRACT);
+        Process { actor, id: Id::from(id), processes, state, storage: effects.saved }
+    }
+
+    /// Takes a step.
+    pub fn step(&mut self, input: InputOf<A>) -> Effects<A> {
+        let (state, effects) = step::react(&self.actor, self.id, self.processes, &self.state, input).expect(CONTRACT);
+        self.take(state, effects)
+    }
+
+    /// Handles a request.
+    pub fn request(&mut self, request: A::Request) -> Effects<A> {
+        self.step(Input::Request(request))
+    }
+
+    /// Handles a message.
+    pub fn receive(&mut self, from: usize, message: A::Wire) -> Effects<A> {
+        self.step(Input::Wire { from: Id::from(from), message })
+    }
+
+    /// Crashes, and recovers.
+    pub fn restart(&mut self) -> Effects<A> {
+        let (state, effects) = step::start(&self.actor, self.id, self.processes, &self.storage).expect(CONTRACT);
+        self.take(Some(state), effects)
+    }
+
+    fn take(&mut self, state: Option<A::State>, effects: Effects<A>) -> Effects<A> {
+        if let Some(state) = state {
+            self.state = state;
+        }
+        self.storage = effects.saved.clone().or(self.storage.take());
+        effects
+    }
+}
+
+const CONTRACT: &str = "the actor keeps to the contract";
+
+/// Processes, and the messages between them.
+pub struct Cluster<A: Module> {
+    /// The processes, by id.
+    pub processes: Vec<Process<A>>,
+    /// The messages in flight, the oldest first: sender, receiver and content.
+    pub in_flight: VecDeque<(usize, usize, A::Wire)>,
+    /// The indications of each process.
+    pub told: Vec<Vec<A::Indication>>,
+}
+
+impl<A: Module> Cluster<A> {
+    /// Starts a process for each actor.
+    pub fn new(actors: Vec<A>) -> Self {
+        let count = actors.len();
+        let mut cluster = Cluster { processes: Vec::new(), in_flight: VecDeque::new(), told: vec![Vec::new(); count] };
+        for (id, actor) in actors.into_iter().enumerate() {
+            cluster.processes.push(Process { storage: None, ..Process::new(actor, id, count) });
+            cluster.restart(id);
+        }
+        cluster
+    }
+
+    /// Lets a process handle a request.
+    pub fn request(&mut self, id: usize, request: A::Request) {
+        self.act(id, |process| process.request(request));
+    }
+
+    /// Fires a timer of a process.
+    pub fn timeout(&mut self, id: usize, timer: A::Timer) {
+        self.act(id, |process| process.step(Input::Timeout(timer)));
+    }
+
+    /// Lets a process crash and recover.
+    pub fn restart(&mut self, id: usize) {
+        self.act(id, Process::restart);
+    }
+
+    /// Delivers the message at this place of [`in_flight`](Self::in_flight), if there is one.
+    pub fn deliver(&mut self, place: usize) {
+        if let Some((from, to, message)) = self.in_flight.remove(place) {
+            self.act(to, |process| process.receive(from, message));
+        }
+    }
+
+    /// Delivers messages in the order of their sending, until none is left. Returns their number.
+    pub fn settle(&mut self) -> usize {
+        self.settle_but(|_, _| false)
+    }
+
+    /// Does the same, but loses messages by their sender and receiver.
+    pub fn settle_but(&mut self, mut is_lost: impl FnMut(usize, usize) -> bool) -> usize {
+        let mut delivered = 0;
+        while let Some((from, to, message)) = self.in_flight.pop_front() {
+            if !is_lost(from, to) {
+                self.act(to, |process| process.receive(from, message));
+                delivered += 1;
+            }
+        }
+        delivered
+    }
+
+    fn act(&mut self, id: usize, step: impl FnOnce(&mut Process<A>) -> Effects<A>) {
+        let effects = step(&mut self.processes[id]);
+        self.in_flight.extend(effects.sent.into_iter().map(|(to, message)| (id, usize::from(to), message)));
+        self.told[id].extend(effects.indications);
+    }
+}
