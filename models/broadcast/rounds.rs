@@ -5,14 +5,13 @@ use crate::Algorithm;
 use crate::conformance::{Conformance, Suite};
 use std::time::Duration;
 use synod::broadcast::eager::Eager;
-use synod::broadcast::fifo::Numbered;
-use synod::broadcast::rounds::{Batch, Rounds};
+use synod::broadcast::rounds::{Batch, Message, Rounds};
 use synod::consensus::arbiter::Arbiter;
 use synod::consensus::impatient::Impatient;
 use synod::consensus::paxos::Paxos;
 use synod::event::Data;
 use synod::quorum::Majority;
-use synod::stack::{Both, Linked, Many, Stack};
+use synod::stack::{Both, Forgetting, Linked, Many, Stack};
 use synod::system::{Faults, Network, System};
 
 /// Total order in rounds in all its places.
@@ -35,6 +34,8 @@ systems! {
     batches: verified(422, three_messages(in_total_order(group(2))));
     /// the same on links that keep the order, where the broadcast below does so too
     fifo: verified(58, three_messages(fifo_order(in_total_order(group(2)))).network(Network::fifo()));
+    /// two processes that say after each round how far they are
+    forgetting: verified(762, forgetting());
     /// two processes on Paxos, both of which broadcast, and wait as long as it takes
     on_paxos: verified(115, senders(in_total_order(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
     /// the broadcast below reorders: expects that a message is decided before an earlier one of its sender
@@ -58,7 +59,7 @@ pub fn suite() -> Suite {
 }
 
 /// The layer on eager broadcast and the consensus `C`.
-pub type On<P, C> = Stack<Rounds<P>, Both<Eager<Numbered<P>>, Many<u64, C>>>;
+pub type On<P, C> = Stack<Rounds<P>, Both<Eager<Message<P>>, Forgetting<u64, C>>>;
 
 /// The process that nodes run.
 pub type OnPaxos<P> = On<P, Stack<Impatient<Batch<P>>, Paxos<Batch<P>, Majority>>>;
@@ -67,7 +68,7 @@ pub type OnPaxos<P> = On<P, Stack<Impatient<Batch<P>>, Paxos<Batch<P>, Majority>
 pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
     let patience = Duration::from_millis(100)..Duration::from_millis(300);
     let consensus = Stack::new(Impatient::new(patience), Paxos::new(Majority::new(processes)));
-    Stack::new(Rounds::new(), Both::new(Eager::new(processes), Many::new(consensus)))
+    Stack::new(Rounds::new(processes), Both::new(Eager::new(processes), Many::new(consensus).forgetting()))
 }
 
 /// One of so many processes, over perfect links.
@@ -82,7 +83,17 @@ pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payl
 }
 
 fn group(n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
-    vec![Stack::new(Rounds::new(), Both::new(Eager::new(n), Many::new(Arbiter::new(n)))); n]
+    on_an_arbiter(Rounds::new(n), n)
+}
+
+fn on_an_arbiter(layer: Rounds<Payload>, n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
+    vec![Stack::new(layer, Both::new(Eager::new(n), Many::new(Arbiter::new(n)).forgetting())); n]
+}
+
+fn forgetting() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
+    senders(in_total_order(on_an_arbiter(Rounds::new(2).period(1), 2)), [0, 1])
+        .finally("every round is forgotten")
+        .processes(|p| p.states().all(|(_, state)| state.below.second.0.awake.is_empty()))
 }
 
 fn senders<A: Broadcasting>(system: System<A, Deliveries>, [one, other]: [usize; 2]) -> System<A, Deliveries> {

@@ -6,14 +6,14 @@ use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
 use std::time::Duration;
-use synod::commit::paxos_commit::{PaxosCommit, Prepare, Seat};
-use synod::commit::{Request, Transaction, Vote};
+use synod::commit::paxos_commit::{Message, PaxosCommit, Seat};
+use synod::commit::{Indication, Request, Transaction, Vote};
 use synod::consensus::arbiter::Arbiter;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
 use synod::link::plain::PlainLinks;
 use synod::quorum::Majority;
-use synod::stack::{Both, Instance, Many, Stack};
+use synod::stack::{Both, Forgetting, Instance, Many, Stack};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
 
 /// Paxos commit in all its places.
@@ -39,7 +39,9 @@ systems! {
     /// on Paxos among three: the only participant stops, or the coordinator, and the other decides
     one_stops: verified(9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])));
     /// on Paxos among two, of which one crashes and recovers, and messages are lost and duplicated
-    recovers: verified(28_322, recovers());
+    recovers: verified(34_822, recovers());
+    /// both apply the decision, and lose patience at any time; messages are duplicated
+    forgetting: verified(189, forgetting());
     /// half of the acceptors stop: expects that the other does not decide
     no_majority: violated(54, "termination", 3, terminating(voting(on_paxos(2), 0, &[1], YES)).firings(1).crash_stop(1));
 }
@@ -49,7 +51,7 @@ pub fn suite() -> Suite {
     Suite::of(spec::held(&[1, 2], impatient(&[1, 2])).taking(41), spec::held(&[0, 1, 2], impatient(&[0, 1, 2])))
 }
 
-type On<C> = Stack<PaxosCommit, Both<PlainLinks<Prepare>, Many<Seat, C>>>;
+type On<C> = Stack<PaxosCommit, Both<PlainLinks<Message>, Forgetting<Seat, C>>>;
 
 const DELAY: Duration = Duration::from_millis(10);
 
@@ -57,7 +59,13 @@ fn group<C: Instance<Request = Propose<Vote>, Indication = Decide<Vote>> + Clone
     n: usize,
     consensus: C,
 ) -> Vec<On<C>> {
-    vec![Stack::new(PaxosCommit::new(5 * DELAY..5 * DELAY), Both::new(PlainLinks::new(), Many::new(consensus))); n]
+    vec![
+        Stack::new(
+            PaxosCommit::new(n, 5 * DELAY..5 * DELAY),
+            Both::new(PlainLinks::new(), Many::new(consensus).forgetting())
+        );
+        n
+    ]
 }
 
 fn on_an_arbiter(n: usize) -> Vec<On<Arbiter<Vote>>> {
@@ -90,9 +98,24 @@ fn recovers() -> System<On<Paxos<Vote, Majority>>, Outcomes> {
         .always("a decision is told again until it is applied")
         .everything(move |view| {
             view.processes.states().all(|(id, state)| {
-                let is_applied = state.layer.records.get(&transaction).is_some_and(|record| record.is_applied);
+                let is_applied = state.layer.log.records.get(&transaction).is_some_and(|record| record.is_applied);
                 let Outcomes { decided, told, .. } = view.history;
                 is_applied || told.contains(&(transaction, id)) == decided.contains_key(&(transaction, id))
             })
+        })
+}
+
+fn forgetting() -> System<On<Arbiter<Vote>>, Outcomes> {
+    let transaction = Transaction { coordinator: Id::from(0), number: 1 };
+    let applying = |first| {
+        Script::in_turn([first, Request::Applied { transaction }], |_, told| matches!(told, Indication::Decided { .. }))
+    };
+    terminating(voting(on_an_arbiter(2), 0, &[1], YES))
+        .replace_script(0, applying(Request::Commit { number: 1, participants: [Id::from(1)].into_iter().collect() }))
+        .replace_script(1, applying(Request::Vote { transaction, vote: Vote::Yes }))
+        .network(Network::unordered().duplication(Limit::Unlimited))
+        .sometimes("all is forgotten")
+        .processes(|p| {
+            p.states().all(|(_, state)| state.layer.log.records.is_empty() && !state.layer.log.over.is_empty())
         })
 }

@@ -10,7 +10,8 @@
 //!
 //! **Cost** of a message: a broadcast, and a consensus, which it shares with all messages that have arrived during the round before.
 //!
-//! **Bounds.** The consensus of each round is kept, with its messages. [`agreed`](super::agreed) can forget, and survives restarts.
+//! **Bounds.** Every so many rounds a process broadcasts how far it is, and the rounds that all have delivered are forgotten. Once a process
+//! has stopped, all later ones are kept. [`agreed`](super::agreed) forgets also then, and survives restarts.
 //!
 //! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It waits for its turn.
 //!
@@ -24,28 +25,42 @@ use crate::consensus::{Decide, Propose};
 use crate::event::Data;
 use crate::in_order::InOrder;
 use crate::received::Received;
-use crate::stack::{Either, Keyed, Layer, Outputs};
+use crate::stack::{Either, Keyed, Layer, Outputs, ToInstances};
+use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
-/// The layer of total order of payloads `P`: `Stack::new(Rounds::new(), Both::new(broadcast, Many::new(consensus)))`.
+/// The layer of total order of payloads `P`: `Stack::new(Rounds::new(n), Both::new(broadcast, Many::new(consensus).forgetting()))`.
 #[derive(Clone, Debug)]
 pub struct Rounds<P> {
+    processes: usize,
+    period: u64,
     payloads: PhantomData<fn() -> P>,
 }
 
 impl<P> Rounds<P> {
-    /// Creates the layer of one process.
-    pub fn new() -> Self {
-        Rounds { payloads: PhantomData }
+    /// Creates the layer of one of so many processes.
+    pub fn new(processes: usize) -> Self {
+        Rounds { processes, period: PERIOD, payloads: PhantomData }
+    }
+
+    /// Sets the number of rounds after which a process says how far it is. With 0 it never does, and nothing is forgotten.
+    pub fn period(self, period: u64) -> Self {
+        Rounds { period, ..self }
     }
 }
 
-impl<P> Default for Rounds<P> {
-    fn default() -> Self {
-        Rounds::new()
-    }
+/// The default of [`Rounds::period`].
+pub const PERIOD: u64 = 64;
+
+/// A payload of the broadcast below.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<P> {
+    /// A payload that is to be ordered.
+    Order(Numbered<P>),
+    /// The sender has delivered the rounds before this one.
+    Reached(u64),
 }
 
 /// The messages of a round, in the order of delivery: by sender, and then by number.
@@ -64,13 +79,15 @@ pub struct State<P> {
     pub rounds: InOrder<Batch<P>>,
     /// Whether the process has proposed in the current round.
     pub has_proposed: bool,
+    /// The round that each process has said it has reached.
+    pub reached: Vec<u64>,
 }
 
 impl<P: Data> Layer for Rounds<P> {
     type Request = Broadcast<P>;
     type Indication = Deliver<P>;
-    type RequestBelow = Either<Broadcast<Numbered<P>>, Keyed<u64, Propose<Batch<P>>>>;
-    type IndicationBelow = Either<Deliver<Numbered<P>>, Keyed<u64, Decide<Batch<P>>>>;
+    type RequestBelow = Either<Broadcast<Message<P>>, ToInstances<u64, Propose<Batch<P>>>>;
+    type IndicationBelow = Either<Deliver<Message<P>>, Keyed<u64, Decide<Batch<P>>>>;
     type State = State<P>;
     type Storage = ();
     type Timer = ();
@@ -78,17 +95,26 @@ impl<P: Data> Layer for Rounds<P> {
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<P> {
         let (unordered, delivered, rounds) = Default::default();
-        State { broadcast: 0, unordered, delivered, rounds, has_proposed: false }
+        State { broadcast: 0, unordered, delivered, rounds, has_proposed: false, reached: vec![0; self.processes] }
     }
 
     fn on_request(&self, _me: Id, state: &mut State<P>, Broadcast(payload): Broadcast<P>, out: &mut Outputs<Self>) {
-        out.request(Either::First(Broadcast(Numbered { sequence: state.broadcast, payload })));
+        out.request(Either::First(Broadcast(Message::Order(Numbered { sequence: state.broadcast, payload }))));
         state.broadcast += 1;
     }
 
     fn on_indication(&self, _me: Id, state: &mut State<P>, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
         match below {
-            Either::First(message) => {
+            Either::First(Deliver { sender, payload: Message::Reached(round) }) => {
+                let reached = &mut state.reached[usize::from(sender)];
+                *reached = round.max(*reached);
+                out.request(Either::Second(ToInstances::Forget(
+                    0,
+                    state.reached.iter().copied().fold(round, u64::min),
+                )));
+            }
+            Either::First(Deliver { sender, payload: Message::Order(payload) }) => {
+                let message = Deliver { sender, payload };
                 // Without this: mutant orders_again.
                 if !state.delivered.entry(message.sender).or_default().contains(message.payload.sequence) {
                     state.unordered.insert(message);
@@ -104,10 +130,13 @@ impl<P: Data> Layer for Rounds<P> {
                 state.delivered.entry(sender).or_default().insert(sequence);
                 out.indicate(Deliver { sender, payload });
             }
+            if state.rounds.next().is_multiple_of(self.period) {
+                out.request(Either::First(Broadcast(Message::Reached(state.rounds.next()))));
+            }
         }
         if !state.has_proposed && !state.unordered.is_empty() {
             state.has_proposed = true;
-            out.request(Either::Second(Keyed::new(state.rounds.next(), Propose(state.unordered.clone()))));
+            out.request(Either::Second(ToInstances::One(state.rounds.next(), Propose(state.unordered.clone()))));
         }
     }
 

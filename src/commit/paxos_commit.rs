@@ -9,10 +9,10 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, which cites Gray and Lamport.
 //!
-//! **Cost** with k participants: k messages, and then k instances of consensus at once. Up to four saves at each participant.
+//! **Cost** with k participants: k messages, and then k instances of consensus at once. Up to five saves at each participant.
 //!
-//! **Bounds.** No transaction is ever forgotten, since a late proposal could decide its votes anew; and each save has all of them. So memory,
-//! and the time of a step, grow with their number.
+//! **Bounds.** A transaction is forgotten when its participants and its coordinator have applied it, and all earlier ones of that coordinator.
+//! That takes a message from each of them, and one to every process. While one of them is down, that coordinator's later transactions are kept.
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with stops, recoveries, losses and time-outs at any
 //! moment; what their applications see against `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed.
@@ -21,31 +21,40 @@
 use crate::commit::two_phase::outcome;
 use crate::commit::{Indication, Request, Transaction, Vote, Voter};
 use crate::consensus::{Decide, Propose};
+use crate::event::processes;
 use crate::link::{Deliver, Send};
 use crate::quorum::ProcessSet;
-use crate::stack::{Either, Keyed, Layer, Outputs};
+use crate::stack::{Either, Keyed, Layer, Outputs, ToInstances};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The layer of atomic commitment, on `Both::new(links, Many::new(consensus))`.
+/// The layer of atomic commitment, on `Both::new(links, Many::new(consensus).forgetting())`.
 #[derive(Clone, Debug)]
 pub struct PaxosCommit {
+    processes: usize,
     patience: Range<Duration>,
 }
 
 impl PaxosCommit {
-    /// Creates a layer that waits so long for the votes of a transaction, and as long again before it repeats its proposals.
-    pub fn new(patience: Range<Duration>) -> Self {
-        PaxosCommit { patience }
+    /// Creates the layer of one of so many processes. It waits so long for the votes of a transaction, and as long again before it repeats a message.
+    pub fn new(processes: usize, patience: Range<Duration>) -> Self {
+        PaxosCommit { processes, patience }
     }
 }
 
-/// The message of a coordinator: these participants are to vote.
+/// A message beside those of consensus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Prepare(pub Transaction, pub ProcessSet);
+pub enum Message {
+    /// From the coordinator: these participants are to vote.
+    Prepare(Transaction, ProcessSet),
+    /// To the coordinator: the sender's application has carried out the decision.
+    Applied(Transaction),
+    /// From the coordinator: nobody needs this transaction any more, or an earlier one.
+    Over(Transaction),
+}
 
 /// The key of a consensus: a transaction, and the participant whose vote is decided.
 pub type Seat = (Transaction, Id);
@@ -59,13 +68,44 @@ pub struct Record {
     pub participants: Option<ProcessSet>,
     /// Whether the application has carried out the decision.
     pub is_applied: bool,
+    /// At the coordinator: the participants that have said the same.
+    pub applied_by: ProcessSet,
+}
+
+impl Record {
+    /// Returns the participants that may still need the transaction, as its coordinator sees it.
+    fn busy(self) -> impl Iterator<Item = Id> {
+        self.participants.unwrap_or_default().iter().filter(move |participant| !self.applied_by.contains(*participant))
+    }
+}
+
+/// The durable state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+pub struct Log {
+    /// The transactions that concern it, and are not forgotten.
+    pub records: BTreeMap<Transaction, Record>,
+    /// The number of the last transaction of each coordinator that is over.
+    pub over: BTreeMap<Id, u64>,
+}
+
+impl Log {
+    fn is_over(&self, transaction: Transaction) -> bool {
+        self.over.get(&transaction.coordinator) >= Some(&transaction.number)
+    }
+
+    /// Returns the transactions that a coordinator is known to have begun, in order.
+    fn begun(&self, coordinator: Id) -> impl Iterator<Item = (&Transaction, &Record)> {
+        self.records.iter().filter(move |(transaction, record)| {
+            transaction.coordinator == coordinator && record.participants.is_some()
+        })
+    }
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
     /// The durable part, always equal to what is saved.
-    pub records: BTreeMap<Transaction, Record>,
+    pub log: Log,
     /// The votes that consensus has decided.
     pub votes: BTreeMap<Seat, Vote>,
 }
@@ -73,34 +113,33 @@ pub struct State {
 impl Layer for PaxosCommit {
     type Request = Request;
     type Indication = Indication;
-    type RequestBelow = Either<Send<Prepare>, Keyed<Seat, Propose<Vote>>>;
-    type IndicationBelow = Either<Deliver<Prepare>, Keyed<Seat, Decide<Vote>>>;
+    type RequestBelow = Either<Send<Message>, ToInstances<Seat, Propose<Vote>>>;
+    type IndicationBelow = Either<Deliver<Message>, Keyed<Seat, Decide<Vote>>>;
     type State = State;
-    type Storage = BTreeMap<Transaction, Record>;
+    type Storage = Log;
     type Timer = Transaction;
     type Random = ();
 
     fn on_start(&self, _me: Id, stored: Option<&Self::Storage>, out: &mut Outputs<Self>) -> State {
-        let records = stored.cloned().unwrap_or_default();
-        for (&transaction, record) in &records {
+        let log = stored.cloned().unwrap_or_default();
+        for (&transaction, record) in &log.records {
             match record.voter {
-                Voter::Decided(_) if record.is_applied => {}
-                Voter::Decided(decision) => out.indicate(Indication::Decided { transaction, decision }),
+                Voter::Decided(decision) if !record.is_applied => {
+                    out.indicate(Indication::Decided { transaction, decision })
+                }
                 _ => out.set_timer(transaction, self.patience.clone()),
             }
         }
-        State { records, votes: BTreeMap::new() }
+        State { log, votes: BTreeMap::new() }
     }
 
     fn on_request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
         match request {
             Request::Commit { number, participants } => {
                 let transaction = Transaction { coordinator: me, number };
-                let mut not_earlier =
-                    state.records.range(transaction..=Transaction { number: u64::MAX, ..transaction });
-                if not_earlier.all(|(_, record)| record.participants.is_none()) {
+                if !state.log.is_over(transaction) && state.log.begun(me).all(|(begun, _)| *begun < transaction) {
                     for to in participants.union([me].into_iter().collect()).iter() {
-                        out.request(Either::First(Send { to, message: Prepare(transaction, participants) }));
+                        send(to, Message::Prepare(transaction, participants), out);
                     }
                 }
             }
@@ -109,15 +148,18 @@ impl Layer for PaxosCommit {
                     propose((transaction, me), vote, out);
                 }
             }),
-            Request::Applied { transaction } => self.update(state, transaction, out, |record, _| {
-                record.is_applied = matches!(record.voter, Voter::Decided(_));
+            Request::Applied { transaction } => self.update(state, transaction, out, |record, out| {
+                if let Voter::Decided(_) = record.voter {
+                    record.is_applied = true;
+                    send(transaction.coordinator, Message::Applied(transaction), out);
+                }
             }),
         }
     }
 
     fn on_indication(&self, me: Id, state: &mut State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
         match below {
-            Either::First(Deliver { message: Prepare(transaction, participants), .. }) => {
+            Either::First(Deliver { message: Message::Prepare(transaction, participants), .. }) => {
                 self.update(state, transaction, out, |record, out| {
                     if record.participants.replace(participants).is_none() && participants.contains(me) {
                         match record.voter.prepare() {
@@ -125,8 +167,20 @@ impl Layer for PaxosCommit {
                             None => out.indicate(Indication::Prepare { transaction }),
                         }
                     }
+                    if record.is_applied {
+                        send(transaction.coordinator, Message::Applied(transaction), out);
+                    }
                 });
             }
+            Either::First(Deliver { from, message: Message::Applied(transaction) }) => {
+                self.update(state, transaction, out, |record, _| _ = record.applied_by.insert(from));
+                let over =
+                    state.log.begun(me).take_while(|(_, record)| record.is_applied && record.busy().next().is_none());
+                if let Some((&last, _)) = over.last() {
+                    processes(self.processes).for_each(|to| send(to, Message::Over(last), out));
+                }
+            }
+            Either::First(Deliver { message: Message::Over(last), .. }) => forget(state, last, out),
             Either::Second(Keyed { key: seat, what: Decide(vote) }) => {
                 state.votes.insert(seat, vote);
                 self.update(state, seat.0, out, |_, _| {});
@@ -134,11 +188,20 @@ impl Layer for PaxosCommit {
         }
     }
 
-    fn on_timeout(&self, _me: Id, state: &mut State, &transaction: &Transaction, out: &mut Outputs<Self>) {
-        let Some(participants) = state.records[&transaction].participants else {
+    fn on_timeout(&self, me: Id, state: &mut State, &transaction: &Transaction, out: &mut Outputs<Self>) {
+        let Some(&record) = state.log.records.get(&transaction) else { return };
+        let Some(participants) = record.participants else {
             return self
                 .update(state, transaction, out, |record, out| out.indicate_all(record.voter.withdraw(transaction)));
         };
+        if record.is_applied {
+            // A participant may have missed the request to prepare, or its word that it has applied the decision may be lost.
+            for participant in record.busy().filter(|_| me == transaction.coordinator) {
+                send(participant, Message::Prepare(transaction, participants), out);
+                out.set_timer(transaction, self.patience.clone());
+            }
+            return;
+        }
         out.set_timer(transaction, self.patience.clone());
         for seat in participants.iter().map(|participant| (transaction, participant)) {
             if !state.votes.contains_key(&seat) {
@@ -161,17 +224,20 @@ impl PaxosCommit {
         out: &mut Outputs<Self>,
         change: impl FnOnce(&mut Record, &mut Outputs<Self>),
     ) {
-        let before = state.records.get(&transaction).copied().unwrap_or_default();
+        let before = match state.log.records.get(&transaction) {
+            None if state.log.is_over(transaction) => return,
+            record => record.copied().unwrap_or_default(),
+        };
         let mut record = before;
         change(&mut record, out);
         let vote = |participant| state.votes.get(&(transaction, participant)).copied();
         let decision = record.participants.and_then(|participants| outcome(participants.iter().map(vote)));
         out.indicate_all(decision.and_then(|decision| record.voter.decide(transaction, decision)));
         if record != before {
-            state.records.insert(transaction, record);
-            out.save(state.records.clone());
+            state.log.records.insert(transaction, record);
+            out.save(state.log.clone());
             match record.voter {
-                Voter::Decided(_) => out.cancel_timer(transaction),
+                Voter::Decided(_) if !record.is_applied => out.cancel_timer(transaction),
                 _ => out.set_timer(transaction, self.patience.clone()),
             }
         }
@@ -179,36 +245,117 @@ impl PaxosCommit {
 }
 
 fn propose(seat: Seat, vote: Vote, out: &mut Outputs<PaxosCommit>) {
-    out.request(Either::Second(Keyed::new(seat, Propose(vote))));
+    out.request(Either::Second(ToInstances::One(seat, Propose(vote))));
+}
+
+fn send(to: Id, message: Message, out: &mut Outputs<PaxosCommit>) {
+    out.request(Either::First(Send { to, message }));
+}
+
+/// Forgets the transactions of a coordinator up to this one, and their consensus.
+fn forget(state: &mut State, last: Transaction, out: &mut Outputs<PaxosCommit>) {
+    if !state.log.is_over(last) {
+        let first = Transaction { number: 0, ..last };
+        state.log.over.insert(last.coordinator, last.number);
+        // An early vote on a number that the coordinator has left out still gets its abort.
+        state.log.records.retain(|transaction, record| !(record.is_applied && (first..=last).contains(transaction)));
+        state.votes.retain(|(transaction, _), _| !(first..=last).contains(transaction));
+        out.save(state.log.clone());
+        out.request(Either::Second(ToInstances::Forget((first, Id::from(0)), (last, Id::from(ProcessSet::LIMIT)))));
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::consensus::paxos::{Message, Paxos};
+    use crate::by_hand::{Cluster, Process};
+    use crate::commit::Decision;
+    use crate::consensus::paxos::{self, Paxos};
     use crate::link::plain::PlainLinks;
     use crate::quorum::Majority;
-    use crate::stack::{Both, Many, Part, Stack};
-    use crate::step::{Input, react, start};
+    use crate::stack::{Both, Forgetting, Many, Part, Stack};
+    use crate::step::Input;
+
+    type OnPaxos = Stack<PaxosCommit, Both<PlainLinks<Message>, Forgetting<Seat, Paxos<Vote, Majority>>>>;
+
+    fn process(n: usize) -> OnPaxos {
+        let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting());
+        Stack::new(PaxosCommit::new(n, Duration::ZERO..Duration::ZERO), below)
+    }
+
+    fn commit(number: u64) -> Request {
+        Request::Commit { number, participants: ProcessSet::all(2) }
+    }
+
+    fn named(number: u64) -> Transaction {
+        Transaction { coordinator: Id::from(0), number }
+    }
 
     #[test]
     fn a_coordinator_sends_nothing_for_an_old_number_or_a_decided_vote() {
-        let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(2))));
-        let process = Stack::new(PaxosCommit::new(Duration::ZERO..Duration::ZERO), below);
-        let [me, other] = [0, 1].map(Id::from);
-        let (mut state, _) = start(&process, me, 2, &None).unwrap();
-        let mut sent = |input| {
-            let (next, effects) = react(&process, me, 2, &state, input).unwrap();
-            next.into_iter().for_each(|next| state = next);
-            effects.sent.len()
-        };
-        let transaction = Transaction { coordinator: me, number: 2 };
-        let commit = |number| Input::Request(Request::Commit { number, participants: ProcessSet::all(2) });
-        assert_eq!(sent(Input::Request(Request::Vote { transaction, vote: Vote::Yes })), 0);
+        let (mut process, transaction) = (Process::new(process(2), 0, 2), named(2));
+        assert_eq!(process.request(Request::Vote { transaction, vote: Vote::Yes }).sent, []);
         // The request to prepare, and a ballot for its own early vote.
-        assert_eq!([2, 2, 1].map(|number| sent(commit(number))), [2, 0, 0]);
-        let decided = Keyed::new((transaction, other), Message::Decided { value: Vote::Yes });
-        sent(Input::Wire { from: other, message: Either::Second(decided) });
-        assert_eq!(sent(Input::Timeout(Part::Layer(transaction))), 1);
+        assert_eq!([2, 2, 1].map(|number| process.request(commit(number)).sent.len()), [2, 0, 0]);
+        process.receive(
+            1,
+            Either::Second(Keyed::new((transaction, Id::from(1)), paxos::Message::Decided { value: Vote::Yes })),
+        );
+        assert_eq!(process.step(Input::Timeout(Part::Layer(transaction))).sent.len(), 1);
+    }
+
+    #[test]
+    fn what_all_have_applied_leaves_no_trace_though_their_word_is_lost() {
+        let mut cluster = Cluster::new(vec![process(3); 3]);
+        for transaction in (0..5).map(named) {
+            cluster.request(0, commit(transaction.number));
+            (0..2).for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
+            cluster.settle();
+            (0..2).for_each(|id| cluster.request(id, Request::Applied { transaction }));
+            cluster.in_flight.clear();
+            assert!(cluster.processes[1].step(Input::Timeout(Part::Layer(transaction))).is_empty());
+            assert_eq!(
+                cluster.processes[0].step(Input::Timeout(Part::Layer(transaction))).changes.len(),
+                1,
+                "it asks again"
+            );
+            cluster.timeout(0, Part::Layer(transaction));
+            cluster.settle();
+            assert_eq!(cluster.told[1].pop(), Some(Indication::Decided { transaction, decision: Decision::Commit }));
+        }
+        for process in &mut cluster.processes {
+            assert!(process.state.layer.votes.is_empty());
+            process.restart();
+            assert!(
+                process.state.layer.log.records.is_empty() && process.state.below.second.0.stored.instances.is_empty()
+            );
+            assert!(process.receive(0, Either::First(Message::Over(named(1)))).is_empty());
+            assert!(process.receive(0, Either::First(Message::Prepare(named(4), ProcessSet::all(2)))).is_empty());
+        }
+        assert!(cluster.processes[0].request(commit(4)).is_empty());
+    }
+
+    #[test]
+    fn the_transactions_of_another_coordinator_are_kept_and_hold_up_nothing() {
+        let (mut cluster, transaction) =
+            (Cluster::new(vec![process(2); 2]), Transaction { coordinator: Id::from(1), number: 1 });
+        cluster.request(1, commit(1));
+        cluster.request(1, Request::Vote { transaction, vote: Vote::No });
+        cluster.settle();
+        cluster.request(0, Request::Applied { transaction });
+        let before = cluster.processes[0].state.layer.clone();
+        cluster.request(0, Request::Commit { number: 1, participants: ProcessSet::new() });
+        cluster.request(0, Request::Applied { transaction: named(1) });
+        let after = &cluster.processes[0].state.layer;
+        assert!(after.log.is_over(named(1)) && after.log.records == before.log.records && after.votes == before.votes);
+    }
+
+    #[test]
+    fn a_vote_on_a_number_that_was_left_out_is_answered() {
+        let (mut process, transaction) = (Process::new(process(2), 1, 2), named(1));
+        process.request(Request::Vote { transaction, vote: Vote::Yes });
+        process.receive(0, Either::First(Message::Over(named(2))));
+        let told = process.step(Input::Timeout(Part::Layer(transaction))).indications;
+        assert_eq!(told, [Indication::Decided { transaction, decision: Decision::Abort }]);
     }
 }

@@ -5,7 +5,7 @@ use super::misuse::{own_indication, refuse};
 use super::{Layer, Outputs};
 use crate::event::{Event, Module};
 use crate::step::Misuse;
-use stateright::actor::{Command, Id, Out};
+use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 
 /// Calls a handler of an actor, and returns its commands.
@@ -66,12 +66,29 @@ pub fn forward<A, B>(
     A: Module,
     B: Module<Storage = A::Storage, Timer = A::Timer, Random = A::Random>,
 {
+    translate(
+        commands,
+        out,
+        |storage| storage,
+        |event| match event {
+            Event::Wire(message) => Event::Wire(wire(message)),
+            Event::Indication(indication) => Event::Indication(indicate(indication)),
+            Event::Request(_) => refuse(Misuse::SentRequest { process }),
+        },
+    );
+}
+
+/// Passes on the commands of an actor as those of another one around it, whose storage and events are made by `save` and `event`.
+pub fn translate<A: Actor, B: Actor<Timer = A::Timer, Random = A::Random>>(
+    commands: Out<A>,
+    out: &mut Out<B>,
+    mut save: impl FnMut(A::Storage) -> B::Storage,
+    event: impl Fn(A::Msg) -> B::Msg,
+) {
     for command in commands {
         match command {
-            Command::Send(to, Event::Wire(message)) => out.send(to, Event::Wire(wire(message))),
-            Command::Send(to, Event::Indication(indication)) => out.send(to, Event::Indication(indicate(indication))),
-            Command::Send(_, Event::Request(_)) => refuse(Misuse::SentRequest { process }),
-            Command::Save(storage) => out.save(storage),
+            Command::Send(to, sent) => out.send(to, event(sent)),
+            Command::Save(storage) => out.save(save(storage)),
             Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
             Command::CancelTimer(timer) => out.cancel_timer(timer),
             Command::ChooseRandom(key, values) => out.choose_random(key, values),

@@ -108,7 +108,7 @@ mod stacked;
 pub use both::{Both, BothState, Either};
 pub use layer::Layer;
 pub use linked::{Linked, OverLinks, linked};
-pub use many::{Instance, Keyed, Many, State as ManyState, Stored};
+pub use many::{Forgetting, Instance, Keyed, Many, State as ManyState, Stored, ToInstances};
 pub use outputs::Outputs;
 pub use parts::{Part, Saved, State};
 pub use stacked::{EVENTS_MAX, Stack};

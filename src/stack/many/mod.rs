@@ -21,9 +21,11 @@
 //!
 //! **Cost** of a step: that of the instance, and a logarithm of the number of keys.
 
+mod forgetting;
 mod instance;
 mod stored;
 
+pub use forgetting::{Forgetting, ToInstances};
 pub use instance::{Instance, Keyed};
 pub use stored::Stored;
 
@@ -53,6 +55,11 @@ impl<K, A> Many<K, A> {
     /// Creates a process that runs instances of this actor.
     pub fn new(actor: A) -> Self {
         Many { actor, keys: PhantomData }
+    }
+
+    /// Lets the layer above say which keys nobody needs any more.
+    pub fn forgetting(self) -> Forgetting<K, A> {
+        Forgetting(self)
     }
 }
 
