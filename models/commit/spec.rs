@@ -15,7 +15,8 @@ pub fn held<A: Committing>(participants: &[usize], system: System<A, Outcomes>) 
         .constant("Participants", set(participants.iter().copied().map(number)))
 }
 
-fn state(outcomes: &Outcomes, processes: usize) -> State {
+/// The variables of the specification.
+pub fn state(outcomes: &Outcomes, processes: usize) -> State {
     let word = |what: &dyn Debug| string(&format!("{what:?}").to_lowercase());
     let (mut votes, mut decided) = (vec![set([]); processes], vec![set([]); processes]);
     for ((_, process), vote) in &outcomes.votes {

@@ -127,6 +127,21 @@ impl Conformance {
     pub fn between(self, between: impl Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync + 'static) -> Self {
         Conformance { between: Box::new(between), ..self }
     }
+
+    /// A step of an actor is one of the spec for each of these variables that it changes, in this order, after one for all others.
+    pub fn one_after_another(self, later: &'static [&'static str]) -> Self {
+        self.between(move |step| {
+            let holding_back = |first: usize| {
+                let mut state = step.after().clone();
+                state.extend(later[first..].iter().map(|name| (name.to_string(), step.before()[*name].clone())));
+                state
+            };
+            let mut states: Vec<_> = (0..later.len()).map(holding_back).collect();
+            states.dedup();
+            states.retain(|state| state != step.before() && state != step.after());
+            states
+        })
+    }
 }
 
 /// A step of a system, and what the spec sees of it.

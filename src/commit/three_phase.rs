@@ -16,8 +16,8 @@
 //! **Deviations.** In the source the participants commit if they are precommitted themselves, or if all are; a third rule is to commit if any
 //! is. Each of these commits at one process and aborts at another when a participant stops too. They are kept as mutants.
 //!
-//! **Checked by** systems of two to four processes, with stops and a false suspicion; what their applications see against
-//! `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed. `docs/runs/three_phase.md` shows what it does
+//! **Checked by** systems of two to four processes, with stops and a false suspicion; its steps against
+//! `tla/commit/ThreePhase.tla`; errors put into its source, each of which must be noticed. `docs/runs/three_phase.md` shows what it does
 //! not guarantee.
 
 use crate::commit::{Decision, Indication, Request, Transaction, Vote, Voter};

@@ -21,7 +21,7 @@
 //! ballot, and causes an election.
 //!
 //! **Checked by** systems of two to four servers over several quorum systems, with rival leaders, crashes, losses, duplicates and
-//! snapshots; what their applications see against `tla/register/Histories.tla`; the harness `proofs/consensus/multi_paxos.rs`; random
+//! snapshots; its promises, votes and decisions against `tla/consensus/MultiPaxos.tla`; the harness `proofs/consensus/multi_paxos.rs`; random
 //! runs of five servers; errors put into its source, each of which must be noticed. `docs/runs/multi_paxos.md` shows what it does not
 //! guarantee.
 

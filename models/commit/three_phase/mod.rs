@@ -1,9 +1,10 @@
 //! The systems of [`synod::commit::three_phase`].
 
+pub mod spec;
+
+use super::Outcomes;
 use super::runs::{ANY, YES, faultless, repeating, terminating, voting};
-use super::{Outcomes, spec};
 use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::commit::three_phase::{Message, ThreePhase};
 use synod::detector::oracle::{Obituary, Oracle};
@@ -17,10 +18,10 @@ pub fn algorithm() -> Algorithm {
         name: "three_phase",
         family: "commit",
         summary: "three-phase commit: on a perfect detector, the participants decide without their coordinator",
-        spec: "Commit.tla",
+        spec: "ThreePhase.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
-        conformance: suite,
+        conformance: spec::suite,
     }
 }
 
@@ -41,12 +42,6 @@ systems! {
     succession: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
     /// coordinator and participant suspect one another wrongly, as in a partition: expects that one commits and the other aborts
     partition: violated(121, "atomicity", 6, voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES));
-}
-
-/// How it is held against the specification.
-pub fn suite() -> Suite {
-    let held = |n, participants| spec::held(participants, stopping(voting(group(n), 0, participants, ANY), n));
-    Suite::of(held(3, &[1, 2]).taking(244), held(4, &[0, 1, 2, 3]))
 }
 
 type Process = Stack<ThreePhase, Both<Oracle, PlainLinks<Message>>>;

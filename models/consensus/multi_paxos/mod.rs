@@ -1,9 +1,9 @@
 //! The systems of [`synod::consensus::multi_paxos`].
 
+pub mod spec;
+
 use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::register::runs::{Scripts, TWO_WRITERS, doing};
-use crate::register::spec::{ATOMIC, held, recording};
+use crate::register::runs::{Scripts, doing};
 use crate::register::{Atomic, Value, atomic, impatient};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
@@ -24,10 +24,10 @@ pub fn algorithm() -> Algorithm {
         name: "multi_paxos",
         family: "consensus",
         summary: "a replicated state machine on any quorum system, with an instance of Paxos for each slot of a log",
-        spec: "Histories.tla",
+        spec: "MultiPaxos.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
-        conformance: suite,
+        conformance: spec::suite,
     }
 }
 
@@ -58,13 +58,6 @@ systems! {
     succession: verified(3_165, timely(majorities(3)));
     /// half of the servers stop: expects that a command is not answered
     no_quorum: violated(23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1));
-}
-
-/// How it is held against the specification.
-pub fn suite() -> Suite {
-    let explored = recording(servers(quorums(2, &[0b01, 0b10], &[0b11]), 2), READS);
-    let sampled = recording(servers(majorities(3), 2), TWO_WRITERS);
-    Suite::of(held(ATOMIC, explored.firings(1)).taking(24), held(ATOMIC, sampled.firings(1)))
 }
 
 /// Keeps all that was written, and answers with the last.
