@@ -76,6 +76,7 @@ impl<A: Module> Effects<A> {
     }
 
     /// Removes all effects, and keeps the room for those of another step.
+    #[inline]
     pub fn clear(&mut self) {
         self.saved = None;
         self.sent.clear();
@@ -222,6 +223,7 @@ impl<A: Module> fmt::Debug for Room<A> {
 ///
 /// [`Misuse`] when the actor addresses an event to a process that cannot receive it. State and effects are then those
 /// of a step that was broken off: the actor must not run on.
+#[inline]
 pub fn advance<A: Module>(
     actor: &A,
     id: Id,
@@ -253,6 +255,7 @@ struct Step<'a, A: Module> {
 
 impl<A: Module> Step<'_, A> {
     /// Sorts the outputs by kind, and handles what the process sent to itself until nothing is left.
+    #[inline(always)]
     fn finish(mut self, state: &mut Cow<A::State>, room: &mut Room<A>) -> Result<(), Misuse> {
         let Room { out, to_self } = room;
         for handled in 0.. {
@@ -267,20 +270,22 @@ impl<A: Module> Step<'_, A> {
     }
 
     /// Sorts the outputs of a handler, and leaves it their room.
-    #[inline]
+    #[inline(always)]
     fn sort(&mut self, out: &mut Out<A>, to_self: &mut VecDeque<A::Wire>) -> Result<(), Misuse> {
         if out.is_empty() {
             return Ok(());
         }
         let mut commands = std::mem::take(out).into_iter();
-        commands.by_ref().try_for_each(|command| self.put(command, to_self))?;
+        for command in commands.by_ref() {
+            self.put(command, to_self)?;
+        }
         // Nothing is left of the commands, but the collected vector takes over their room.
         *out = commands.take(0).collect();
         Ok(())
     }
 
     /// Puts an output where the others of its kind are.
-    #[inline]
+    #[inline(always)]
     fn put(&mut self, command: CommandOf<A>, to_self: &mut VecDeque<A::Wire>) -> Result<(), Misuse> {
         let process = self.id;
         match command {

@@ -108,6 +108,7 @@ impl<A: Module> Core<A> {
     /// # Panics
     ///
     /// The same as for [`Core::react`].
+    #[inline]
     pub fn react_into(&mut self, input: InputOf<A>, effects: &mut Effects<A>) -> Result<(), Misuse> {
         self.step_into(input, effects)?;
         self.remember(&effects.changes);
@@ -116,6 +117,7 @@ impl<A: Module> Core<A> {
 
     /// The first half of [`Core::react_into`], after which the changes have to be [remembered](Core::remember). To remember
     /// thousands of timers takes a while, by which they would be late if nobody looked at the clock before.
+    #[inline]
     pub(super) fn step_into(&mut self, input: InputOf<A>, effects: &mut Effects<A>) -> Result<(), Misuse> {
         effects.clear();
         if let Input::Timeout(timer) = &input
@@ -217,6 +219,7 @@ impl<A: Module> Core<A> {
     }
 
     /// Applies what a step has changed of the timers and choices.
+    #[inline]
     pub(super) fn remember(&mut self, changes: &[Change<A::Timer, A::Random>]) {
         for change in changes {
             match change {

@@ -222,7 +222,7 @@ fn two_ballots() -> System<Server, Atomic> {
     let servers = servers(majorities(2), 2).into_iter().map(one_by_one).collect();
     impatient(safe(servers, &[&[], &[Write(3)]]), 0, &[Write(1), Write(2)])
         .sometimes("neighbouring slots have votes of different ballots")
-        .processes(|p| p.stored().any(|(_, saved)| saved.votes.spans.len() == 2))
+        .processes(|p| p.stored().any(|(_, saved)| saved.votes.spans().count() == 2))
 }
 
 fn snapshots() -> System<Server, Atomic> {

@@ -24,7 +24,7 @@ impl<C, P> Default for Acceptor<C, P> {
 /// A server begins with this log, all of which is decided: one that is restored from a backup.
 impl<C, P> From<Durable<C, P>> for Acceptor<C, P> {
     fn from(durable: Durable<C, P>) -> Self {
-        Acceptor { votes: Votes { decided: durable.log.last().index, spans: Vec::new() }, durable }
+        Acceptor { votes: Votes::from((durable.log.last().index, Vec::new())), durable }
     }
 }
 

@@ -48,6 +48,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     }
 
     /// Notes who leads. A new leader is told all that waits.
+    #[inline]
     pub(super) fn follow(&mut self, leader: Id) {
         if self.state.leader.replace(leader).is_none() {
             self.state.transfers.clear();

@@ -29,7 +29,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn on_prepare(&mut self, from: Id) {
         if self.state.leader.is_none() {
             self.await_leader();
-            self.send(from, Body::Promise(self.state.acceptor.votes.clone()));
+            self.send(from, Body::Promise(self.state.acceptor.votes.clone().into()));
         }
     }
 

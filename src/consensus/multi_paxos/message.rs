@@ -16,11 +16,13 @@ pub struct Message<C, P> {
 
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor waits.
+#[repr(u64)]
 pub enum Body<C, P> {
     /// Phase 1, from a candidate: asks for a promise for all slots.
     Prepare,
     /// The promise, with the ballots of the sender's votes.
-    Promise(Votes),
+    Promise(Box<Votes>),
     /// From a candidate: asks for the values of some of those votes.
     Fetch {
         /// The slot before the first.

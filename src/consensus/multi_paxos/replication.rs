@@ -30,7 +30,10 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn batch(&self, after: u64, last: u64) -> Option<Run<Payload<M::Command>>> {
         let log = &self.state.acceptor.durable.log;
         (after >= log.base().index).then(|| {
-            let count = fitting(self.paxos.batch_weight, log.entries(after + 1..=last), weight_of_entry::<M>).count();
+            let count = match last.checked_sub(after) {
+                Some(1) => 1,
+                _ => fitting(self.paxos.batch_weight, log.entries(after + 1..=last), weight_of_entry::<M>).count(),
+            };
             log.run(after + 1, after + count as u64)
         })
     }
@@ -96,7 +99,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         let voters = |slot| all().enumerate().filter(|(_, voted)| *voted >= slot).map(|(id, _)| Id::from(id)).collect();
         let chosen = all().filter(|slot| *slot > decided && self.paxos.quorums.is_write_quorum(voters(*slot))).max();
         // Those whose applications wait need not wait for the next heartbeat.
-        for proposer in self.apply(chosen.unwrap_or(decided)).iter() {
+        for proposer in chosen.map(|chosen| self.apply(chosen)).unwrap_or_default() {
             self.send_heartbeat(proposer);
         }
         self.begin_round();

@@ -38,7 +38,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
         match body {
             Body::Prepare => self.on_prepare(from),
-            Body::Promise(votes) => self.on_promise(from, votes),
+            Body::Promise(votes) => self.on_promise(from, *votes),
             Body::Fetch { after, last } => self.on_fetch(from, after, last),
             Body::Fetched(after, entries) => self.on_fetched(after, entries),
             Body::Accept { after, entries, decided } => self.on_accept(from, after, entries, decided),
@@ -78,6 +78,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         others(self.paxos.quorums.processes(), self.id)
     }
 
+    #[inline(always)]
     pub(super) fn send(&mut self, to: Id, body: Body<M::Command, PieceOf<M>>) {
         self.out.wire(to, Message { ballot: self.state.acceptor.promised(), body });
     }
@@ -86,6 +87,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.others().for_each(|to| self.send(to, body.clone()));
     }
 
+    #[inline(always)]
     pub(super) fn save(&mut self) {
         self.out.save(self.state.acceptor.clone());
     }

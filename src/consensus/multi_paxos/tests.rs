@@ -271,3 +271,21 @@ fn requests_beyond_the_window_and_transfers_are_refused() {
     let refused = [(2, Refusal::Full), (4, Refusal::Full), (5, Refusal::Unsupported)];
     assert_eq!(cluster.told, refused.map(|(number, reason)| Indication::Refused { number, reason }));
 }
+
+#[test]
+fn votes_are_written_and_read_in_their_order() {
+    let written = (1, [(9, 2), (8, 3), (7, 4)].map(|(ballot, last)| Span { ballot, last }).to_vec());
+    assert_eq!(<(u64, Vec<Span>)>::from(Votes::from(written.clone())), written);
+}
+
+#[test]
+fn a_candidate_gets_no_more_slots_than_it_fetches() {
+    use crate::consensus::raft::{Entry, Payload};
+    let paxos = MultiPaxos::new(crate::quorum::Majority::new(2), crate::service::key_value::KeyValue::default());
+    let (mut server, entries) = (crate::by_hand::Process::new(paxos, 1, 2), |count| {
+        vec![Entry { term: 1, payload: Payload::Nothing }; count].into()
+    });
+    server.receive(0, Message { ballot: 2, body: Body::Accept { after: 0, entries: entries(4), decided: 0 } });
+    let sent = server.receive(0, Message { ballot: 4, body: Body::Fetch { after: 1, last: 3 } }).sent;
+    assert_eq!(sent[0].1.body, Body::Fetched(1, entries(2)));
+}

@@ -15,38 +15,68 @@ pub struct Span {
 ///
 /// In each ballot it votes from its first undecided slot on. So later slots never have higher ballots, and there are few spans.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[serde(from = "(u64, Vec<Span>)", into = "(u64, Vec<Span>)")]
 pub struct Votes {
     /// The slots up to this one are known to be decided.
     pub decided: u64,
-    /// The votes for the slots after it, in order.
-    pub spans: Vec<Span>,
+    /// The votes for the next slots. Under a stable leader there are no others, so a save allocates nothing.
+    first: Option<Span>,
+    /// The votes for the slots after those, the last ones first.
+    later: Vec<Span>,
+}
+
+impl From<(u64, Vec<Span>)> for Votes {
+    fn from((decided, mut spans): (u64, Vec<Span>)) -> Self {
+        spans.reverse();
+        Votes { decided, first: spans.pop(), later: spans }
+    }
+}
+
+impl From<Votes> for (u64, Vec<Span>) {
+    fn from(votes: Votes) -> Self {
+        (votes.decided, votes.spans().collect())
+    }
 }
 
 impl Votes {
     /// Returns the slot up to which all are decided, or voted for in this ballot.
     #[inline]
     pub fn reached(&self, ballot: u64) -> u64 {
-        self.spans.first().filter(|span| span.ballot == ballot).map_or(self.decided, |span| span.last)
+        self.first.filter(|span| span.ballot == ballot).map_or(self.decided, |span| span.last)
     }
 
     /// Votes for all undecided slots up to the last one of the span. The votes for later slots stay.
     #[inline]
     pub fn vote(&mut self, span: Span) {
-        self.spans.retain(|earlier| earlier.last > span.last);
-        self.spans.insert(0, span);
+        self.forget(span.last);
+        if let Some(earlier) = self.first.replace(span) {
+            self.later.push(earlier);
+        }
     }
 
     /// Notes that the slots up to this one are decided.
     #[inline]
     pub fn decide(&mut self, decided: u64) {
         self.decided = decided;
-        self.spans.retain(|span| span.last > decided);
+        self.forget(decided);
+    }
+
+    #[inline]
+    fn forget(&mut self, last: u64) {
+        while self.first.is_some_and(|span| span.last <= last) {
+            self.first = self.later.pop();
+        }
+    }
+
+    /// Returns the votes for the undecided slots, in order.
+    pub fn spans(&self) -> impl Iterator<Item = Span> {
+        self.first.into_iter().chain(self.later.iter().rev().copied())
     }
 
     /// Returns the span of a slot. A decision outranks every ballot.
     pub fn span_of(&self, slot: u64) -> Option<Span> {
         let decided = Span { ballot: u64::MAX, last: self.decided };
-        [&decided].into_iter().chain(&self.spans).copied().find(|span| span.last >= slot)
+        [decided].into_iter().chain(self.spans()).find(|span| span.last >= slot)
     }
 }
 

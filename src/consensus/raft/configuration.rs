@@ -120,7 +120,12 @@ pub fn has_majority(voters: ProcessSet, processes: ProcessSet) -> bool {
 pub fn reached_by_majority(voters: ProcessSet, index_of: impl Fn(Id) -> u64) -> u64 {
     // To clear room for as many as there can be takes longer than to look through most clusters.
     const FEW: usize = 8;
-    if voters.len() <= FEW {
+    let mut each = voters.iter();
+    if let [Some(a), Some(b), Some(c), None] = [(); 4].map(|()| each.next()) {
+        // Most clusters have three, whose median takes no sorting.
+        let [a, b, c] = [a, b, c].map(index_of);
+        c.clamp(a.min(b), a.max(b))
+    } else if voters.len() <= FEW {
         reached_with_room::<FEW>(voters, index_of)
     } else {
         reached_with_room::<{ ProcessSet::LIMIT }>(voters, index_of)

@@ -148,6 +148,7 @@ impl<M: StateMachine> Server<'_, M> {
     }
 
     /// Follows the leader of the term, from which a message has come.
+    #[inline(always)]
     pub(super) fn follow(&mut self, leader: Id) {
         self.state.role = Role::Follower;
         self.set_timer(Timer::Election);

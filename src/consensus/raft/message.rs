@@ -22,6 +22,8 @@ pub struct Message<C, P> {
 
 /// The content of a message, of a machine with commands `C` and snapshots in parts `P`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
+// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor waits.
+#[repr(u64)]
 pub enum Body<C, P> {
     /// To all voters: asks whether they would vote for the sender, if it stood in the next term.
     PreVote {

@@ -70,6 +70,7 @@ impl Progress {
 
     /// Notes that the logs agree up to `index`, as the follower says; that stays true while the leader stays. Returns
     /// whether it is news.
+    #[inline]
     pub fn acknowledged(&mut self, index: u64) -> bool {
         let is_news = index > self.matched;
         self.matched = self.matched.max(index);

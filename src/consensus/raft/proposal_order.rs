@@ -43,7 +43,7 @@ impl Sessions {
 
     /// Adds successive proposals of a process, `count` of them and the first in this turn, from the one on that is the
     /// next of their process. Returns how many come before that one: all, if it is not among them.
-    #[inline]
+    #[inline(always)]
     pub fn admit_all(&mut self, process: Id, first: Turn, count: usize) -> usize {
         let place = self.last.binary_search_by_key(&process, |(process, _)| *process);
         let next = match place.map(|place| self.last[place].1) {

@@ -45,6 +45,7 @@ impl<C> Proposals<C> {
     }
 
     /// Adds the proposals of successive requests, with the next numbers; returns the first number.
+    #[inline(always)]
     pub fn add_all(&mut self, number: u64, commands: impl Iterator<Item = C>) -> u64 {
         let first = self.last + 1;
         (number..).zip(commands).for_each(|(number, command)| _ = self.add(number, command));

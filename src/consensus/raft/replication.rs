@@ -66,6 +66,7 @@ impl<M: StateMachine> Server<'_, M> {
 
     /// Sends a follower the entries that it lacks, as far as messages may be in flight; returns whether anything was
     /// sent.
+    #[inline(always)]
     pub(super) fn replicate(&mut self, to: Id) -> bool {
         let mut sent = false;
         while let Some(body) = self.next_entries(to) {
@@ -77,6 +78,7 @@ impl<M: StateMachine> Server<'_, M> {
 
     /// Returns the next message for a follower, which counts as sent, if there are entries for it and they may be sent.
     /// If the entries are forgotten, the message is the next part of a snapshot.
+    #[inline(always)]
     fn next_entries(&mut self, to: Id) -> Option<BodyOf<M>> {
         let progress = self.state.role.progress_mut(to)?;
         let log = &self.state.durable.log;

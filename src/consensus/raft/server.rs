@@ -96,11 +96,13 @@ impl<M: StateMachine> Server<'_, M> {
     }
 
     /// Sends a message in the server's term.
+    #[inline(always)]
     pub(super) fn send(&mut self, to: Id, body: BodyOf<M>) {
         self.out.wire(to, Message { term: self.state.term(), body });
     }
 
     /// Saves the durable state, which has changed.
+    #[inline(always)]
     pub(super) fn save(&mut self) {
         self.out.save(self.state.durable.clone());
     }

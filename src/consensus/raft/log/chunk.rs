@@ -81,6 +81,7 @@ fn meet<T>(a: &Chain<T>, b: &Chain<T>) -> bool {
 
 /// Returns the chain with a run on top. The first entry of the run has index `first`; if there is nothing below, it
 /// comes after `base`. Takes amortised constant time.
+#[inline]
 pub(super) fn push<T>(chain: Chain<T>, base: Position, first: u64, run: Run<T>) -> Top<T> {
     let piece = Piece { first, run };
     let Some(Top { chunk, count }) = chain else { return begin(base, None, 1, piece) };
@@ -156,6 +157,7 @@ impl<T> Top<T> {
     }
 
     /// Returns the place of the run that has the entry at `index`, which is in this chunk.
+    #[inline(always)]
     fn place_of(&self, index: u64) -> usize {
         // Every run has at least one entry. So the place is no later one, and where entries came one by one it is this
         // one.
@@ -227,6 +229,7 @@ pub struct Entries<'a, T> {
 impl<'a, T> Entries<'a, T> {
     /// Creates an iterator over the entries with indices from `first` up to, not including, `end`, all of which the
     /// chain has.
+    #[inline(always)]
     pub(super) fn new(chain: &'a Chain<T>, first: u64, end: u64) -> Self {
         if first >= end {
             return Entries { run: [].iter(), pieces: [].iter(), above: Vec::new(), left: 0 };

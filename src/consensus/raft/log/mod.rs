@@ -83,6 +83,7 @@ impl<T> Log<T> {
     }
 
     /// Returns the term of the entry at `index`, which may be the last that is forgotten.
+    #[inline]
     pub fn term_at(&self, index: u64) -> Option<u64> {
         let known = [self.last, self.base()].into_iter().find(|known| known.index == index);
         known.map(|known| known.term).or_else(|| self.get(index).map(|entry| entry.term))
@@ -94,6 +95,7 @@ impl<T> Log<T> {
     }
 
     /// Returns the entries with these indices, as far as the log has them.
+    #[inline(always)]
     pub fn entries(&self, range: RangeInclusive<u64>) -> Entries<'_, T> {
         let first = self.base().index.max(range.start().saturating_sub(1)) + 1;
         let last = self.last.index.min(*range.end());
@@ -110,6 +112,7 @@ impl<T> Log<T> {
     /// # Panics
     ///
     /// When a term is less than the one before it.
+    #[inline]
     pub fn append(&mut self, entries: Run<T>) {
         let Some(end) = entries.last() else { return };
         let last = Position { term: end.term, index: self.last.index + entries.len() as u64 };
@@ -127,6 +130,7 @@ impl<T: Clone> Log<T> {
     /// # Panics
     ///
     /// When the log does not have the entries.
+    #[inline]
     pub fn run(&self, first: u64, last: u64) -> Run<T> {
         let top = self.chain.as_ref().and_then(|top| top.reaching(last));
         match top.and_then(|top| top.whole(first, last)) {
@@ -140,6 +144,7 @@ impl<T: Clone> Log<T> {
     /// # Panics
     ///
     /// When `last` is forgotten.
+    #[inline]
     pub fn truncate(&mut self, last: u64) {
         assert!(last >= self.base().index, "entry {} is forgotten: what follows it cannot be told", last);
         if last < self.last.index {
