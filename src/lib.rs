@@ -52,6 +52,7 @@
 //! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
 //! | [`received`] | the received messages of a sender, in bounded memory |
 //! | [`in_order`] | numbered values in order, which keep those that come early |
+//! | [`bytes`], [`shared_map`] | values and maps whose clones cost nothing |
 //! | [`patch`] | the change from one value to the next, to be saved instead of the whole |
 //! | [`random`] | pseudo-random numbers that are the same for the same seed |
 //! | [`rename`](mod@rename) | exchanging the names of processes in data |
@@ -74,6 +75,7 @@ pub use stateright;
 
 pub mod broadcast;
 pub mod by_hand;
+pub mod bytes;
 pub mod check;
 pub mod commit;
 pub mod consensus;
@@ -95,6 +97,7 @@ pub mod replication;
 #[cfg(feature = "runtime")]
 pub mod runtime;
 pub mod service;
+pub mod shared_map;
 pub mod shared_memory;
 pub mod signature;
 pub mod snapshot;

@@ -1,6 +1,7 @@
 //! Patches: saving the change of a value instead of the whole value.
 
-use crate::stack::Stored;
+use crate::stack::{Saved, Stored};
+use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -111,6 +112,28 @@ pub struct MapChange<K, V> {
     pub removed: Vec<K>,
 }
 
+impl<K: Ord + Clone, V: PartialEq + Clone> MapChange<K, V> {
+    pub(crate) fn between(before: &OrdMap<K, V>, now: &OrdMap<K, V>) -> Self {
+        let mut change = MapChange { set: Vec::new(), removed: Vec::new() };
+        for difference in before.diff(now) {
+            match difference {
+                DiffItem::Add(key, value) | DiffItem::Update { new: (key, value), .. } => {
+                    change.set.push((key.clone(), value.clone()));
+                }
+                DiffItem::Remove(key, _) => change.removed.push(key.clone()),
+            }
+        }
+        change
+    }
+
+    pub(crate) fn apply_to(self, map: &mut OrdMap<K, V>) {
+        for key in &self.removed {
+            map.remove(key);
+        }
+        map.extend(self.set);
+    }
+}
+
 /// Costs a comparison of all keys and values at each save, and writes those that differ.
 impl<K, V> Patch for BTreeMap<K, V>
 where
@@ -152,30 +175,98 @@ where
     type Change = (u64, MapChange<K, Arc<S>>);
 
     fn change_since(&self, before: &Self) -> Option<Self::Change> {
-        let mut change = MapChange { set: Vec::new(), removed: Vec::new() };
-        for difference in before.instances.diff(&self.instances) {
-            match difference {
-                DiffItem::Add(key, saved) | DiffItem::Update { new: (key, saved), .. } => {
-                    change.set.push((key.clone(), saved.clone()));
-                }
-                DiffItem::Remove(key, _) => change.removed.push(key.clone()),
-            }
-        }
-        Some((self.incarnation, change))
+        Some((self.incarnation, MapChange::between(&before.instances, &self.instances)))
     }
 
     fn apply(&mut self, (incarnation, change): Self::Change) {
         self.incarnation = incarnation;
-        for key in &change.removed {
-            self.instances.remove(key);
-        }
-        self.instances.extend(change.set);
+        change.apply_to(&mut self.instances);
     }
 
     fn follow(&mut self, now: &Self, _: Self::Change) {
         *self = now.clone();
     }
 }
+
+/// The change of what a part of a stack has saved.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PartChange<T, C> {
+    /// The part has not saved again.
+    Same,
+    /// It has saved a value that differs so.
+    Changed(C),
+    /// It has saved this.
+    Whole(Option<Arc<T>>),
+}
+
+/// What a part of a [`Stack`](crate::stack::Stack) or of [`Both`](crate::stack::Both) has saved.
+impl<T: Patch + Serialize + DeserializeOwned> Patch for Option<Arc<T>> {
+    type Change = PartChange<T, T::Change>;
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        let change = self.as_ref().zip(before.as_ref()).and_then(|(now, before)| match Arc::ptr_eq(now, before) {
+            true => Some(PartChange::Same),
+            false => now.change_since(before).map(PartChange::Changed),
+        });
+        change.or_else(|| Some(PartChange::Whole(self.clone())))
+    }
+
+    fn apply(&mut self, change: Self::Change) {
+        match (self, change) {
+            (Some(saved), PartChange::Changed(change)) => Arc::make_mut(saved).apply(change),
+            (saved, PartChange::Whole(whole)) => *saved = whole,
+            _ => {}
+        }
+    }
+}
+
+impl<A: Patch, B: Patch> Patch for (A, B) {
+    type Change = (A::Change, B::Change);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        self.0.change_since(&before.0).zip(self.1.change_since(&before.1))
+    }
+
+    fn apply(&mut self, (first, second): Self::Change) {
+        self.0.apply(first);
+        self.1.apply(second);
+    }
+}
+
+impl<L: Patch + Serialize + DeserializeOwned, B: Patch + Serialize + DeserializeOwned> Patch for Saved<L, B> {
+    type Change = (PartChange<L, L::Change>, PartChange<B, B::Change>);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        self.layer.change_since(&before.layer).zip(self.below.change_since(&before.below))
+    }
+
+    fn apply(&mut self, (layer, below): Self::Change) {
+        self.layer.apply(layer);
+        self.below.apply(below);
+    }
+
+    fn follow(&mut self, now: &Self, _: Self::Change) {
+        *self = now.clone();
+    }
+}
+
+/// Lets small values be written whole, as parts of a stack of which others are large.
+macro_rules! written_whole {
+    ($($Small:ty),*) => {$(
+        impl $crate::patch::Patch for $Small {
+            type Change = ();
+
+            fn change_since(&self, _before: &Self) -> Option<()> {
+                None
+            }
+
+            fn apply(&mut self, (): ()) {}
+        }
+    )*};
+}
+pub(crate) use written_whole;
+
+written_whole!((), u64);
 
 /// Takes the entries whose keys are less than `key` off the front, and returns the keys.
 fn keys_below<'a, K: Ord + Clone, V>(
@@ -204,6 +295,17 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn a_stack_changes_part_by_part(maps in any::<[Option<BTreeMap<bool, u8>>; 2]>(), numbers in any::<[Option<u64>; 2]>()) {
+            let same = Some(Arc::new(7_u64));
+            let [mut saved, now] = [0, 1].map(|at| Saved {
+                layer: maps[at].clone().map(crate::shared_map::SharedMap::from_iter).map(Arc::new),
+                below: Some(Arc::new((numbers[at].map(Arc::new), same.clone()))),
+            });
+            saved.apply(now.change_since(&saved).expect("it can always say"));
+            prop_assert_eq!(saved, now);
+        }
+
         #[test]
         fn a_change_turns_one_map_into_the_other(
             before in proptest::collection::btree_map(0..20u8, 0..3u8, 0..20),

@@ -37,6 +37,8 @@ mod voter;
 
 pub use voter::Voter;
 
+crate::patch::written_whole!(two_phase::Log);
+
 /// The name of a transaction, known to all its participants before its commitment begins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Transaction {

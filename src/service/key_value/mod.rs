@@ -12,7 +12,6 @@
 //! [`Version`] that identifies the write. [`replica`] is the actor that keeps the entries, and a [`Desk`] is the queue
 //! of the clients of one process.
 
-mod bytes;
 mod desk;
 pub mod keyspace;
 mod machine;
@@ -22,7 +21,7 @@ mod server;
 mod spared;
 mod version;
 
-pub use bytes::Bytes;
+pub use crate::bytes::Bytes;
 pub use desk::{Answer, Desk, Operation, Outcome, Ticket, Withdrawn};
 pub use machine::{Command, Condition, Held, KeyValue, Output};
 pub use parts::{PART, Part};

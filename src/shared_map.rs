@@ -1,0 +1,86 @@
+//! A map whose clones share their entries: for a large part of a state that is saved at each change.
+
+use crate::patch::{MapChange, Patch};
+use imbl::OrdMap;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::ops::{Deref, DerefMut};
+
+/// An ordered map. A clone costs nothing, and the difference of two is found without looking at what they share.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SharedMap<K: Ord, V>(OrdMap<K, V>);
+
+impl<K: Ord, V> Default for SharedMap<K, V> {
+    fn default() -> Self {
+        SharedMap(OrdMap::new())
+    }
+}
+
+impl<K: Ord, V> Deref for SharedMap<K, V> {
+    type Target = OrdMap<K, V>;
+
+    fn deref(&self) -> &OrdMap<K, V> {
+        &self.0
+    }
+}
+
+impl<K: Ord, V> DerefMut for SharedMap<K, V> {
+    fn deref_mut(&mut self) -> &mut OrdMap<K, V> {
+        &mut self.0
+    }
+}
+
+impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for SharedMap<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        SharedMap(entries.into_iter().collect())
+    }
+}
+
+impl<K: Ord + fmt::Debug, V: fmt::Debug> fmt::Debug for SharedMap<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl<K: Ord + Hash, V: Hash> Hash for SharedMap<K, V> {
+    /// Hashes length and entries, because the inner map leaves out the length.
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.len().hash(hasher);
+        self.iter().for_each(|entry| entry.hash(hasher));
+    }
+}
+
+/// It is written as a list of pairs, because the JSON of a record has no keys but strings.
+impl<K: Ord + Serialize, V: Serialize> Serialize for SharedMap<K, V> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Vec::from_iter(self.iter()).serialize(serializer)
+    }
+}
+
+impl<'d, K: Ord + Clone + Deserialize<'d>, V: Clone + Deserialize<'d>> Deserialize<'d> for SharedMap<K, V> {
+    fn deserialize<D: Deserializer<'d>>(deserializer: D) -> Result<Self, D::Error> {
+        Vec::deserialize(deserializer).map(Self::from_iter)
+    }
+}
+
+impl<K, V> Patch for SharedMap<K, V>
+where
+    K: Ord + Clone + Serialize + DeserializeOwned,
+    V: PartialEq + Clone + Serialize + DeserializeOwned,
+{
+    type Change = MapChange<K, V>;
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        Some(MapChange::between(before, self))
+    }
+
+    fn apply(&mut self, change: Self::Change) {
+        change.apply_to(self);
+    }
+
+    fn follow(&mut self, now: &Self, _: Self::Change) {
+        *self = now.clone();
+    }
+}
