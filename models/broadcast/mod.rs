@@ -18,6 +18,7 @@ pub mod eager;
 pub mod fifo;
 pub mod gossip;
 pub mod happens;
+pub mod logged;
 mod order;
 pub mod rounds;
 pub mod runs;
@@ -28,7 +29,7 @@ pub mod uniform;
 
 pub use order::{Order, Sequence};
 
-/// Calls a macro with the names of all broadcasts, in the order of the library's table. That a name stands here is all that is needed
+/// Calls a macro with the names of all broadcasts that need no snapshots of an application, in the order of the library's table. That a name stands here is all that is needed
 /// for its systems to be listed, checked, simulated, explored and benched, and for records of it to be judged.
 #[macro_export]
 macro_rules! broadcasts {
@@ -40,7 +41,7 @@ macro_rules! broadcasts {
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     macro_rules! algorithms {
-        ($($name:ident)*) => { vec![$($name::algorithm()),*] };
+        ($($name:ident)*) => { vec![$($name::algorithm(),)* logged::algorithm()] };
     }
     broadcasts!(algorithms)
 }

@@ -1,3 +1,4 @@
 //! Broadcast.
 
 mod causal;
+mod logged;

@@ -12,6 +12,8 @@
 //! | total order | of what two processes have delivered, one sequence begins with the other | no | no | no | no | no | no | yes | on FIFO links | yes | yes |
 //! | crashes tolerated | | any number | any number | any number | a minority | as B | as B | all but the sequencer | none | a minority, and recoveries | as the consensus |
 //!
+//! [`logged`] has causal order and agreement where any number of processes crash and recover, on links that lose.
+//!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui and
 //! Rodrigues (Bern 2020), §7.
 
@@ -25,6 +27,7 @@ pub mod causal;
 pub mod eager;
 pub mod fifo;
 pub mod gossip;
+pub mod logged;
 mod message;
 pub mod rounds;
 pub mod sequencer;

@@ -47,6 +47,21 @@ use std::cmp::Ordering;
 pub struct VectorClock(Vec<u64>);
 
 impl VectorClock {
+    /// Returns the number of events of each process, up to the last process that has had any.
+    pub fn iter(&self) -> impl Iterator<Item = (Id, u64)> {
+        self.0.iter().enumerate().map(|(process, events)| (Id::from(process), *events))
+    }
+
+    /// Returns the number of events of all processes.
+    pub fn events(&self) -> u64 {
+        self.0.iter().copied().fold(0, u64::saturating_add)
+    }
+
+    /// Returns the clock of the events that both know.
+    pub fn meet(&self, other: &Self) -> Self {
+        Vec::from_iter(self.0.iter().zip(&other.0).map(|(own, other)| *own.min(other))).into()
+    }
+
     /// Returns the entry of a process: the number of its known events.
     pub fn get(&self, process: Id) -> u64 {
         self.0.get(usize::from(process)).copied().unwrap_or(0)

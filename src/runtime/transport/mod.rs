@@ -83,3 +83,13 @@ pub trait Outbox<W>: Send + 'static {
     /// packet.
     fn flush(&mut self);
 }
+
+/// Returns the bytes that a value takes in a message between nodes; `u64::MAX` if it cannot be encoded.
+///
+/// ```
+/// assert_eq!(synod::runtime::transport::size_on_wire(&("tea", 300_u64)), 4 + 2);
+/// ```
+pub fn size_on_wire<T: serde::Serialize>(value: &T) -> u64 {
+    postcard::serialize_with_flavor(value, postcard::ser_flavors::Size::default())
+        .map_or(u64::MAX, |size: usize| size as u64)
+}

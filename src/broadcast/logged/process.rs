@@ -1,0 +1,181 @@
+//! The handlers of updates: a new one is sent to everyone, and a process that has missed some asks for them.
+
+use super::{Body, Error, Indication, Log, Logged, Message, Request, Snapshot, Update, lacking};
+use crate::broadcast::Deliver;
+use crate::event::{Data, Emit, Event, others};
+use crate::time::vector::VectorClock;
+use stateright::actor::{Actor, Id, Out};
+use std::collections::BTreeMap;
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<P, S> {
+    /// The durable part, always equal to what is saved.
+    pub log: Log<P, S>,
+    /// The other processes.
+    pub peers: BTreeMap<Id, Peer<S>>,
+    /// The weight of the updates since a snapshot was last wanted.
+    pub uncovered: u64,
+}
+
+/// What a process knows of another one.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Peer<S> {
+    /// The updates that the peer is known to have saved.
+    pub version: VectorClock,
+    /// The snapshot on its way to the peer.
+    pub leaving: Option<Snapshot<S>>,
+    /// The parts of a snapshot that have come from the peer.
+    pub arriving: Option<Snapshot<S>>,
+}
+
+impl<P, S> State<P, S> {
+    pub(super) fn new(log: Log<P, S>, processes: usize, id: Id) -> Self {
+        let peer = |id| (id, Peer { version: VectorClock::default(), leaving: None, arriving: None });
+        State { log, peers: others(processes, id).map(peer).collect(), uncovered: 0 }
+    }
+}
+
+/// A process while it takes a step.
+pub(super) struct Process<'a, P: Data, S: Data> {
+    pub logged: &'a Logged<P, S>,
+    pub id: Id,
+    pub state: &'a mut State<P, S>,
+    pub out: &'a mut Out<Logged<P, S>>,
+}
+
+impl<P: Data, S: Data> Process<'_, P, S> {
+    pub(super) fn on_start(&mut self) {
+        let log = self.state.log.clone();
+        if log.format != self.logged.format {
+            return self.refuse(Error::LogFormat(log.format));
+        }
+        log.snapshots.iter().for_each(|snapshot| self.out.indicate(self.id, Indication::Merge(snapshot.clone())));
+        self.deliver(lacking(&log, log.covered()).cloned().collect());
+        self.out.set_timer((), self.logged.interval..self.logged.interval);
+    }
+
+    pub(super) fn on_event(&mut self, from: Id, event: <Logged<P, S> as Actor>::Msg) {
+        match event {
+            _ if self.state.log.format != self.logged.format => self.refuse(Error::LogFormat(self.state.log.format)),
+            Event::Request(Request::Broadcast(payload)) => self.broadcast(payload),
+            Event::Request(Request::Snapshot(snapshot)) => self.on_snapshot(snapshot),
+            Event::Wire(Message { format, .. }) if format != self.logged.format => {
+                self.refuse(Error::PeerFormat(from, format))
+            }
+            Event::Wire(Message { version, body, .. }) => self.on_message(from, &version, body),
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn broadcast(&mut self, payload: P) {
+        let weight = (self.logged.weight)(&payload);
+        if weight > self.logged.batch {
+            return self.refuse(Error::TooHeavy(weight));
+        }
+        let mut version = self.state.log.version.clone();
+        version.tick(self.id);
+        self.append(vec![Update::last_of(self.id, &version, payload.clone())]);
+        others(self.logged.processes, self.id).for_each(|to| self.send(to, Body::New(payload.clone())));
+    }
+
+    fn on_message(&mut self, from: Id, version: &VectorClock, body: Body<P, S>) {
+        let Some(peer) = self.state.peers.get_mut(&from) else { return };
+        let was_behind = !peer.version.at_most(&self.state.log.version);
+        let before = self.state.log.version.events();
+        peer.version.merge(version);
+        match body {
+            Body::New(payload) => self.on_new(from, version, payload),
+            Body::Ask(arrived) => self.on_ask(from, arrived),
+            Body::Updates(updates) => self.append(updates),
+            Body::Part { of, number, count, part } => self.on_part(from, of, number, count, part),
+        }
+        // One question is in flight: the first when the process falls behind, the next when an answer has brought it further.
+        let is_behind = !self.state.peers[&from].version.at_most(&self.state.log.version);
+        if is_behind && (!was_behind || self.state.log.version.events() > before) {
+            self.ask(from);
+        }
+    }
+
+    fn on_new(&mut self, from: Id, version: &VectorClock, payload: P) {
+        // Without this: mutant causes_not_awaited.
+        if version.iter().all(|(sender, number)| sender == from || number <= self.state.log.version.get(sender)) {
+            self.append(vec![Update::last_of(from, version, payload)]);
+        }
+    }
+
+    fn on_ask(&mut self, from: Id, arrived: Option<(VectorClock, usize)>) {
+        self.forget_what_all_have();
+        let has = self.state.peers[&from].version.clone();
+        self.peer(from).leaving.take_if(|snapshot| snapshot.version.at_most(&has));
+        // Without this: mutant forgets_what_one_lacks.
+        if !self.state.log.forgotten.at_most(&has) {
+            return self.send_part(from, arrived);
+        }
+        let (mut updates, mut weight) = (Vec::new(), 0);
+        for update in lacking(&self.state.log, has) {
+            weight += (self.logged.weight)(&update.payload).min(self.logged.batch);
+            if weight > self.logged.batch {
+                break;
+            }
+            updates.push(update.clone());
+        }
+        if !updates.is_empty() {
+            self.send(from, Body::Updates(updates));
+        }
+    }
+
+    pub(super) fn on_interval(&mut self) {
+        self.out.set_timer((), self.logged.interval..self.logged.interval);
+        let mut known = self.state.log.version.clone();
+        for peer in others(self.logged.processes, self.id) {
+            known.merge(&self.state.peers[&peer].version);
+            self.ask(peer);
+        }
+        if known != self.state.log.version {
+            self.out.indicate(self.id, Indication::Lacking(known.events() - self.state.log.version.events()));
+        }
+    }
+
+    pub(super) fn ask(&mut self, to: Id) {
+        let version = self.state.log.version.clone();
+        let arriving = &mut self.peer(to).arriving;
+        arriving.take_if(|snapshot| snapshot.version.at_most(&version));
+        let arrived = arriving.as_ref().map(|snapshot| (snapshot.version.clone(), snapshot.parts.len()));
+        self.send(to, Body::Ask(arrived));
+    }
+
+    /// Saves and delivers those of some updates that are new. The process has their causes.
+    fn append(&mut self, mut updates: Vec<Update<P>>) {
+        updates.retain(|update| self.state.log.append(update));
+        if !updates.is_empty() {
+            self.save();
+            self.deliver(updates);
+        }
+    }
+
+    fn deliver(&mut self, updates: Vec<Update<P>>) {
+        if !updates.is_empty() {
+            let weight = updates.iter().map(|update| (self.logged.weight)(&update.payload)).sum();
+            let delivered = updates.into_iter().map(|Update { sender, payload, .. }| Deliver { sender, payload });
+            self.out.indicate(self.id, Indication::Deliver(delivered.collect()));
+            self.count_towards_snapshot(weight);
+        }
+    }
+
+    pub(super) fn peer(&mut self, id: Id) -> &mut Peer<S> {
+        self.state.peers.get_mut(&id).expect("messages of strangers are dropped")
+    }
+
+    pub(super) fn send(&mut self, to: Id, body: Body<P, S>) {
+        self.out.wire(to, Message { format: self.logged.format, version: self.state.log.version.clone(), body });
+    }
+
+    pub(super) fn save(&mut self) {
+        self.out.save(self.state.log.clone());
+    }
+
+    pub(super) fn refuse(&mut self, error: Error) {
+        self.out.indicate(self.id, Indication::Error(error));
+    }
+}
