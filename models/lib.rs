@@ -13,6 +13,7 @@ mod case;
 pub mod commit;
 pub mod conformance;
 pub mod consensus;
+pub mod crdt;
 pub mod detector;
 pub mod election;
 mod explorable;
@@ -46,6 +47,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         election::algorithms(),
         mutex::algorithms(),
         replication::algorithms(),
+        crdt::algorithms(),
         snapshot::algorithms(),
     ];
     families.into_iter().flatten().collect()

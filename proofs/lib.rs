@@ -45,6 +45,7 @@ pub mod choices;
 mod broadcast;
 mod commit;
 mod consensus;
+mod crdt;
 mod in_order;
 mod quorum;
 mod register;

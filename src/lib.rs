@@ -16,6 +16,7 @@
 //! | [`election`] | make all name the same process, which is up |
 //! | [`mutex`] | let one process at a time do what only one may do |
 //! | [`replication`] | keep copies of one machine equal |
+//! | [`crdt`] | let each edit its copy of a map or a text without waiting, and merge the copies |
 //! | [`snapshot`] | record the state of all processes while they go on |
 //!
 //! Some subjects of the field stand inside [`register::abd`] and [`consensus::paxos`]:
@@ -80,6 +81,7 @@ pub mod check;
 pub mod commit;
 pub mod consensus;
 pub mod consistency;
+pub mod crdt;
 pub mod detector;
 pub mod election;
 pub mod event;

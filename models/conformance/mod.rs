@@ -231,12 +231,12 @@ pub struct Suite {
 impl Suite {
     /// One system is explored and a larger one sampled, against the specification of a problem, which knows nothing of messages.
     pub fn of(explored: Instance, sampled: Conformance) -> Self {
-        Suite {
-            instances: vec![explored.besides("the messages")],
-            walks: 100,
-            sampled: vec![sampled],
-            mutants: Vec::new(),
-        }
+        Suite::in_full_view(explored.besides("the messages"), sampled)
+    }
+
+    /// The same, where each step of the explored system is one of the specification.
+    pub fn in_full_view(explored: Instance, sampled: Conformance) -> Self {
+        Suite { instances: vec![explored], walks: 100, sampled: vec![sampled], mutants: Vec::new() }
     }
 }
 

@@ -1,0 +1,51 @@
+//! The systems of [`synod::crdt::last_writer`].
+
+use super::runs::{briefly, logged, lossy, putting, unordered, whole};
+use super::spec::{LOSSY, held};
+use super::{lossless, map};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use synod::crdt::last_writer::LastWriter;
+use synod::system::Network;
+
+/// The map of the last writer in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "last_writer",
+        family: "crdt",
+        summary: "a map whose copies merge: of concurrent writes to a key, the one with the largest timestamp wins",
+        spec: "Convergence.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+/// The states of `pair`. The keys differ, so nothing depends on the order: each edit is not made, under way, or delivered.
+const PAIR: u64 = 3 * 3;
+
+systems! {
+    /// two processes write different keys: counted by hand
+    pair: verified(PAIR, lossless(map(unordered(2, empty()), putting(&["a", "B"]))));
+    /// three processes write one key, on a broadcast without order
+    three_writers: verified(509, map(unordered(3, empty()), putting(&["a", "b", "c"])));
+    /// one of them removes it again, and the links keep the order
+    removal: verified(2_857, map(unordered(3, empty()), putting(&["a-", "b", "c"])).network(Network::fifo()));
+    /// two processes send whole states, which are lost and duplicated
+    states: verified(285, lossy(map(whole(empty()), putting(&["a-", "b"]))));
+    /// two processes on a log with snapshots, of which one crashes and recovers
+    recovers: verified(7_664, briefly(map(logged(empty()), putting(&["a-", "b"]))));
+    /// expects that one of two concurrent writes is lost
+    lost_write: violated(13, "nothing is lost", 3, lossless(map(unordered(2, empty()), putting(&["a", "b"]))));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let writing =
+        |words: &[&str]| held(LOSSY, map(unordered(words.len(), empty()), putting(words)).network(Network::fifo()));
+    Suite::in_full_view(writing(&["a-", "b"]).taking(46), writing(&["a-", "b-", "c"]))
+}
+
+fn empty() -> LastWriter<bool, char> {
+    LastWriter::default()
+}

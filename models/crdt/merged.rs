@@ -1,0 +1,86 @@
+//! The systems of [`synod::crdt::merged`].
+
+use super::runs::{lossy, putting, recovering};
+use super::spec::{LOSSY, held};
+use super::{Copies, map};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use std::time::Duration;
+use synod::crdt::last_writer::{LastWriter, Write};
+use synod::crdt::merged::Merged;
+use synod::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned};
+use synod::system::System;
+use synod::time::lamport::Timestamp;
+use synod::time::vector::VectorClock;
+
+/// State-based replication in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "merged",
+        family: "crdt",
+        summary: "state-based replication: each process sends its whole copy again and again, and merges those that it gets",
+        spec: "Convergence.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// of three processes one adds and removes, and another writes; states are lost and duplicated
+    three: verified(3_771, lossy(writing(Map::default(), &["a-", "b", ""])));
+    /// two processes do the same, and one crashes and recovers
+    recovers: verified(1_918, recovering(writing(Map::default(), &["a-", "b"])));
+    /// timestamps are of wall clocks, one of which is ahead: expects that a write loses against one that its author has seen
+    wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let held = |words| held(LOSSY, lossy(writing(Map::default(), words)));
+    Suite::of(held(&["a-", "b"]).taking(51), held(&["a-", "b-", "c"]))
+}
+
+type Map = LastWriter<bool, char>;
+type Edit = Put<bool, char>;
+
+fn writing<T: Mergeable<Edit = Edit, Change = Edit>>(first: T, words: &[&str]) -> System<Merged<T>, Copies> {
+    map(vec![Merged::new(words.len(), first, Duration::from_millis(10)); words.len()], putting(words))
+}
+
+/// A map whose timestamps are seconds. The clock of each process is a minute ahead of the one before.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+struct Skewed(Map);
+
+impl Crdt for Skewed {
+    type Edit = Edit;
+    type Update = <Map as Crdt>::Update;
+    type Change = Edit;
+
+    fn prepare(&self, Dot { author, number }: Dot, Put { key, value }: Edit) -> Result<Self::Update, Refusal> {
+        Ok((
+            key,
+            Write { timestamp: Timestamp { time: 60 * usize::from(author) as u64 + number, process: author }, value },
+        ))
+    }
+
+    fn apply(&mut self, dot: Dot, update: Self::Update) -> Vec<Edit> {
+        self.0.apply(dot, update)
+    }
+}
+
+impl Mergeable for Skewed {
+    type Part = <Map as Mergeable>::Part;
+
+    fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Edit> {
+        self.0.merge(version, &Versioned { version: other.version.clone(), value: other.value.0.clone() })
+    }
+
+    fn parts(&self) -> Vec<Self::Part> {
+        self.0.parts()
+    }
+
+    fn from_parts(parts: &[Self::Part]) -> Self {
+        Skewed(Map::from_parts(parts))
+    }
+}

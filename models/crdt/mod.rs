@@ -1,0 +1,227 @@
+//! What replicated data promises, as properties over a history that every type shares.
+//!
+//! To an observer each value is a list of letters, none of which is added twice. A map has two keys: the capitals, and the small letters.
+
+use std::collections::BTreeSet;
+use synod::crdt::{Indication, Put, Request, Splice};
+use synod::event::{Data, Module};
+use synod::system::{Observation, Script, System, history};
+use synod::time::vector::VectorClock;
+
+pub mod last_writer;
+pub mod merged;
+pub mod multi_value;
+pub mod runs;
+pub mod spec;
+pub mod text;
+pub mod transformation;
+
+/// The algorithms of the family.
+pub fn algorithms() -> Vec<crate::Algorithm> {
+    vec![
+        last_writer::algorithm(),
+        multi_value::algorithm(),
+        merged::algorithm(),
+        text::algorithm(),
+        transformation::algorithm(),
+    ]
+}
+
+/// An edit or a change, by what it does to a plain list.
+pub trait Effect: Data {
+    /// Makes it; returns whether it fits the list.
+    fn on(&self, letters: &mut Vec<char>) -> bool;
+}
+
+impl Effect for Splice {
+    fn on(&self, letters: &mut Vec<char>) -> bool {
+        self.apply_to(letters).is_ok()
+    }
+}
+
+impl Effect for (bool, Vec<char>) {
+    fn on(&self, letters: &mut Vec<char>) -> bool {
+        letters.retain(|letter| letter.is_uppercase() != self.0);
+        letters.extend(&self.1);
+        letters.sort_by_key(|letter| letter.is_lowercase());
+        true
+    }
+}
+
+impl Effect for Put<bool, char> {
+    fn on(&self, letters: &mut Vec<char>) -> bool {
+        (self.key, Vec::from_iter(self.value)).on(letters)
+    }
+}
+
+/// What the properties of replicated data read of a run.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Copies {
+    first: Vec<char>,
+    editors: Vec<Editor>,
+    /// The letters that have been neighbours in a copy, the left one first; where one order is claimed.
+    neighbours: Option<BTreeSet<(char, char)>>,
+    /// Whether an edit or a change has done something else than it says.
+    is_garbled: bool,
+}
+
+/// The application of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+struct Editor {
+    /// The letters that each of its edits has added, and removed.
+    edits: Vec<(BTreeSet<char>, BTreeSet<char>)>,
+    version: VectorClock,
+    letters: Vec<char>,
+    /// What the edit that is not answered yet is to make of the letters.
+    intended: Option<Vec<char>>,
+    /// The number of its edits up to the last one that was answered.
+    answered: u64,
+    is_down: bool,
+}
+
+impl Copies {
+    fn observe<E: Effect, T, C: Effect>(&mut self, seen: &Observation<Request<E>, Indication<T, C>>) {
+        let (Observation::Request { process, .. }
+        | Observation::Indication { process, .. }
+        | Observation::Crash { process }
+        | Observation::Recovery { process }
+        | Observation::Corruption { process }) = seen;
+        let editor = &mut self.editors[usize::from(*process)];
+        match seen {
+            Observation::Request { request: Request::Edit { edit, .. }, .. } => {
+                let mut intended = editor.letters.clone();
+                if edit.on(&mut intended) {
+                    let [before, after] =
+                        [&editor.letters, &intended].map(|letters| BTreeSet::from_iter(letters.clone()));
+                    // An edit that a crash has cut off may have had no effect.
+                    editor.edits.truncate(editor.version.get(*process) as usize);
+                    editor.edits.push((&after - &before, &before - &after));
+                    editor.intended = Some(intended);
+                }
+            }
+            Observation::Indication { indication: Indication::Changed { version, changes }, .. } => {
+                self.is_garbled |= !changes.iter().all(|change| change.on(&mut editor.letters));
+                editor.version = version.clone();
+                if let Some(neighbours) = &mut self.neighbours {
+                    neighbours.extend(neighbours_in(&editor.letters));
+                }
+            }
+            Observation::Indication { indication: Indication::Edited(_), .. } => {
+                self.is_garbled |= editor.intended.take().as_ref() != Some(&editor.letters);
+                editor.answered = editor.edits.len() as u64;
+            }
+            Observation::Crash { .. } => {
+                (editor.version, editor.intended) = Default::default();
+                (editor.letters, editor.is_down) = (self.first.clone(), true);
+            }
+            Observation::Recovery { .. } => editor.is_down = false,
+            _ => {}
+        }
+    }
+
+    /// The copies, as texts.
+    pub fn texts(&self) -> impl Iterator<Item = String> {
+        self.editors.iter().map(|editor| editor.letters.iter().collect())
+    }
+
+    fn up(&self) -> impl Iterator<Item = &Editor> {
+        self.editors.iter().filter(|editor| !editor.is_down)
+    }
+
+    /// The letters that the edits of a version have added, and not removed.
+    fn left_by(&self, version: &VectorClock) -> BTreeSet<char> {
+        let edits = || {
+            self.editors
+                .iter()
+                .zip(version.iter())
+                .flat_map(|(editor, (_, count))| editor.edits.iter().take(count as usize))
+        };
+        let added = self.first.iter().chain(edits().flat_map(|(added, _)| added));
+        added.filter(|letter| edits().all(|(_, removed)| !removed.contains(letter))).copied().collect()
+    }
+
+    fn keeps_own_edits(&self) -> bool {
+        let mut editors = self.editors.iter().enumerate().filter(|(_, editor)| !editor.is_down);
+        !self.is_garbled
+            && editors.all(|(id, editor)| editor.intended.is_none() && editor.version.get(id.into()) >= editor.answered)
+    }
+
+    fn has_one_order(&self) -> bool {
+        let mut pairs = self.neighbours.clone().unwrap_or_default();
+        while let Some(&first) = pairs.iter().find(|(left, _)| pairs.iter().all(|(_, right)| right != left)) {
+            pairs.remove(&first);
+        }
+        pairs.is_empty()
+    }
+
+    /// Whether two copies have had the same edits, and there are some.
+    fn has_met(&self) -> bool {
+        self.up()
+            .any(|one| one.version.events() > 0 && self.up().filter(|other| other.version == one.version).count() > 1)
+    }
+}
+
+fn neighbours_in(letters: &[char]) -> impl Iterator<Item = (char, char)> {
+    letters.windows(2).map(|pair| (pair[0], pair[1]))
+}
+
+/// For each process, the edits among which it chooses at each place of its script.
+pub type Edits<E> = Vec<Vec<Vec<E>>>;
+
+/// Closes the replicas of a map off, and claims what every type promises.
+pub fn map<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, char>>) -> System<A, Copies>
+where
+    A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
+{
+    converging(actors, None, edits)
+}
+
+/// Closes the replicas of a text off, and claims that too; and that nothing is lost, and one order.
+pub fn list<A, T>(actors: Vec<A>, first: &str, edits: Edits<Splice>) -> System<A, Copies>
+where
+    A: Module<Request = Request<Splice>, Indication = Indication<T, Splice>>,
+{
+    lossless(converging(actors, Some(first), edits)).always("one order").history(Copies::has_one_order)
+}
+
+/// Claims that a copy has all that was added, and not removed.
+pub fn lossless<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
+    system.always("nothing is lost").history(|copies| {
+        copies.up().all(|editor| copies.left_by(&editor.version).iter().all(|letter| editor.letters.contains(letter)))
+    })
+}
+
+fn converging<A, E: Effect, T, C: Effect>(actors: Vec<A>, text: Option<&str>, edits: Edits<E>) -> System<A, Copies>
+where
+    A: Module<Request = Request<E>, Indication = Indication<T, C>>,
+{
+    let (first, all) = (Vec::from_iter(text.unwrap_or_default().chars()), edits.iter().flatten().count() as u64);
+    let editors = vec![Editor { letters: first.clone(), ..Editor::default() }; actors.len()];
+    let copies =
+        Copies { neighbours: text.map(|_| neighbours_in(&first).collect()), first, editors, is_garbled: false };
+    let place = |(number, edits): (u64, Vec<E>)| edits.into_iter().map(move |edit| Request::Edit { number, edit });
+    (0..)
+        .zip(edits)
+        .fold(System::new(actors), |system, (id, script)| {
+            system.script(id, Script::choosing((1..).zip(script).map(place)))
+        })
+        .observing(copies, |copies, seen| copies.observe(seen))
+        .always("convergence")
+        .given(history(Copies::has_met))
+        .history(|copies| {
+            copies.up().all(|one| copies.up().all(|other| one.version != other.version || one.letters == other.letters))
+        })
+        .always("own edits")
+        .history(Copies::keeps_own_edits)
+        .always("nothing comes back")
+        .history(|copies| {
+            copies.up().all(|editor| {
+                let mut left = copies.left_by(&editor.version);
+                editor.letters.iter().all(|letter| left.remove(letter))
+            })
+        })
+        .finally("all have seen the same")
+        .history(|copies| copies.up().all(|one| copies.up().all(|other| one.version == other.version)))
+        .sometimes("every edit is everywhere")
+        .history(move |copies| copies.editors.iter().all(|editor| editor.version.events() == all))
+}

@@ -1,0 +1,40 @@
+//! The systems of [`synod::crdt::multi_value`].
+
+use super::runs::{briefly, causal, logged, putting, unordered};
+use super::spec::{LOSSLESS, held};
+use super::{lossless, map};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use synod::crdt::multi_value::MultiValue;
+
+/// The map of several values in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "multi_value",
+        family: "crdt",
+        summary: "a map whose copies merge: concurrent writes to a key are kept side by side",
+        spec: "Convergence.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// three processes write one key, and one removes it again, in causal order
+    three_writers: verified(4_146, lossless(map(causal(3, empty()), putting(&["a-", "b", "c"]))));
+    /// two processes on a log with snapshots, of which one crashes and recovers
+    recovers: verified(7_664, briefly(lossless(map(logged(empty()), putting(&["a-", "b"])))));
+    /// without causal order: expects that a value arrives after the write that replaces it, and stays
+    any_order: violated(45, "nothing comes back", 5, map(unordered(3, empty()), putting(&["a", "b"])));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let writing = |words: &[&str]| held(LOSSLESS, map(causal(words.len(), empty()), putting(words)));
+    Suite::of(writing(&["a-", "b"]).taking(50), writing(&["a-", "b-", "c"]))
+}
+
+fn empty() -> MultiValue<bool, char> {
+    MultiValue::default()
+}

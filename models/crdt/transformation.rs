@@ -1,0 +1,52 @@
+//! The systems of [`synod::crdt::transformation`].
+
+use super::runs::typing;
+use super::spec::{LOSSLESS, held};
+use super::{Copies, list};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use synod::broadcast::sequencer::Sequencer;
+use synod::crdt::transformation::{Transformed, Update};
+use synod::crdt::{OnBroadcast, Replica};
+use synod::stack::Stack;
+use synod::system::{Network, System};
+
+/// Operational transformation in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "transformation",
+        family: "crdt",
+        summary: "operational transformation of a text, on total order: indices are adjusted for concurrent edits",
+        spec: "Convergence.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// two processes type anywhere in "BC", one of them twice: without deletions there is one order
+    insertions: verified(1_360, editing("BC", 3, &["x", "ab"]));
+    /// two processes type and delete
+    anywhere: verified(9_337, editing("BC", 3, &["-a", "x-"]).without_property("one order"));
+    /// three processes: one deletes "x", and the others type before or after it
+    three: verified(2_404, editing("x", 2, &["-", "b", "a"]).without_property("one order"));
+    /// the same: expects "ax", "xb", and then "ba"
+    swapped: violated(836, "one order", 5, editing("x", 2, &["-", "b", "a"]));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let held = |words| held(LOSSLESS, editing("", 1, words));
+    Suite::of(held(&["a-", "b"]).taking(32), held(&["a-", "b-", "c"]))
+}
+
+fn editing(
+    first: &str,
+    places: usize,
+    words: &[&str],
+) -> System<Stack<Replica<Transformed, OnBroadcast>, Sequencer<Update>>, Copies> {
+    let n = words.len();
+    let process = |id| Stack::new(Replica::on_broadcast(Transformed::new(id, n, first)), Sequencer::new(n));
+    list(synod::event::processes(n).map(process).collect(), first, typing(places, words)).network(Network::fifo())
+}

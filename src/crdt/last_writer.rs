@@ -1,0 +1,122 @@
+//! A map in which the last writer wins: each key keeps the write with the largest timestamp. With one key it is a register.
+//!
+//! **Guarantees** convergence, own edits, and that nothing comes back. Of concurrent writes to a key all but one are lost.
+//!
+//! **Model**: a reliable broadcast in any order, or [whole states](super::merged).
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 92 to 95 and 144 to 146.
+//!
+//! **Cost** of an edit: a timestamp, and a logarithm of the number of keys. A removed key keeps a *tombstone* for ever, or an earlier write that
+//! comes late would bring it back.
+//!
+//! **Deviations.** The source takes any unique timestamp. Then a write can lose against one that its author has seen; here it is given a
+//! larger one than its key has. No physical clock is read, so none can go backwards.
+//!
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; what their applications see against
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
+//! `docs/runs/last_writer.md` shows what it does not guarantee.
+
+use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_parts};
+use crate::event::Data;
+use crate::shared_map::SharedMap;
+use crate::time::lamport::Timestamp;
+use crate::time::vector::VectorClock;
+use serde::{Deserialize, Serialize};
+
+/// A map from keys `K` to values `V`. A clone costs nothing.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct LastWriter<K: Ord + Clone, V: Clone>(SharedMap<K, Write<V>>);
+
+/// The value of a key, or its tombstone.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Write<V> {
+    /// The place of the write among those of its key.
+    pub timestamp: Timestamp,
+    /// The value.
+    pub value: Option<V>,
+}
+
+impl<K: Data, V: Data> Default for LastWriter<K, V> {
+    fn default() -> Self {
+        LastWriter(SharedMap::default())
+    }
+}
+
+impl<K: Data, V: Data> LastWriter<K, V> {
+    /// Returns the value of a key.
+    pub fn get(&self, key: &K) -> Option<&V> {
+        self.0.get(key)?.value.as_ref()
+    }
+
+    /// Returns keys and values, in order.
+    pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
+        self.0.iter().filter_map(|(key, write)| Some((key, write.value.as_ref()?)))
+    }
+
+    fn write(&mut self, key: &K, write: &Write<V>) -> Option<Put<K, V>> {
+        // Without this: mutant equal_stamps.
+        if self.0.get(key).is_some_and(|kept| kept.timestamp >= write.timestamp) {
+            return None;
+        }
+        self.0.insert(key.clone(), write.clone());
+        Some(Put { key: key.clone(), value: write.value.clone() })
+    }
+}
+
+impl<K: Data, V: Data> Crdt for LastWriter<K, V> {
+    type Edit = Put<K, V>;
+    type Update = (K, Write<V>);
+    type Change = Put<K, V>;
+
+    fn prepare(&self, dot: Dot, Put { key, value }: Put<K, V>) -> Result<Self::Update, Refusal> {
+        let seen = self.0.get(&key).map(|kept| kept.timestamp.time).unwrap_or_default();
+        let time = seen.checked_add(1).ok_or(Refusal::Overflow)?;
+        Ok((key, Write { timestamp: Timestamp { time, process: dot.author }, value }))
+    }
+
+    fn apply(&mut self, _dot: Dot, (key, write): Self::Update) -> Vec<Put<K, V>> {
+        Vec::from_iter(self.write(&key, &write))
+    }
+}
+
+impl<K: Data, V: Data> Mergeable for LastWriter<K, V> {
+    type Part = Vec<(K, Write<V>)>;
+
+    fn merge(&mut self, _version: &VectorClock, other: &Versioned<Self>) -> Vec<Put<K, V>> {
+        other.value.0.iter().filter_map(|(key, write)| self.write(key, write)).collect()
+    }
+
+    fn parts(&self) -> Vec<Self::Part> {
+        in_parts(self.0.iter().map(|(key, write)| (key.clone(), write.clone())))
+    }
+
+    fn from_parts(parts: &[Self::Part]) -> Self {
+        LastWriter(parts.iter().flatten().cloned().collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Slide 92: one copy has x and the other has not, for two reasons.
+    #[test]
+    fn a_tombstone_tells_a_lost_removal_from_a_lost_addition() {
+        let [mut removed, mut unaware] = [(); 2].map(|()| Versioned::new(LastWriter::default()));
+        removed.edit(0.into(), Put { key: 'x', value: Some(()) }).unwrap();
+        let added = removed.clone();
+        removed.edit(0.into(), Put { key: 'x', value: None }).unwrap();
+        assert_eq!([removed.merge(&added).len(), unaware.merge(&added).len(), unaware.merge(&added).len()], [0, 1, 0]);
+        assert_eq!([removed.value.get(&'x'), unaware.value.get(&'x')], [None, Some(&())]);
+    }
+
+    #[test]
+    fn a_key_with_the_largest_time_refuses_edits() {
+        let write = Write { timestamp: Timestamp { time: u64::MAX - 1, process: 1.into() }, value: Some(1) };
+        let mut copy = Versioned::new(LastWriter::from_parts(&[vec![((), write)]]));
+        assert_eq!(
+            [2, 3].map(|value| copy.edit(0.into(), Put { key: (), value: Some(value) }).err()),
+            [None, Some(Refusal::Overflow)]
+        );
+    }
+}

@@ -1,0 +1,117 @@
+//! A map that keeps concurrent writes side by side: a write replaces the values that its author has seen, and no others.
+//!
+//! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. A write survives a concurrent removal.
+//!
+//! **Model**: a broadcast in causal order, or [whole states](super::merged).
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 95 and exercise 22.
+//!
+//! **Cost** of an edit: the names of the values that it replaces. A key has at most one value of each process.
+//!
+//! **Deviations.** The source gives each value a vector clock. Here a value has the name of its write, and the version of the whole copy tells
+//! what it has replaced. So a removed key leaves no tombstone.
+//!
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; what their applications see against
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
+//! `docs/runs/multi_value.md` shows what it does not guarantee.
+
+use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_parts};
+use crate::event::Data;
+use crate::shared_map::SharedMap;
+use crate::time::vector::VectorClock;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// A map from keys `K` to one or more values `V`. A clone costs nothing.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct MultiValue<K: Ord + Clone, V: Ord + Clone>(SharedMap<K, Siblings<V>>);
+
+/// The values of a key, each with the name of its write.
+pub type Siblings<V> = BTreeSet<(Dot, V)>;
+
+impl<K: Data, V: Data> Default for MultiValue<K, V> {
+    fn default() -> Self {
+        MultiValue(SharedMap::default())
+    }
+}
+
+impl<K: Data, V: Data> MultiValue<K, V> {
+    /// Returns the values of a key, in the order of their authors.
+    pub fn get(&self, key: &K) -> Vec<V> {
+        self.siblings(key).into_iter().map(|(_, value)| value).collect()
+    }
+
+    /// Returns the keys that have a value, in order.
+    pub fn keys(&self) -> impl Iterator<Item = &K> {
+        self.0.keys()
+    }
+
+    fn siblings(&self, key: &K) -> Siblings<V> {
+        self.0.get(key).cloned().unwrap_or_default()
+    }
+
+    /// Gives a key these values; returns the change, if it is one.
+    fn replace(&mut self, key: &K, siblings: Siblings<V>) -> Option<(K, Vec<V>)> {
+        let before = if siblings.is_empty() { self.0.remove(key) } else { self.0.insert(key.clone(), siblings) };
+        (before.as_ref() != self.0.get(key)).then(|| (key.clone(), self.get(key)))
+    }
+}
+
+impl<K: Data, V: Data> Crdt for MultiValue<K, V> {
+    type Edit = Put<K, V>;
+    /// The edit, and the writes that it replaces.
+    type Update = (Put<K, V>, Vec<Dot>);
+    /// A key, and all its values.
+    type Change = (K, Vec<V>);
+
+    fn prepare(&self, _dot: Dot, put: Put<K, V>) -> Result<Self::Update, Refusal> {
+        let seen = self.siblings(&put.key).iter().map(|(dot, _)| *dot).collect();
+        Ok((put, seen))
+    }
+
+    fn apply(&mut self, dot: Dot, (Put { key, value }, seen): Self::Update) -> Vec<Self::Change> {
+        let mut siblings = self.siblings(&key);
+        siblings.retain(|(written, _)| !seen.contains(written));
+        siblings.extend(value.map(|value| (dot, value)));
+        Vec::from_iter(self.replace(&key, siblings))
+    }
+}
+
+impl<K: Data, V: Data> Mergeable for MultiValue<K, V> {
+    type Part = Vec<(K, Siblings<V>)>;
+
+    /// A copy that has had a write, and does not have its value, has replaced it.
+    fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Self::Change> {
+        let keys: BTreeSet<K> = self.keys().chain(other.value.keys()).cloned().collect();
+        let merged = |key| {
+            let (mut own, theirs) = (self.siblings(key), other.value.siblings(key));
+            own.retain(|sibling| theirs.contains(sibling) || !sibling.0.is_in(&other.version));
+            own.extend(theirs.into_iter().filter(|(dot, _)| !dot.is_in(version)));
+            self.replace(key, own)
+        };
+        keys.iter().filter_map(merged).collect()
+    }
+
+    fn parts(&self) -> Vec<Self::Part> {
+        in_parts(self.0.iter().map(|(key, siblings)| (key.clone(), siblings.clone())))
+    }
+
+    fn from_parts(parts: &[Self::Part]) -> Self {
+        MultiValue(parts.iter().flatten().cloned().collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn concurrent_values_are_kept_and_a_removal_leaves_no_trace() {
+        let [mut here, mut there] = [(); 2].map(|()| Versioned::new(MultiValue::default()));
+        here.edit(0.into(), Put { key: 'x', value: Some(1) }).unwrap();
+        there.edit(1.into(), Put { key: 'x', value: Some(2) }).unwrap();
+        assert_eq!(here.merge(&there), [('x', vec![1, 2])]);
+        here.edit(0.into(), Put { key: 'x', value: None }).unwrap();
+        assert_eq!((here.merge(&there), here.value), (vec![], MultiValue::default()));
+    }
+}

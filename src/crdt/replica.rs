@@ -1,0 +1,187 @@
+//! The layer that runs any type whose updates travel: an edit is broadcast, and what is delivered is applied.
+//!
+//! **Guarantees** those of the type, on a broadcast with the order that the type needs. On [`logged`] edits survive crashes.
+
+use super::{Crdt, Dot, Indication, Mergeable, Refusal, Request, Versioned};
+use crate::broadcast::logged::{self, Snapshot};
+use crate::broadcast::{Broadcast, Deliver};
+use crate::stack::{Layer, Outputs};
+use stateright::actor::Id;
+use std::collections::VecDeque;
+use std::marker::PhantomData;
+
+/// The layer of a value `T`: `Stack::new(Replica::on_log(first), Logged::new(n))`. All processes begin with the same value.
+#[derive(Clone, Debug)]
+pub struct Replica<T, Below = OnLog> {
+    first: T,
+    below: PhantomData<Below>,
+}
+
+/// A replica stands on [`logged`].
+#[derive(Clone, Debug)]
+pub struct OnLog;
+
+/// A replica stands on any other broadcast.
+#[derive(Clone, Debug)]
+pub struct OnBroadcast;
+
+impl<T> Replica<T, OnLog> {
+    /// Creates the layer of a process that may crash and recover.
+    pub fn on_log(first: T) -> Self {
+        Replica { first, below: PhantomData }
+    }
+}
+
+impl<T> Replica<T, OnBroadcast> {
+    /// Creates the layer of a process that crashes for good, if at all.
+    pub fn on_broadcast(first: T) -> Self {
+        Replica { first, below: PhantomData }
+    }
+}
+
+/// The state of a replica.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<T, E> {
+    /// The copy.
+    pub copy: Versioned<T>,
+    /// The number of the edit that is broadcast, and not yet in the copy.
+    pub editing: Option<u64>,
+    /// The requests that wait for it, on a broadcast that does not deliver to its sender at once.
+    pub waiting: VecDeque<Request<E>>,
+    /// The number of own edits that are in the copy, and not yet delivered.
+    pub anticipated: u64,
+}
+
+/// Either form of the layer.
+trait Replicating<T: Crdt>: Layer<Indication = Indication<T, T::Change>> {
+    fn broadcast(update: T::Update) -> Self::RequestBelow;
+}
+
+impl<T: Crdt> Replicating<T> for Replica<T, OnBroadcast> {
+    fn broadcast(update: T::Update) -> Self::RequestBelow {
+        Broadcast(update)
+    }
+}
+
+impl<T: Mergeable> Replicating<T> for Replica<T, OnLog> {
+    fn broadcast(update: T::Update) -> Self::RequestBelow {
+        logged::Request::Broadcast(update)
+    }
+}
+
+impl<T: Crdt> State<T, T::Edit> {
+    fn new(first: &T) -> Self {
+        State { copy: Versioned::new(first.clone()), editing: None, waiting: VecDeque::new(), anticipated: 0 }
+    }
+
+    fn serve<L: Replicating<T>>(&mut self, me: Id, out: &mut Outputs<L>) {
+        while self.editing.is_none()
+            && let Some(request) = self.waiting.pop_front()
+        {
+            match request {
+                Request::Read { number } => out.indicate(Indication::Value(number, self.copy.value.clone())),
+                Request::Edit { number, edit } => match self.copy.value.prepare(self.copy.next_of(me), edit) {
+                    Ok(update) => self.issue(me, number, update, out),
+                    Err(refusal) => out.indicate(Indication::Refused(number, refusal)),
+                },
+            }
+        }
+    }
+
+    fn issue<L: Replicating<T>>(&mut self, me: Id, number: u64, update: T::Update, out: &mut Outputs<L>) {
+        match self.copy.value.anticipate(&update) {
+            Some(changes) => {
+                self.anticipated += 1;
+                self.copy.version.tick(me);
+                out.indicate_all([self.copy.changed(changes), Indication::Edited(number)]);
+            }
+            None => self.editing = Some(number),
+        }
+        out.request(L::broadcast(update));
+    }
+
+    fn deliver<L: Replicating<T>>(
+        &mut self,
+        me: Id,
+        updates: impl IntoIterator<Item = Deliver<T::Update>>,
+        out: &mut Outputs<L>,
+    ) {
+        let (mut changes, mut edited) = (Vec::new(), None);
+        for Deliver { sender, payload } in updates {
+            if sender == me && self.anticipated > 0 {
+                self.anticipated -= 1;
+                let dot = Dot { author: me, number: self.copy.version.get(me) - self.anticipated };
+                changes.extend(self.copy.value.apply(dot, payload));
+            } else {
+                changes.extend(self.copy.apply(sender, payload));
+                edited = edited.or(self.editing.take_if(|_| sender == me));
+            }
+        }
+        out.indicate(self.copy.changed(changes));
+        out.indicate_all(edited.map(Indication::Edited));
+        self.serve(me, out);
+    }
+}
+
+impl<T: Crdt> Layer for Replica<T, OnBroadcast> {
+    type Request = Request<T::Edit>;
+    type Indication = Indication<T, T::Change>;
+    type RequestBelow = Broadcast<T::Update>;
+    type IndicationBelow = Deliver<T::Update>;
+    type State = State<T, T::Edit>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> Self::State {
+        State::new(&self.first)
+    }
+
+    fn on_request(&self, me: Id, state: &mut Self::State, request: Self::Request, out: &mut Outputs<Self>) {
+        state.waiting.push_back(request);
+        state.serve(me, out);
+    }
+
+    fn on_indication(&self, me: Id, state: &mut Self::State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        state.deliver(me, [below], out);
+    }
+}
+
+impl<T: Mergeable> Layer for Replica<T, OnLog> {
+    type Request = Request<T::Edit>;
+    type Indication = Indication<T, T::Change>;
+    type RequestBelow = logged::Request<T::Update, T::Part>;
+    type IndicationBelow = logged::Indication<T::Update, T::Part>;
+    type State = State<T, T::Edit>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> Self::State {
+        State::new(&self.first)
+    }
+
+    fn on_request(&self, me: Id, state: &mut Self::State, request: Self::Request, out: &mut Outputs<Self>) {
+        state.waiting.push_back(request);
+        state.serve(me, out);
+    }
+
+    fn on_indication(&self, me: Id, state: &mut Self::State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        match below {
+            logged::Indication::Deliver(updates) => state.deliver(me, updates, out),
+            logged::Indication::Merge(Snapshot { version, parts }) => {
+                let changes = state.copy.merge(&Versioned { version, value: T::from_parts(&parts) });
+                out.indicate(state.copy.changed(changes));
+            }
+            logged::Indication::SnapshotWanted(version) => {
+                out.request(logged::Request::Snapshot(Snapshot { version, parts: state.copy.value.parts().into() }));
+            }
+            logged::Indication::Lacking(updates) => out.indicate(Indication::Lacking(updates)),
+            // The log answers a broadcast within the step, so an error meanwhile is about that.
+            logged::Indication::Error(error) => out.indicate(match state.editing.take() {
+                Some(number) => Indication::Refused(number, Refusal::Log(error)),
+                None => Indication::Error(error),
+            }),
+        }
+    }
+}

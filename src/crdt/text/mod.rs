@@ -1,0 +1,198 @@
+//! A text that several edit at once: each character has a position that never changes, and the text is the characters in that order.
+//!
+//! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit stay together. Words
+//! that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
+//!
+//! **Model**: a broadcast in causal order, or [whole states](super::merged). An index means the copy as it is when the edit gets there. So an
+//! editor keeps a [`Versioned`] text in its own thread, and gives the updates to the broadcast.
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 151 to 153.
+//!
+//! **Cost**: 56 bytes for each character, and none for a deleted one. A position grows by a step where an edit goes into the middle of another,
+//! and with every 25th character that is typed backwards. `docs/data.md` compares it with other libraries.
+//!
+//! **Deviations.** The source's positions are a fraction and a process. Such a position is used again after a deletion, and there is none between
+//! two equal fractions. Here they are paths, whose steps name their edit.
+//!
+//! **Bad input**: an edit beyond the end is refused.
+//!
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; what their applications see against
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; errors put into its source, each of which must be noticed.
+//! `docs/runs/text.md` shows what it does not guarantee.
+
+mod position;
+#[cfg(test)]
+mod tests;
+
+pub use position::{Position, Step, between};
+
+use crate::crdt::{Crdt, Dot, Mergeable, Refusal, Sequence, Splice, Versioned, in_parts};
+use crate::time::vector::VectorClock;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// The largest distance between the digits of characters that are typed one after the other.
+const STRIDE: u64 = 1 << 24;
+/// The bytes after which a run of a snapshot ends, so that a part fits into a message.
+const RUN: usize = 1024;
+
+type Character = (Position, char);
+
+/// A text. Clones share its characters.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[serde(from = "Vec<Run>", into = "Vec<Run>")]
+pub struct Text(Sequence<Character>);
+
+/// Successive characters of one edit.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Run {
+    /// The position of the first.
+    pub first: Position,
+    /// The characters.
+    pub text: String,
+}
+
+impl Run {
+    fn characters(&self) -> impl Iterator<Item = Character> {
+        self.text.chars().zip(0..).map(|(character, offset)| (self.first.after(offset), character))
+    }
+}
+
+fn runs<'a>(characters: impl Iterator<Item = &'a Character>) -> Vec<Run> {
+    let (mut runs, mut next) = (Vec::<Run>::new(), None);
+    for (position, character) in characters {
+        match runs.last_mut() {
+            Some(run) if next == Some(position.last) && run.text.len() < RUN => run.text.push(*character),
+            _ => runs.push(Run { first: position.clone(), text: character.to_string() }),
+        }
+        next = Some(position.after(1).last);
+    }
+    runs
+}
+
+/// An edit, by positions.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Update {
+    /// The characters that go.
+    pub deleted: Vec<Run>,
+    /// The characters that come.
+    pub inserted: Option<Run>,
+}
+
+impl Text {
+    /// Returns the number of characters.
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Returns whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn position(&self, index: usize) -> Option<&Position> {
+        self.0.iter_from(index).next().map(|(position, _)| position)
+    }
+
+    fn index_of(&self, position: &Position) -> usize {
+        self.0.partition_point(|(other, _)| other < position)
+    }
+
+    /// Deletes what is left of a run, into which others may have typed.
+    fn delete(&mut self, run: &Run, changes: &mut Vec<Splice>) {
+        let mut gone = run.characters().peekable();
+        while let Some((position, _)) = gone.peek() {
+            let index = self.index_of(position);
+            match self.0.iter_from(index).map_while(|character| gone.next_if_eq(character)).count() {
+                0 => drop(gone.next()),
+                count => {
+                    self.0.remove(index..index + count);
+                    changes.push(Splice::delete(index, count));
+                }
+            }
+        }
+    }
+
+    /// Inserts a run that is new here, so that nothing stands between its characters.
+    fn insert(&mut self, run: Run) -> Splice {
+        let index = self.index_of(&run.first);
+        self.0.insert(index, run.characters());
+        Splice::insert(index, run.text)
+    }
+
+    fn replace(&mut self, deleted: &[Run], inserted: impl IntoIterator<Item = Run>) -> Vec<Splice> {
+        let mut changes = Vec::new();
+        deleted.iter().for_each(|run| self.delete(run, &mut changes));
+        changes.extend(inserted.into_iter().map(|run| self.insert(run)));
+        changes
+    }
+}
+
+impl Crdt for Text {
+    type Edit = Splice;
+    type Update = Update;
+    type Change = Splice;
+
+    fn prepare(&self, dot: Dot, splice: Splice) -> Result<Update, Refusal> {
+        let range = splice.within(self.len())?;
+        let inserted = (!splice.insert.is_empty()).then(|| {
+            let left = range.start.checked_sub(1).and_then(|index| self.position(index));
+            Run { first: between(left, self.position(range.end), dot, u64::MAX, STRIDE), text: splice.insert }
+        });
+        Ok(Update { deleted: runs(self.0.iter_from(range.start).take(range.len())), inserted })
+    }
+
+    fn apply(&mut self, _dot: Dot, Update { deleted, inserted }: Update) -> Vec<Splice> {
+        self.replace(&deleted, inserted)
+    }
+}
+
+impl Mergeable for Text {
+    type Part = Vec<Run>;
+
+    /// A copy that has had an edit, and does not have one of its characters, has deleted it.
+    fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Splice> {
+        let mut theirs = other.value.0.iter_from(0).peekable();
+        let deleted = runs(self.0.iter_from(0).filter(|own| {
+            while theirs.next_if(|their| their < own).is_some() {}
+            theirs.next_if_eq(own).is_none() && own.0.last.dot.is_in(&other.version)
+        }));
+        self.replace(
+            &deleted,
+            runs(other.value.0.iter_from(0).filter(|(position, _)| !position.last.dot.is_in(version))),
+        )
+    }
+
+    fn parts(&self) -> Vec<Vec<Run>> {
+        in_parts(Vec::from(self.clone()).into_iter())
+    }
+
+    fn from_parts(parts: &[Vec<Run>]) -> Self {
+        Text(parts.iter().flatten().flat_map(Run::characters).collect())
+    }
+}
+
+impl From<Vec<Run>> for Text {
+    fn from(runs: Vec<Run>) -> Self {
+        Text::from_parts(&[runs])
+    }
+}
+
+impl From<Text> for Vec<Run> {
+    fn from(text: Text) -> Self {
+        runs(text.0.iter_from(0))
+    }
+}
+
+/// The text with which all copies begin.
+impl From<&str> for Text {
+    fn from(text: &str) -> Self {
+        vec![Run { first: between(None, None, Dot::default(), u64::MAX, STRIDE), text: text.to_string() }].into()
+    }
+}
+
+impl fmt::Display for Text {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.iter_from(0).map(|(_, character)| character).collect::<String>())
+    }
+}

@@ -1,0 +1,77 @@
+//! The positions of characters: paths in the order of a dictionary, between any two of which there is room for another.
+
+use crate::crdt::Dot;
+use serde::{Deserialize, Serialize};
+use std::cmp::Ordering;
+use std::sync::Arc;
+
+/// A step of a path. The least one, with the digit 0, ends no path.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+pub struct Step {
+    /// The number that was chosen between those of the neighbours.
+    pub digit: u64,
+    /// The edit that chose it.
+    pub dot: Dot,
+    /// The place of a character among those of that edit.
+    pub offset: u64,
+}
+
+/// The position of a character. No other character ever has the same.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Position {
+    /// All steps but the last, which the characters of an edit share.
+    pub stem: Arc<[Step]>,
+    /// The last step.
+    pub last: Step,
+}
+
+impl Position {
+    fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.stem.iter().chain([&self.last])
+    }
+
+    /// Returns the position of a later character of the same edit.
+    #[inline]
+    pub fn after(&self, characters: u64) -> Self {
+        Position {
+            stem: self.stem.clone(),
+            last: Step { offset: self.last.offset.wrapping_add(characters), ..self.last },
+        }
+    }
+}
+
+impl PartialOrd for Position {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Position {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.steps().cmp(other.steps())
+    }
+}
+
+/// Returns a position between two neighbours, with room [after](Position::after) it for any number of characters. Without a neighbour,
+/// the text ends on that side.
+///
+/// Digits are less than `base`, which is at least 2. The new one halves the gap, but leaves no more than `stride` behind it, because people
+/// type forwards.
+pub fn between(left: Option<&Position>, right: Option<&Position>, dot: Dot, base: u64, stride: u64) -> Position {
+    let (mut left, mut right) = (left.into_iter().flat_map(Position::steps), right.map(Position::steps));
+    let mut stem = Vec::new();
+    loop {
+        let (low, high) = (left.next().copied().unwrap_or_default(), right.as_mut().and_then(Iterator::next));
+        let half = high.map_or(base, |high| high.digit).saturating_sub(low.digit) / 2;
+        // Without this: mutant no_room_between_equals.
+        if half > 0 {
+            return Position {
+                stem: stem.into(),
+                last: Step { digit: low.digit + half.min(stride), dot, ..Step::default() },
+            };
+        }
+        stem.push(low);
+        // Once the paths have parted, whatever follows is before the right neighbour.
+        right.take_if(|_| high != Some(&low));
+    }
+}
