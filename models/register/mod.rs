@@ -11,6 +11,7 @@ pub mod abd;
 pub mod announcing;
 #[cfg(test)]
 pub(crate) mod cost;
+pub mod invalidation;
 pub mod lies;
 pub mod locked;
 pub mod many_readers;
@@ -29,6 +30,7 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
         many_readers::algorithm(),
         many_writers::algorithm(),
         read_one::algorithm(),
+        invalidation::algorithm(),
         locked::algorithm(),
         signed::algorithm(),
         masking::algorithm(),

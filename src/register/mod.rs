@@ -19,6 +19,7 @@
 //! | (1,N) atomic, from (1,1) cells | [`many_readers::ManyReaders`] | one |
 //! | (N,N) atomic, from (1,N) cells | [`many_writers::ManyWriters`] | several |
 //! | (1,N) regular, on a perfect detector | [`read_one::ReadOne`] | one |
+//! | (N,N) atomic, with caches | [`invalidation::Invalidation`] | everyone |
 //! | (N,N) atomic, by locks | [`locked::Locked`] | everyone |
 //! | (1,N) regular, where less than a third lie | [`signed::Signed`] | one |
 //! | (1,N) safe, where less than a quarter lie | [`masking::Masking`] | one |
@@ -33,6 +34,7 @@ use serde::{Deserialize, Serialize};
 
 pub mod abd;
 pub mod announcing;
+pub mod invalidation;
 pub mod locked;
 pub mod many_readers;
 pub mod many_writers;

@@ -1,0 +1,60 @@
+//! The systems of [`synod::register::invalidation`].
+
+use super::runs::{PAIR, Scripts, TWICE, doing};
+use super::spec::{ATOMIC, held, recording};
+use super::{Atomic, Value, atomic};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use synod::consistency::Operation::{Read, Write};
+use synod::register::invalidation::Invalidation;
+use synod::system::{Faults, Network, System};
+
+/// Invalidation in all its places.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "invalidation",
+        family: "register",
+        summary: "a register with caches: readers keep copies, and a write first invalidates them",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];
+
+systems! {
+    /// three processes, all of which read, and two write
+    three: verified(999, caching([2; 3], ALL));
+    /// links reorder: expects that an old copy comes after its invalidation
+    any_links: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
+    /// a process stops with a copy: expects that a write waits for ever
+    holder_stops: violated(20, "operations end", 4, caching([0; 2], PAIR).crash_stop(Faults::at_most(1).among([1])));
+    /// a process has taken the place of a primary that is up: expects that a read misses a write
+    two_primaries: violated(5, "atomicity", 2, caching([0, 1], PAIR));
+}
+
+/// How it is held against the specification.
+pub fn suite() -> Suite {
+    let held = |scripts| held(ATOMIC, recording(group([2; 3]), scripts).network(Network::fifo()));
+    Suite::of(held(TWICE).taking(278), held(ALL))
+}
+
+/// Processes that name these primaries.
+fn group<const N: usize>(primaries: [usize; N]) -> Vec<Invalidation<Value>> {
+    primaries.map(|primary| Invalidation::new(primary.into())).to_vec()
+}
+
+fn caching<const N: usize>(primaries: [usize; N], scripts: Scripts) -> System<Invalidation<Value>, Atomic> {
+    doing(atomic(group(primaries)), scripts)
+        .network(Network::fifo())
+        .sometimes("there are two copies")
+        .processes(|p| p.states().filter(|(_, state)| state.copy.is_some()).count() == 2)
+        .always("a read with a copy waits for nobody")
+        .processes(|p| {
+            p.iter().nth(1).is_some_and(|(_, reader)| {
+                reader.waiting.is_none() || reader.state().is_none_or(|state| state.copy.is_none())
+            })
+        })
+}

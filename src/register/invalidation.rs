@@ -1,0 +1,130 @@
+//! A register with caches: a primary has the value, readers keep copies, and a write first invalidates all copies.
+//!
+//! **Guarantees** an atomic register that everyone may write. Operations end while nobody stops.
+//!
+//! **Model**: asynchronous processes that crash for good; FIFO links. All name the same primary, for ever.
+//!
+//! **Source**: Cambridge lecture slides on elections, commit and replication.
+//!
+//! **Cost**: a read takes no message with a copy, and two without. A write takes two, and two for each copy. Nothing is saved.
+//!
+//! **Deviations.** The source does not say that a write waits until the copies are gone. Without that, a read can miss a write that has ended.
+//!
+//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/register/Histories.tla`;
+//! errors put into its source, each of which must be noticed. `docs/runs/invalidation.md` shows what it does not guarantee.
+
+use crate::event::{Data, Emit, Event};
+use crate::register::{Indication, Request};
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::{BTreeSet, VecDeque};
+use std::marker::PhantomData;
+
+/// A process of a register of values `V`. It may have several requests under way.
+#[derive(Clone, Debug)]
+pub struct Invalidation<V> {
+    primary: Id,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<V> Invalidation<V> {
+    /// Creates a process.
+    pub fn new(primary: Id) -> Self {
+        Invalidation { primary, values: PhantomData }
+    }
+}
+
+/// A message between processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<V> {
+    /// To the primary: a write, or the read of a process without a copy.
+    Ask(Request<V>),
+    /// The answer. That of a read may be kept.
+    Answer(Indication<V>),
+    /// From the primary: the copy is not to be read any more.
+    Invalidate,
+    /// The answer: it is gone.
+    Invalidated,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<V> {
+    /// Its copy of the value, if it has one.
+    pub copy: Option<Option<V>>,
+    /// At the primary: the value.
+    pub value: Option<V>,
+    /// At the primary: the processes that have a copy.
+    pub holders: BTreeSet<Id>,
+    /// At the primary: those that were told to drop it, and have not answered.
+    pub invalidating: BTreeSet<Id>,
+    /// At the primary: the requests that wait for them.
+    pub waiting: VecDeque<(Id, Request<V>)>,
+}
+
+impl<V: Data> Actor for Invalidation<V> {
+    type Msg = Event<Request<V>, Indication<V>, Message<V>>;
+    type State = State<V>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<V> {
+        State {
+            copy: None,
+            value: None,
+            holders: BTreeSet::new(),
+            invalidating: BTreeSet::new(),
+            waiting: VecDeque::new(),
+        }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(request) => match (&request, &state.copy) {
+                (Request::Read { .. }, Some(copy)) => out.indicate(id, request.answer(copy.clone())),
+                _ => out.wire(self.primary, Message::Ask(request)),
+            },
+            Event::Wire(Message::Ask(request)) => state.waiting.push_back((from, request)),
+            Event::Wire(Message::Answer(answer)) => {
+                if let Indication::Value { value, .. } = &answer {
+                    state.copy = Some(value.clone());
+                }
+                out.indicate(id, answer);
+            }
+            Event::Wire(Message::Invalidate) => {
+                state.copy = None;
+                out.wire(from, Message::Invalidated);
+            }
+            Event::Wire(Message::Invalidated) => _ = state.invalidating.remove(&from),
+            Event::Indication(_) => {}
+        }
+        serve(state, out);
+    }
+
+    fn name(&self) -> String {
+        "Invalidation".to_string()
+    }
+}
+
+/// Answers requests in their order, as the primary.
+fn serve<V: Data>(state: &mut State<V>, out: &mut Out<Invalidation<V>>) {
+    // Without this: mutant answers_before_copies_are_gone.
+    while state.invalidating.is_empty()
+        && let Some((client, request)) = state.waiting.front()
+    {
+        match request {
+            Request::Read { .. } => _ = state.holders.insert(*client),
+            Request::Write { value, .. } if state.holders.is_empty() => state.value = Some(value.clone()),
+            Request::Write { .. } => {
+                state.invalidating = std::mem::take(&mut state.holders);
+                out.wire_all(state.invalidating.iter().copied(), &Message::Invalidate);
+                continue;
+            }
+        }
+        out.wire(*client, Message::Answer(request.answer(state.value.clone())));
+        state.waiting.pop_front();
+    }
+}
