@@ -12,6 +12,7 @@ pub mod announcing;
 #[cfg(test)]
 pub(crate) mod cost;
 pub mod invalidation;
+pub mod journal;
 pub mod lies;
 pub mod locked;
 pub mod many_readers;

@@ -3,14 +3,15 @@
 pub mod spec;
 
 use crate::Algorithm;
+use crate::register::journal::Journal;
 use crate::register::runs::{Scripts, doing};
 use crate::register::{Atomic, Value, atomic, impatient};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
 use synod::consensus::multi_paxos::{MultiPaxos, State, Timer};
+use synod::consensus::raft;
 use synod::consensus::raft::compaction::Compaction;
-use synod::consensus::raft::{self, StateMachine};
 use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Emit, Event, Module};
@@ -58,29 +59,6 @@ systems! {
     succession: verified(3_165, timely(majorities(3)));
     /// half of the servers stop: expects that a command is not answered
     no_quorum: violated(23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1));
-}
-
-/// Keeps all that was written, and answers with the last.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
-struct Journal(Vec<Value>);
-
-impl StateMachine for Journal {
-    type Command = Option<Value>;
-    type Output = Option<Value>;
-    type Part = Value;
-
-    fn apply(&mut self, written: &Option<Value>) -> Option<Value> {
-        self.0.extend(written);
-        self.0.last().copied()
-    }
-
-    fn snapshot(&self) -> Vec<Value> {
-        self.0.clone()
-    }
-
-    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Value>) {
-        self.0 = parts.copied().collect();
-    }
 }
 
 type Paxos = MultiPaxos<Journal, Configuration>;

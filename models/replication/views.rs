@@ -1,0 +1,144 @@
+//! The runs of any replication in views. The machine is a register; the last process is a client, and gives the views.
+
+use crate::register::journal::Journal;
+use crate::register::runs::{Scripts, doing};
+use crate::register::{Atomic, Value, atomic};
+use stateright::actor::Id;
+use std::collections::BTreeSet;
+use std::time::Duration;
+use synod::consistency::Operation::{Read, Write};
+use synod::detector::{
+    self,
+    oracle::{Obituary, Oracle},
+};
+use synod::event::Module;
+use synod::register::{Indication, Request};
+use synod::replication::view::{self, View};
+use synod::stack::{Both, Either, Layer, Outputs, Stack};
+use synod::system::{Faults, Network, System};
+
+/// An actor that replicates a [journal](crate::register::journal).
+pub trait Replicating:
+    Module<Request = view::Request<Option<Value>>, Indication = view::Indication<Option<Value>>> + Clone
+{
+}
+impl<A: Module<Request = view::Request<Option<Value>>, Indication = view::Indication<Option<Value>>> + Clone>
+    Replicating for A
+{
+}
+
+/// An actor with its application.
+pub type Used<A> = Stack<User, Both<Oracle, A>>;
+
+/// Makes one of so many processes, which begins in a view.
+pub type Make<A> = fn(usize, View) -> A;
+
+/// An application. That of the last process leaves out the members that have stopped, and gives the planned views at any time.
+#[derive(Clone)]
+pub struct User {
+    members: usize,
+    planned: &'static [&'static [usize]],
+}
+
+impl User {
+    fn plan(&self, view: &View, out: &mut Outputs<Self>) {
+        if (view.number as usize) < self.planned.len() {
+            out.set_timer((), Duration::ZERO..Duration::from_millis(10));
+        }
+    }
+}
+
+impl Layer for User {
+    type Request = Request<Value>;
+    type Indication = Indication<Value>;
+    type RequestBelow = Either<detector::Request, view::Request<Option<Value>>>;
+    type IndicationBelow = Either<detector::Indication, view::Indication<Option<Value>>>;
+    /// The request that is under way, and the last view that was given.
+    type State = (Option<Request<Value>>, View);
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> Self::State {
+        let view = View::new(0, 0..self.members);
+        if usize::from(me) == self.members {
+            self.plan(&view, out);
+        }
+        (None, view)
+    }
+
+    fn on_request(&self, _me: Id, (asked, _): &mut Self::State, request: Request<Value>, out: &mut Outputs<Self>) {
+        out.request(Either::Second(match *asked.insert(request) {
+            Request::Read { number } => view::Request::Read { number, query: None },
+            Request::Write { number, value } => view::Request::Apply { number, command: Some(value) },
+        }));
+    }
+
+    fn on_indication(
+        &self,
+        me: Id,
+        (asked, view): &mut Self::State,
+        below: Self::IndicationBelow,
+        out: &mut Outputs<Self>,
+    ) {
+        match below {
+            Either::First(detector::Indication::Suspect(stopped)) if usize::from(me) == self.members => {
+                view.number += 1;
+                view.members.retain(|member| *member != stopped);
+                out.request(Either::Second(view::Request::View(view.clone())));
+            }
+            Either::Second(view::Indication::Answered(_, value)) => {
+                out.indicate(asked.take().expect("an answer has a request").answer(value))
+            }
+            _ => {}
+        }
+    }
+
+    fn on_timeout(&self, _me: Id, (_, view): &mut Self::State, (): &(), out: &mut Outputs<Self>) {
+        *view = View::new(view.number + 1, self.planned[view.number as usize].iter().copied());
+        out.request(Either::Second(view::Request::View(view.clone())));
+        self.plan(view, out);
+    }
+}
+
+/// So many members, and the process that gives these views.
+pub fn group<A: Replicating>(make: Make<A>, members: usize, planned: &'static [&'static [usize]]) -> Vec<Used<A>> {
+    vec![
+        Stack::new(User { members, planned }, Both::new(Oracle::new(), make(members + 1, View::new(0, 0..members))));
+        members + 1
+    ]
+}
+
+/// Nobody stops, and the views change as planned.
+pub fn changing<A: Replicating>(
+    make: Make<A>,
+    planned: &'static [&'static [usize]],
+    scripts: Scripts,
+) -> System<Used<A>, Atomic> {
+    doing(atomic(group(make, scripts.len() - 1, planned)), scripts).network(Network::fifo())
+}
+
+/// All members but one may stop.
+pub fn stopping<A: Replicating>(
+    make: Make<A>,
+    copy: fn(&A::State) -> Option<&Journal>,
+    scripts: Scripts,
+) -> System<Used<A>, Atomic> {
+    let members = scripts.len() - 1;
+    changing(make, &[], scripts)
+        .crash_stop(Faults::at_most(members as u8 - 1).among(0..members))
+        .obituaries(|stopped| Either::First(Obituary(stopped)))
+        .finally("equal copies, with each command once")
+        .processes(move |p| {
+            let copies = || p.states().filter_map(|(_, state)| copy(&state.below.second));
+            copies().min() == copies().max()
+                && copies().all(|Journal(commands)| BTreeSet::from_iter(commands).len() == commands.len())
+        })
+}
+
+/// Of two members and the client, two write, and two read.
+pub const TWO: Scripts = &[&[Read], &[Write(2)], &[Write(1), Read]];
+/// The first of three members writes, and the client reads twice.
+pub const THREE: Scripts = &[&[Write(1)], &[], &[], &[Read, Read]];
+/// The client writes, and both members read.
+pub const READERS: Scripts = &[&[Read], &[Read], &[Write(1)]];

@@ -1,0 +1,200 @@
+//! A process from one view to the next: as a client it asks again, and as a member it takes the copy of the first one.
+
+use super::{Body, Call, Member, Message, MessageOf, Replica, Scheme};
+use crate::consensus::raft::{StateMachine, Turn};
+use crate::event::processes;
+use crate::link::{Deliver, Send};
+use crate::replication::view::{BadView, Indication, Request, View};
+use crate::stack::{Layer, Outputs};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+
+/// The number of requests that may wait at a process.
+pub const WINDOW: usize = 1024;
+
+/// The layer that replicates the machine `M` by the scheme `S`.
+#[derive(Clone, Debug)]
+pub struct InViews<M, S> {
+    processes: usize,
+    first: View,
+    machine: M,
+    scheme: PhantomData<fn() -> S>,
+}
+
+impl<M, S> InViews<M, S> {
+    /// Creates the layer of one of so many processes, which all begin with the same view and machine.
+    ///
+    /// # Errors
+    ///
+    /// When the members of the view are not among the processes.
+    pub fn new(processes: usize, first: View, machine: M) -> Result<Self, BadView> {
+        first
+            .is_among(processes)
+            .then_some(InViews { processes, first, machine, scheme: PhantomData })
+            .ok_or(BadView::Members)
+    }
+}
+
+/// The part of a process in its view.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Phase<M: StateMachine, S> {
+    /// It is no member, or has restarted since the view began.
+    Outside,
+    /// It waits for its copy. These parts have come, and these queries.
+    Joining(Vec<M::Part>, Vec<Call<M::Command>>),
+    /// It has its copy.
+    Serving(S),
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<M: StateMachine, S> {
+    /// The latest view that it knows.
+    pub view: View,
+    /// Its part in that.
+    pub phase: Phase<M, S>,
+    /// Its copy. That of an earlier view stays until the next is whole.
+    pub replica: Option<Replica<M>>,
+    /// The number of its next call.
+    pub next: Turn,
+    /// The requests of its application that are not answered.
+    pub waiting: BTreeMap<Turn, Request<M::Command>>,
+}
+
+impl<M: StateMachine, S: Scheme<M>> Layer for InViews<M, S> {
+    type Request = Request<M::Command>;
+    type Indication = Indication<M::Output>;
+    type RequestBelow = Send<MessageOf<M>>;
+    type IndicationBelow = Deliver<MessageOf<M>>;
+    type State = State<M, S>;
+    /// The incarnation, and the view.
+    type Storage = (u64, View);
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, me: Id, stored: Option<&(u64, View)>, out: &mut Outputs<Self>) -> State<M, S> {
+        let (incarnation, view) = stored.map_or((u64::MIN, &self.first), |(last, view)| (last + 1, view));
+        out.save((incarnation, view.clone()));
+        let (phase, replica) = match stored.is_none() && view.members.contains(&me) {
+            true => (
+                Phase::Serving(S::first(me, view)),
+                Some(Replica { machine: self.machine.clone(), outputs: BTreeMap::new() }),
+            ),
+            false => (Phase::Outside, None),
+        };
+        State {
+            view: view.clone(),
+            phase,
+            replica,
+            next: Turn { incarnation, serial: u64::MIN },
+            waiting: BTreeMap::new(),
+        }
+    }
+
+    fn on_request(&self, me: Id, state: &mut State<M, S>, request: Self::Request, out: &mut Outputs<Self>) {
+        match request {
+            Request::View(view) if !view.is_among(self.processes) => {
+                out.indicate(Indication::BadView(view.number, BadView::Members))
+            }
+            Request::View(view) if view.number <= state.view.number && view != state.view => {
+                out.indicate(Indication::BadView(view.number, BadView::Number))
+            }
+            Request::View(view) => {
+                if view == state.view
+                    && let Phase::Serving(_) = state.phase
+                {
+                    out.indicate(Indication::Joined(view.number));
+                }
+                processes(self.processes)
+                    .for_each(|to| out.request(Send { to, message: Message(view.clone(), Body::News) }));
+            }
+            Request::Apply { number, .. } | Request::Read { number, .. } if state.waiting.len() == WINDOW => {
+                out.indicate(Indication::Busy(number))
+            }
+            request => {
+                state.waiting.insert(state.next, request);
+                state.call(me, state.next, out);
+                state.next.serial += 1;
+            }
+        }
+    }
+
+    fn on_indication(&self, me: Id, state: &mut State<M, S>, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        let Deliver { from, message: Message(view, body) } = below;
+        // Without this: mutant heeds_old_views.
+        if view.number < state.view.number {
+            return;
+        }
+        if view.number > state.view.number {
+            state.change_view(me, view, out);
+        }
+        match (body, &mut state.phase) {
+            (Body::Answer(turn, output), _) => {
+                if let Some(Request::Apply { number, .. } | Request::Read { number, .. }) = state.waiting.remove(&turn)
+                {
+                    out.indicate(Indication::Answered(number, output));
+                }
+            }
+            (Body::Part(part), Phase::Joining(parts, _)) => parts.push(part),
+            (Body::Install(last, outputs), Phase::Joining(parts, _)) => {
+                let mut machine = self.machine.clone();
+                machine.restore(parts.iter().chain(&last));
+                state.replica = Some(Replica { machine, outputs: outputs.into_iter().collect() });
+                state.join(me, out);
+            }
+            (Body::Read(call), Phase::Joining(_, reads)) => reads.push(call),
+            (Body::Read(call), _) => state.serve(me, out, |scheme, member| scheme.on_read(call, member)),
+            (Body::Apply(call), _) => state.serve(me, out, |scheme, member| scheme.on_command(call, member)),
+            (Body::Has(commands), _) => state.serve(me, out, |scheme, member| scheme.on_has(from, commands, member)),
+            (Body::News | Body::Part(_) | Body::Install(..), _) => {}
+        }
+    }
+
+    fn name(&self) -> String {
+        S::NAME.to_string()
+    }
+}
+
+impl<M: StateMachine, S: Scheme<M>> State<M, S> {
+    fn call(&self, client: Id, turn: Turn, out: &mut Outputs<InViews<M, S>>) {
+        let oldest = *self.waiting.keys().next().expect("the call waits");
+        let (to, body) = match self.waiting[&turn].clone() {
+            Request::Apply { command, .. } => {
+                (self.view.members[0], Body::Apply(Call { client, turn, oldest, command }))
+            }
+            Request::Read { query: command, .. } => {
+                (S::reader(&self.view), Body::Read(Call { client, turn, oldest, command }))
+            }
+            Request::View(_) => return,
+        };
+        out.request(Send { to, message: Message(self.view.clone(), body) });
+    }
+
+    fn change_view(&mut self, me: Id, view: View, out: &mut Outputs<InViews<M, S>>) {
+        out.save((self.next.incarnation, view.clone()));
+        (self.view, self.phase) = (view, Phase::Outside);
+        match self.view.members.iter().position(|member| *member == me) {
+            None => self.replica = None,
+            Some(0) if self.replica.is_none() => out.indicate(Indication::BadView(self.view.number, BadView::NoCopy)),
+            Some(0) => self.join(me, out),
+            Some(_) => self.phase = Phase::Joining(Vec::new(), Vec::new()),
+        }
+        self.waiting.keys().for_each(|turn| self.call(me, *turn, out));
+    }
+
+    fn join(&mut self, me: Id, out: &mut Outputs<InViews<M, S>>) {
+        let before = std::mem::replace(&mut self.phase, Phase::Serving(S::first(me, &self.view)));
+        out.indicate(Indication::Joined(self.view.number));
+        self.serve(me, out, S::on_joined);
+        if let Phase::Joining(_, reads) = before {
+            self.serve(me, out, |scheme, member| reads.into_iter().for_each(|call| scheme.on_read(call, member)));
+        }
+    }
+
+    fn serve(&mut self, me: Id, out: &mut Outputs<InViews<M, S>>, handler: impl FnOnce(&mut S, &mut Member<'_, M, S>)) {
+        if let (Phase::Serving(scheme), Some(replica)) = (&mut self.phase, &mut self.replica) {
+            handler(scheme, &mut Member { me, view: &self.view, replica, out });
+        }
+    }
+}
