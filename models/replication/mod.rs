@@ -1,10 +1,11 @@
 //! What copies of a machine promise: to be equal in the end.
 
 pub mod active;
+pub mod chain;
 pub mod primary_backup;
 pub mod views;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![active::algorithm(), primary_backup::algorithm()]
+    vec![active::algorithm(), primary_backup::algorithm(), chain::algorithm()]
 }

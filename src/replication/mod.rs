@@ -1,6 +1,6 @@
 //! Replication: several processes have a copy of the same machine, and each goes on alone when the others have stopped.
 //!
-//! [`active`] gives each copy the commands by a broadcast. In [`primary_backup`] one member of a [`view`] orders them.
+//! [`active`] gives each copy the commands by a broadcast. In [`primary_backup`] and [`chain`] one member of a [`view`] orders them.
 //!
 //! Copies of a machine stay equal if they apply the same commands in the same order. Where commands may change places, or be missing,
 //! less than that is enough. What a machine needs, so that its copies are equal in the end:
@@ -15,5 +15,6 @@
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104.
 
 pub mod active;
+pub mod chain;
 pub mod primary_backup;
 pub mod view;
