@@ -27,6 +27,7 @@ pub mod replication;
 pub mod share;
 pub mod shared_memory;
 pub mod snapshot;
+pub mod transaction;
 
 pub use algorithm::Algorithm;
 pub use case::{Case, Expectation};
@@ -43,6 +44,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         register::algorithms(),
         shared_memory::algorithms(),
         commit::algorithms(),
+        transaction::algorithms(),
         detector::algorithms(),
         election::algorithms(),
         mutex::algorithms(),

@@ -50,3 +50,4 @@ mod in_order;
 mod quorum;
 mod register;
 mod time;
+mod transaction;

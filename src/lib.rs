@@ -12,6 +12,7 @@
 //! | [`register`] | keep one value on several processes |
 //! | [`shared_memory`] | let all use one object, or scan the values of all at one moment |
 //! | [`commit`] | commit the parts of a transaction everywhere, or nowhere |
+//! | [`transaction`] | read and write keys on several processes as if nobody else did |
 //! | [`detector`] | tell each process which others have stopped |
 //! | [`election`] | make all name the same process, which is up |
 //! | [`mutex`] | let one process at a time do what only one may do |
@@ -107,3 +108,4 @@ pub mod stack;
 pub mod step;
 pub mod system;
 pub mod time;
+pub mod transaction;

@@ -10,7 +10,7 @@ use synod_models::conformance::{Instance, Manifest, Report, Walks};
 use synod_models::{Algorithm, algorithms};
 
 /// The specifications that many algorithms share: with constants of their own, so that no run of TLC is about one of them.
-const PROBLEMS: &[&str] = &["Delivery", "Histories", "Commit", "Generals", "Consensus", "Convergence"];
+const PROBLEMS: &[&str] = &["Delivery", "Histories", "Commit", "Generals", "Consensus", "Convergence", "Transactions"];
 
 /// How long a walk is.
 const STEPS: usize = 40;

@@ -1,0 +1,120 @@
+//! A process as shard and as coordinator, on links and two-phase commit.
+//!
+//! A transaction runs within the vote of its commit: a shard that is asked to prepare fetches its part, reads, and votes. So it grants a
+//! part once, and whatever it keeps of a transaction ends with a decision.
+
+use super::{Control, Coordinated, Name, Shard};
+use crate::commit::{self, Vote};
+use crate::event::Data;
+use crate::link::{Deliver, Send};
+use crate::stack::{Either, Layer, Outputs};
+use crate::transaction::{Abort, Ended, Placement, Submit, Transaction, Values};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::{BTreeMap, BTreeSet};
+use std::marker::PhantomData;
+
+/// The layer of keys `K` and values `V` under the control `C`, on `Both::new(links, TwoPhase::new(patience, interval))`.
+#[derive(Clone, Debug)]
+pub struct Sharded<K, V, C> {
+    placement: Placement<K>,
+    control: C,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<K, V, C> Sharded<K, V, C> {
+    /// Creates the layer of one process. No key has a value at first.
+    pub fn new(placement: Placement<K>, control: C) -> Self {
+        Sharded { placement, control, values: PhantomData }
+    }
+}
+
+/// A message beside those of the commit.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<K: Ord, V> {
+    /// From a shard: asks for its part.
+    Fetch(Name),
+    /// From the coordinator: the part.
+    Part(Name, Transaction<K, V>),
+    /// From a shard: the part has its keys, and has found this; or why not.
+    Found(Name, Result<Values<K, V>, Abort>),
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<K: Ord + Clone, V: Clone, C> {
+    /// The durable part, always equal to what is saved.
+    pub shard: Shard<K, V>,
+    /// The concurrency control.
+    pub control: C,
+    /// The transactions whose parts are being fetched.
+    pub fetching: BTreeSet<Name>,
+    /// The parts that wait for their keys, in the order of arrival.
+    pub waiting: Vec<(Name, Transaction<K, V>)>,
+    /// The transactions of the application.
+    pub coordinated: BTreeMap<Name, Coordinated<K, V>>,
+}
+
+impl<K: Data, V: Data, C: Control> Layer for Sharded<K, V, C> {
+    type Request = Submit<K, V>;
+    type Indication = Ended<K, V>;
+    type RequestBelow = Either<Send<Message<K, V>>, commit::Request>;
+    type IndicationBelow = Either<Deliver<Message<K, V>>, commit::Indication>;
+    type State = State<K, V, C>;
+    type Storage = Shard<K, V>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, stored: Option<&Shard<K, V>>, _out: &mut Outputs<Self>) -> Self::State {
+        let (begun, values, prepared, fetching, waiting, coordinated) = Default::default();
+        State {
+            shard: stored.cloned().unwrap_or(Shard { begun, values, prepared }),
+            control: self.control.clone(),
+            fetching,
+            waiting,
+            coordinated,
+        }
+    }
+
+    fn on_request(
+        &self,
+        me: Id,
+        state: &mut Self::State,
+        Submit { number, transaction }: Submit<K, V>,
+        out: &mut Outputs<Self>,
+    ) {
+        match self.placement.split(transaction) {
+            Ok(parts) => state.begin(me, number, parts, out),
+            Err(abort) => out.indicate(Ended { number, outcome: Err(abort) }),
+        }
+    }
+
+    fn on_indication(&self, me: Id, state: &mut Self::State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        match below {
+            Either::Second(commit::Indication::Prepare { transaction: name }) => state.on_prepare(name, out),
+            Either::First(Deliver { from, message: Message::Fetch(name) }) => state.on_fetch(from, name, out),
+            Either::First(Deliver { message: Message::Part(name, part), .. }) => state.on_part(me, name, part, out),
+            Either::First(Deliver { from, message: Message::Found(name, found) }) => {
+                state.on_found(from, name, found, out)
+            }
+            Either::Second(commit::Indication::Decided { transaction: name, decision }) => {
+                state.carry_out(me, name, decision, out);
+                state.answer(name, decision, out);
+            }
+        }
+    }
+
+    fn name(&self) -> String {
+        C::NAME.to_string()
+    }
+}
+
+pub(super) type Out<K, V, C> = Outputs<Sharded<K, V, C>>;
+
+pub(super) fn send<K: Data, V: Data, C: Control>(to: Id, message: Message<K, V>, out: &mut Out<K, V, C>) {
+    out.request(Either::First(Send { to, message }));
+}
+
+pub(super) fn vote<K: Data, V: Data, C: Control>(transaction: Name, vote: Vote, out: &mut Out<K, V, C>) {
+    out.request(Either::Second(commit::Request::Vote { transaction, vote }));
+}

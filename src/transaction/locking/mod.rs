@@ -1,0 +1,80 @@
+//! Strict two-phase locking over shards, as a layer on links and two-phase commit: a transaction locks its keys, shard after shard, and keeps
+//! them until it is decided. Readers of a key share its lock.
+//!
+//! **Guarantees** strict serializability, whatever happens; no deadlock; and that conflicting transactions get a shard's locks in the order
+//! of their asking. While a coordinator is down, the keys of its undecided transactions stay locked.
+//!
+//! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may lose, duplicate and
+//! reorder. On plain links a loss aborts the transaction; so does waiting for locks beyond the patience of the commit.
+//!
+//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), definition 6.9.
+//!
+//! **Cost** with k shards: a two-phase commit, 3k more messages, and a round trip for each shard. The data is saved in the writes of the
+//! commit. A step compares each waiting transaction with all undecided ones of its shard.
+//!
+//! **Deviations.** The source does not speak of deadlock. Here a shard grants all keys of a transaction at once, and shards are visited in the
+//! order of their ids.
+//!
+//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries, losses and time-outs; what their
+//! applications see against `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; random runs; errors put into its
+//! source, each of which must be noticed. `docs/runs/locking.md` shows what it does not guarantee.
+
+mod coordinator;
+mod layer;
+mod shard;
+#[cfg(test)]
+mod tests;
+
+pub use coordinator::Coordinated;
+pub use layer::{Message, Sharded, State};
+pub use shard::Shard;
+
+use crate::commit;
+use crate::event::Data;
+
+/// The name of a transaction.
+pub type Name = commit::Transaction;
+
+/// A concurrency control: the rule by which a shard lets a transaction have its keys.
+pub trait Control: Data {
+    /// The name for people.
+    const NAME: &str;
+
+    /// Returns whether a coordinator waits for one shard before it turns to the next.
+    fn visits_in_order(&self) -> bool;
+
+    /// Judges a transaction, which may conflict with one that came before it and is undecided.
+    fn admit(&mut self, name: Name, conflicts: bool) -> Admission;
+}
+
+/// What a shard does with a transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Admission {
+    /// The transaction has its keys, until it is decided.
+    Grant,
+    /// It is judged again later.
+    Wait,
+    /// It is aborted.
+    Refuse,
+}
+
+/// Two-phase locking, for [`Sharded`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Locking {
+    /// Shards are locked one after the other.
+    InOrder,
+    /// All are locked in one round trip. Transactions can deadlock then, until one of them times out.
+    AtOnce,
+}
+
+impl Control for Locking {
+    const NAME: &str = "Two-phase locking";
+
+    fn visits_in_order(&self) -> bool {
+        *self == Locking::InOrder
+    }
+
+    fn admit(&mut self, _name: Name, conflicts: bool) -> Admission {
+        if conflicts { Admission::Wait } else { Admission::Grant }
+    }
+}

@@ -1,0 +1,86 @@
+//! A shard: it grants keys, reads, and writes when the transaction is committed.
+
+use super::layer::{Out, send, vote};
+use super::{Admission, Control, Message, Name, State};
+use crate::commit::{self, Decision, Vote};
+use crate::event::Data;
+use crate::patch::{MapChange, Patch};
+use crate::shared_map::SharedMap;
+use crate::stack::Either;
+use crate::transaction::{Abort, Transaction};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+
+/// The durable state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Shard<K: Ord + Clone, V: Clone> {
+    /// The number of transactions that it has begun.
+    pub begun: u64,
+    /// The committed values of its keys.
+    pub values: SharedMap<K, V>,
+    /// The parts that have their keys, and are not decided.
+    pub prepared: SharedMap<Name, Transaction<K, V>>,
+}
+
+impl<K: Data, V: Data, C: Control> State<K, V, C> {
+    pub(super) fn on_prepare(&mut self, name: Name, out: &mut Out<K, V, C>) {
+        self.fetching.insert(name);
+        send(name.coordinator, Message::Fetch(name), out);
+    }
+
+    pub(super) fn on_part(&mut self, me: Id, name: Name, part: Transaction<K, V>, out: &mut Out<K, V, C>) {
+        if self.fetching.remove(&name) {
+            self.admit(me, name, part, out);
+        }
+    }
+
+    fn admit(&mut self, me: Id, name: Name, part: Transaction<K, V>, out: &mut Out<K, V, C>) {
+        let mut undecided = self.shard.prepared.values().chain(self.waiting.iter().map(|(_, earlier)| earlier));
+        let found = match self.control.admit(name, undecided.any(|other| part.conflicts_with(other))) {
+            Admission::Wait => return self.waiting.push((name, part)),
+            Admission::Refuse => Err(Abort::Conflict),
+            Admission::Grant => part.find(|key| self.shard.values.get(key).cloned()),
+        };
+        // A refusal is left to the coordinator's vote, so that it knows the reason.
+        if found.is_ok() {
+            self.shard.prepared.insert(name, part);
+            out.save(self.shard.clone());
+            if name.coordinator != me {
+                vote(name, Vote::Yes, out);
+            }
+        }
+        send(name.coordinator, Message::Found(name, found), out);
+    }
+
+    pub(super) fn carry_out(&mut self, me: Id, name: Name, decision: Decision, out: &mut Out<K, V, C>) {
+        self.fetching.remove(&name);
+        let committed = self.shard.prepared.remove(&name).filter(|_| decision == Decision::Commit);
+        for (key, value) in committed.unwrap_or_default().writes {
+            match value {
+                Some(value) => self.shard.values.insert(key, value),
+                None => self.shard.values.remove(&key),
+            };
+        }
+        out.save(self.shard.clone());
+        out.request(Either::Second(commit::Request::Applied { transaction: name }));
+        for (other, part) in std::mem::take(&mut self.waiting).into_iter().filter(|(other, _)| *other != name) {
+            self.admit(me, other, part, out);
+        }
+    }
+}
+
+/// A save writes the keys that have changed.
+impl<K: Data + Serialize + DeserializeOwned, V: Data + Serialize + DeserializeOwned> Patch for Shard<K, V> {
+    type Change = (u64, MapChange<K, V>, MapChange<Name, Transaction<K, V>>);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        Some((self.begun, self.values.change_since(&before.values)?, self.prepared.change_since(&before.prepared)?))
+    }
+
+    fn apply(&mut self, (begun, values, prepared): Self::Change) {
+        self.begun = begun;
+        self.values.apply(values);
+        self.prepared.apply(prepared);
+    }
+}
