@@ -51,3 +51,4 @@ mod quorum;
 mod register;
 mod time;
 mod transaction;
+mod versions;

@@ -7,6 +7,7 @@ use synod::stack::Either;
 use synod::system::{Observation, ObservationOf, Script, System, history};
 use synod::transaction::{self, Abort, Tables};
 
+pub mod commit_wait;
 pub mod locking;
 pub mod optimistic;
 pub mod runs;
@@ -14,7 +15,7 @@ pub mod spec;
 
 /// The algorithms of the family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![locking::algorithm(), optimistic::algorithm()]
+    vec![locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm()]
 }
 
 /// A transaction of the systems. A key is the id of its shard.

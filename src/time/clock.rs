@@ -13,7 +13,7 @@
 //! **Bad input**: a clock whose period can be zero, or is no range, is refused when it is built.
 
 use crate::event::Data;
-use crate::stack::{Layer, Outputs};
+use crate::stack::{Either, Layer, Outputs};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
@@ -29,6 +29,13 @@ pub struct Reading {
     pub earliest: Duration,
     /// The true time is this, or earlier.
     pub latest: Duration,
+}
+
+/// The requests of an actor that has others besides.
+impl<R> From<Reading> for Either<R, Reading> {
+    fn from(reading: Reading) -> Self {
+        Either::Second(reading)
+    }
 }
 
 /// The clock of a process, as a layer on an actor whose requests `R` can be made from a [`Reading`]. All other requests, and the

@@ -10,6 +10,7 @@
 //! | --- | --- | --- | --- |
 //! | [`locking`] | waits | any shards | yes |
 //! | [`optimistic`] | aborts | any shards | yes |
+//! | [`commit_wait`] | is ordered by clocks; reads of any shards take no lock | one shard | no |
 //!
 //! A transaction is submitted whole. One whose writes depend on its reads takes two: the first reads, and the second writes and
 //! [expects](Transaction::expect) the same values. `examples/bank.rs` does so. A shard has one copy; for keys that fit into one replicated
@@ -17,9 +18,11 @@
 //!
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.
 
+pub mod commit_wait;
 pub mod locking;
 pub mod optimistic;
 mod tables;
+pub mod versions;
 
 pub use tables::Tables;
 
@@ -133,6 +136,10 @@ pub enum Abort {
     TimedOut,
     /// One of its keys is placed on a process that does not exist.
     NoShard,
+    /// It writes, and has keys on several shards, which [`commit_wait`] cannot do.
+    SeveralShards,
+    /// Its coordinator has no reading that bounds the time.
+    NoTime,
 }
 
 impl fmt::Display for Abort {
@@ -142,6 +149,8 @@ impl fmt::Display for Abort {
             Abort::Conflict => "another transaction was in the way",
             Abort::TimedOut => "the transaction has taken too long",
             Abort::NoShard => "a key is placed on a process that does not exist",
+            Abort::SeveralShards => "a transaction that writes has to stay on one shard",
+            Abort::NoTime => "no reading of the clock bounds the time",
         })
     }
 }

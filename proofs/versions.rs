@@ -1,0 +1,34 @@
+//! The versions of a key: a reader sees the last write up to its time, also when earlier ones are forgotten.
+
+use crate::choices::any_within;
+use synod::transaction::versions::Versions;
+
+fn a_reader_sees_the_last_write(forget: fn(&mut Versions<usize, usize>, usize)) {
+    let (mut versions, mut written) = (Versions::default(), [None; 5]);
+    for value in 0..3 {
+        let time = any_within("written", 0..=4);
+        versions.put(time, value);
+        written[time] = Some(value);
+    }
+    let horizon = any_within("horizon", 0..=4);
+    forget(&mut versions, horizon);
+    let time = any_within("read", horizon..=4);
+    assert!(
+        versions.at(time).map(|(_, value)| value) == written[..=time].iter().flatten().next_back(),
+        "another version is seen"
+    );
+}
+
+#[kani::proof]
+#[kani::unwind(6)]
+fn forgetting_changes_no_later_read() {
+    a_reader_sees_the_last_write(Versions::forget_before);
+}
+
+#[cfg(all(test, not(kani)))]
+#[test]
+fn no_more_can_be_forgotten() {
+    kani::stand_in::assert_refuted("another version is seen", || {
+        a_reader_sees_the_last_write(|versions, time| versions.forget_before(time + 1))
+    });
+}

@@ -1,0 +1,257 @@
+//! Commit wait: a transaction gets a stamp that is not before the true time, and nobody hears of its writes until that stamp has passed for
+//! certain. So a reader takes the versions of all shards at one stamp, without a lock or a commit.
+//!
+//! **Guarantees** strict serializability; and that a transaction which begins after a writing one has ended has the larger stamp, also where no
+//! message connects the two. A transaction that writes has to stay on one shard.
+//!
+//! **Model**: processes that crash for good, and perfect links. [Readings](crate::time::clock) contain the true time. The application gives a
+//! new one just before each transaction, and others often: answers wait for them. Nothing is saved.
+//!
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2; Rudder, *Distributed Systems* (BU CS351, 2025), §2.13.
+//!
+//! **Cost**: a round trip to each shard, all at once. A write, and a read of it, wait for about the width of a reading. A key drops its old
+//! versions when it is written; a removed one stays.
+//!
+//! **Deviations.** The sources wait for the width of the reading, or until the own clock shows the stamp. The first allows equal stamps, the
+//! second smaller ones. Here the earliest possible time has to be beyond the stamp.
+//!
+//! **Bad input**: a reading that ends before it begins, or before an earlier one began, is [named](Note::WrongClock). Until the next one, the
+//! process aborts what it is asked.
+//!
+//! **Checked by** systems of two shards whose clocks differ, and three transactions; what their applications see against
+//! `tla/transaction/Transactions.tla`; the harness `proofs/versions.rs`; errors put into its source, each of which must be noticed.
+//! `docs/runs/commit_wait.md` shows what it does not guarantee.
+
+use crate::event::{Data, Emit, Event};
+use crate::stack::Either;
+use crate::time::clock::Reading;
+use crate::transaction::versions::Versions;
+use crate::transaction::{Abort, Ended, Placement, Submit, Transaction, Values};
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::marker::PhantomData;
+use std::time::Duration;
+
+/// The least difference between stamps.
+const MOMENT: Duration = Duration::from_nanos(1);
+
+/// A process with keys `K` and values `V`.
+#[derive(Clone, Debug)]
+pub struct CommitWait<K, V> {
+    placement: Placement<K>,
+    retention: Duration,
+    values: PhantomData<fn() -> V>,
+}
+
+impl<K, V> CommitWait<K, V> {
+    /// Creates a process that keeps replaced versions for so long. A read that takes longer to arrive is aborted.
+    pub fn new(placement: Placement<K>, retention: Duration) -> Self {
+        CommitWait { placement, retention, values: PhantomData }
+    }
+}
+
+/// An indication beside the end of a transaction.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Note {
+    /// The transaction with this number, which is committed next, has this stamp.
+    Stamped(u64, Duration),
+    /// This reading cannot be true, or an earlier one was not.
+    WrongClock(Reading),
+}
+
+/// A message about the transaction with this number and stamp.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<K: Ord, V> {
+    /// To a shard: its part. One that writes may get a larger stamp there.
+    Part(u64, Duration, Transaction<K, V>),
+    /// The answer.
+    Found(u64, Duration, Result<Values<K, V>, Abort>),
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<K: Ord, V> {
+    /// A time that has come for certain.
+    pub earliest: Duration,
+    /// The end of the last reading, if that is of use.
+    pub latest: Option<Duration>,
+    /// The versions of its keys.
+    pub keys: BTreeMap<K, Versions<Duration, Option<V>>>,
+    /// The largest stamp at which they were read or written. Further writes come after it.
+    pub closed: Duration,
+    /// The answers, each with the stamp that has to pass, and its receiver.
+    pub held: Vec<(Option<Duration>, Id, Message<K, V>)>,
+    /// The transactions of the application: the number of missing answers, and what the others have found.
+    pub open: BTreeMap<u64, (usize, Values<K, V>)>,
+}
+
+impl<K: Data, V: Data> Actor for CommitWait<K, V> {
+    type Msg = Event<Either<Submit<K, V>, Reading>, Either<Ended<K, V>, Note>, Message<K, V>>;
+    type State = State<K, V>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<K, V> {
+        let (earliest, latest, keys, closed, held, open) = Default::default();
+        State { earliest, latest, keys, closed, held, open }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<K, V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(Either::First(Submit { number, transaction })) => {
+                if let Err(abort) = self.begin(id, state, number, transaction, out) {
+                    out.indicate(id, Either::First(Ended { number, outcome: Err(abort) }));
+                }
+            }
+            Event::Request(Either::Second(reading)) if reading.latest < reading.earliest.max(state.earliest) => {
+                state.latest = None;
+                out.indicate(id, Either::Second(Note::WrongClock(reading)));
+            }
+            Event::Request(Either::Second(Reading { earliest, latest })) => {
+                state.earliest = state.earliest.max(earliest);
+                state.latest = (latest < Duration::MAX).then_some(latest);
+            }
+            Event::Wire(Message::Part(number, stamp, part)) => self.execute(state, from, number, stamp, part),
+            Event::Wire(Message::Found(number, stamp, found)) => Self::collect(id, state, number, stamp, found, out),
+            Event::Indication(_) => {}
+        }
+        let passed = Some(state.earliest);
+        state.held.extract_if(.., |(stamp, ..)| *stamp < passed).for_each(|(_, to, answer)| out.wire(to, answer));
+    }
+
+    fn name(&self) -> String {
+        "Commit wait".to_string()
+    }
+}
+
+impl<K: Data, V: Data> CommitWait<K, V> {
+    fn begin(
+        &self,
+        id: Id,
+        state: &mut State<K, V>,
+        number: u64,
+        transaction: Transaction<K, V>,
+        out: &mut Out<Self>,
+    ) -> Result<(), Abort> {
+        let stamp = state.latest.ok_or(Abort::NoTime)?;
+        let mut parts = self.placement.split(transaction)?;
+        if parts.len() > 1 && parts.values().any(|part| !part.writes.is_empty()) {
+            return Err(Abort::SeveralShards);
+        }
+        if parts.is_empty() {
+            parts.insert(id, Transaction::default());
+        }
+        state.open.insert(number, (parts.len(), Values::new()));
+        parts.into_iter().for_each(|(shard, part)| out.wire(shard, Message::Part(number, stamp, part)));
+        Ok(())
+    }
+
+    fn execute(&self, state: &mut State<K, V>, coordinator: Id, number: u64, stamp: Duration, part: Transaction<K, V>) {
+        let horizon = state.earliest.saturating_sub(self.retention);
+        let stamp =
+            if part.writes.is_empty() { stamp } else { stamp.max(horizon).max(state.closed.saturating_add(MOMENT)) };
+        state.closed = state.closed.max(stamp);
+        let version = |key: &K| state.keys.get(key)?.at(stamp);
+        let mut shown = part.reads.keys().filter_map(version).map(|(since, _)| since).max();
+        let found = if stamp < horizon { Err(Abort::TimedOut) } else { part.find(|key| version(key)?.1.clone()) };
+        for (key, value) in part.writes.into_iter().filter(|_| found.is_ok()) {
+            let versions = state.keys.entry(key).or_default();
+            versions.put(stamp, value);
+            versions.forget_before(horizon);
+            shown = Some(stamp);
+        }
+        state.held.push((shown, coordinator, Message::Found(number, stamp, found)));
+    }
+
+    fn collect(
+        id: Id,
+        state: &mut State<K, V>,
+        number: u64,
+        stamp: Duration,
+        found: Result<Values<K, V>, Abort>,
+        out: &mut Out<Self>,
+    ) {
+        let Some((missing, so_far)) = state.open.remove(&number) else { return };
+        match found.map(|found| so_far.into_iter().chain(found).collect()) {
+            Ok(so_far) if missing > 1 => _ = state.open.insert(number, (missing - 1, so_far)),
+            outcome => {
+                if outcome.is_ok() {
+                    out.indicate(id, Either::Second(Note::Stamped(number, stamp)));
+                }
+                out.indicate(id, Either::First(Ended { number, outcome }));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+
+    type Shards = Cluster<CommitWait<usize, u8>>;
+
+    fn shards() -> Shards {
+        Cluster::new(vec![CommitWait::new(Placement::new(2, |key: &usize| (*key).into()), Duration::from_secs(10)); 2])
+    }
+
+    fn reading(earliest: u64, latest: u64) -> Reading {
+        Reading { earliest: Duration::from_secs(earliest), latest: Duration::from_secs(latest) }
+    }
+
+    fn submit(
+        cluster: &mut Shards,
+        id: usize,
+        now: Reading,
+        transaction: Transaction<usize, u8>,
+    ) -> Vec<Either<Ended<usize, u8>, Note>> {
+        cluster.request(id, now.into());
+        cluster.request(id, Either::First(Submit { number: 1, transaction }));
+        cluster.settle();
+        std::mem::take(&mut cluster.told[id])
+    }
+
+    fn ended(outcome: Result<Values<usize, u8>, Abort>) -> Either<Ended<usize, u8>, Note> {
+        Either::First(Ended { number: 1, outcome })
+    }
+
+    #[test]
+    fn a_reader_sees_the_versions_of_its_time_while_they_are_kept() {
+        let mut cluster = shards();
+        for time in [10, 20, 30] {
+            submit(&mut cluster, 0, reading(time, time), Transaction::default().write(0, Some(time as u8)));
+        }
+        assert_eq!(cluster.processes[0].state.keys[&0].at(Duration::from_secs(19)), None);
+        for (time, found) in [(19, Err(Abort::TimedOut)), (20, Ok(20)), (25, Ok(20))] {
+            let told = submit(&mut cluster, 1, reading(time, time), Transaction::default().read(0));
+            assert_eq!(
+                (told.len(), told.last()),
+                (1 + found.iter().len(), Some(&ended(found.map(|value| [(0, Some(value))].into()))))
+            );
+        }
+    }
+
+    #[test]
+    fn a_clock_that_goes_back_is_named_and_stamps_nothing() {
+        let (mut cluster, empty) = (shards(), Transaction::default);
+        assert_eq!(
+            submit(&mut cluster, 0, reading(5, 6), empty().read(0).write(1, None)),
+            [ended(Err(Abort::SeveralShards))]
+        );
+        assert_eq!(
+            submit(&mut cluster, 0, Reading { latest: Duration::MAX, ..reading(0, 0) }, empty()),
+            [ended(Err(Abort::NoTime))]
+        );
+        for wrong in [reading(3, 4), reading(9, 8)] {
+            assert_eq!(submit(&mut cluster, 0, reading(1, 5), empty())[1], ended(Ok(Values::new())));
+            assert_eq!(
+                submit(&mut cluster, 0, wrong, empty()),
+                [Either::Second(Note::WrongClock(wrong)), ended(Err(Abort::NoTime))]
+            );
+        }
+    }
+}
