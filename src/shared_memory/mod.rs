@@ -3,6 +3,7 @@
 //! | module | object | stands on | operations end |
 //! | --- | --- | --- | --- |
 //! | [`single_copy`] | any | links | while its owner is up |
+//! | [`ownership`] | a page of variables, which moves to its user | links | while nobody stops |
 //! | [`atomic_snapshot`] | a value of each process, all read at one moment | registers | whoever stops |
 //!
 //! An algorithm for shared memory is a layer on *cells*: registers with keys, which take an [`Access`] and answer with an [`Accessed`]. It
@@ -16,6 +17,7 @@ use crate::stack::Keyed;
 use std::fmt::Debug;
 
 pub mod atomic_snapshot;
+pub mod ownership;
 pub mod single_copy;
 
 /// Request: reads or writes the cell with a key `K`.

@@ -1,0 +1,3 @@
+//! The cores of shared memory.
+
+mod ownership;

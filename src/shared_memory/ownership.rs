@@ -1,0 +1,274 @@
+//! A page of memory that moves to where it is used: it has one writer or many readers, and only differences travel. A manager serves the
+//! faults of all, one after the other. [`Many`](crate::stack::Many) of them are a memory.
+//!
+//! **Guarantees** that the variables of the page are atomic registers. Accesses end while nobody stops: what an owner has written is gone with it.
+//!
+//! **Model**: asynchronous processes that crash for good; perfect links. All name the same manager, for ever.
+//!
+//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.8, definitions 8.2 and 8.3.
+//!
+//! **Cost**: no message where the process has the right. A fault takes four, and that of a write two more for each other reader. Processes
+//! that write different variables of a page take it from one another all the same. Nothing is saved.
+//!
+//! **Deviations.** The source has no rule for two faults at once: hence the manager. In place of old versions of the page, each variable has the
+//! number of its last write.
+//!
+//! **Checked by** systems of two and three processes with a page of two variables; what their applications see against
+//! `tla/register/Histories.tla`; the harness `proofs/shared_memory/ownership.rs`; errors put into its source, each of which must be
+//! noticed. `docs/runs/ownership.md` shows what it does not guarantee.
+
+use crate::event::{Data, Emit, Event};
+use crate::quorum::ProcessSet;
+use crate::register::Request;
+use crate::shared_memory::{Access, Accessed};
+use crate::stack::{Instance, Keyed};
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, VecDeque};
+use std::marker::PhantomData;
+
+/// A process that shares a page of variables `K` with values `V`. At first all may read it. Accesses wait for earlier ones.
+#[derive(Clone, Debug)]
+pub struct Ownership<K, V> {
+    processes: ProcessSet,
+    manager: Id,
+    variables: PhantomData<fn() -> (K, V)>,
+}
+
+impl<K, V> Ownership<K, V> {
+    /// Creates one of so many processes.
+    ///
+    /// # Panics
+    ///
+    /// When `manager` is not among them, or there are more than [`ProcessSet::LIMIT`].
+    pub fn new(processes: usize, manager: Id) -> Self {
+        assert!(usize::from(manager) < processes, "the manager is not among the {processes} processes of the page");
+        Ownership { processes: ProcessSet::all(processes), manager, variables: PhantomData }
+    }
+}
+
+/// A page, or a difference between two of its versions.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+pub struct Page<K: Ord, V> {
+    /// The number of writes.
+    pub version: u64,
+    /// The number of the last write of each variable, and its value.
+    pub variables: BTreeMap<K, (u64, V)>,
+}
+
+impl<K: Data, V: Data> Page<K, V> {
+    /// Writes a variable.
+    pub fn write(&mut self, variable: K, value: V) {
+        self.version += 1;
+        self.variables.insert(variable, (self.version, value));
+    }
+
+    /// Returns what was written since an earlier version.
+    pub fn difference(&self, since: u64) -> Self {
+        let mut difference = self.clone();
+        difference.variables.retain(|_, (written, _)| *written > since);
+        difference
+    }
+
+    /// Applies the difference since the version of this page.
+    pub fn apply(&mut self, difference: Self) {
+        self.version = difference.version;
+        self.variables.extend(difference.variables);
+    }
+}
+
+/// What a process may do with its copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Right {
+    /// Nothing: the copy may be old.
+    Invalid,
+    /// Read it.
+    Read,
+    /// Read and write it.
+    Write,
+}
+
+/// An access for which a process lacks the right.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Fault {
+    /// The process.
+    pub process: Id,
+    /// The right that it needs.
+    pub needs: Right,
+    /// The version of its copy.
+    pub version: u64,
+}
+
+/// A message between processes, in the order of a fault.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message<K: Ord, V> {
+    /// To the manager.
+    Fault(Fault),
+    /// To a reader, before a write.
+    Invalidate,
+    /// The answer.
+    Invalidated,
+    /// To the owner, which is the last writer.
+    Forward(Fault),
+    /// From the owner: the right, and the difference.
+    Grant(Right, Page<K, V>),
+    /// To the manager: the fault is over.
+    Done,
+}
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State<K: Ord, V> {
+    /// Its copy.
+    pub page: Page<K, V>,
+    /// Its right.
+    pub right: Right,
+    /// The accesses that wait. The first one has caused a fault.
+    pub accesses: VecDeque<Access<K, V>>,
+    /// At the manager: the owner.
+    pub owner: Id,
+    /// At the manager: the processes that may have a right.
+    pub holders: ProcessSet,
+    /// At the manager: the faults, of which the first is being served.
+    pub faults: VecDeque<Fault>,
+}
+
+impl<K: Data, V: Data> Actor for Ownership<K, V> {
+    type Msg = Event<Access<K, V>, Accessed<K, V>, Message<K, V>>;
+    type State = State<K, V>;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<K, V> {
+        let (version, variables, accesses, faults) = Default::default();
+        State {
+            page: Page { version, variables },
+            right: Right::Read,
+            accesses,
+            owner: self.manager,
+            holders: self.processes,
+            faults,
+        }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State<K, V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(access) => {
+                state.accesses.push_back(access);
+                if state.accesses.len() == 1 {
+                    self.access(id, state, out);
+                }
+            }
+            Event::Wire(Message::Fault(fault)) => {
+                state.faults.push_back(fault);
+                if state.faults.len() == 1 {
+                    state.serve(out);
+                }
+            }
+            Event::Wire(Message::Invalidate) => {
+                state.right = Right::Invalid;
+                out.wire(from, Message::Invalidated);
+            }
+            Event::Wire(Message::Invalidated) => {
+                state.holders.remove(from);
+                state.forward(out);
+            }
+            Event::Wire(Message::Forward(Fault { process, needs, version })) => {
+                state.right = if needs == Right::Write { Right::Invalid } else { Right::Read };
+                out.wire(process, Message::Grant(needs, state.page.difference(version)));
+            }
+            Event::Wire(Message::Grant(right, difference)) => {
+                state.page.apply(difference);
+                state.right = right;
+                out.wire(self.manager, Message::Done);
+                self.access(id, state, out);
+            }
+            Event::Wire(Message::Done) => {
+                if let Some(Fault { needs: Right::Write, .. }) = state.faults.pop_front() {
+                    (state.owner, state.holders) = (from, ProcessSet::new());
+                }
+                state.holders.insert(from);
+                state.serve(out);
+            }
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn name(&self) -> String {
+        "Page ownership".to_string()
+    }
+}
+
+impl<K: Data, V: Data> Instance for Ownership<K, V> {}
+
+impl<K: Data, V: Data> Ownership<K, V> {
+    /// Makes the accesses that wait, up to the next fault.
+    fn access(&self, id: Id, state: &mut State<K, V>, out: &mut Out<Self>) {
+        while let Some(Keyed { key, what: request }) = state.accesses.front() {
+            let needs = if let Request::Read { .. } = request { Right::Read } else { Right::Write };
+            if state.right < needs {
+                return out
+                    .wire(self.manager, Message::Fault(Fault { process: id, needs, version: state.page.version }));
+            }
+            if let Request::Write { value, .. } = request {
+                state.page.write(key.clone(), value.clone());
+            }
+            let value = state.page.variables.get(key).map(|(_, value)| value.clone());
+            out.indicate(id, Keyed::new(key.clone(), request.answer(value)));
+            state.accesses.pop_front();
+        }
+    }
+}
+
+impl<K: Data, V: Data> State<K, V> {
+    /// Returns the readers that are in the way of the first fault.
+    fn in_the_way(&self) -> impl Iterator<Item = Id> {
+        let write = self.faults.front().filter(|fault| fault.needs == Right::Write);
+        self.holders
+            .iter()
+            .filter(move |holder| write.is_some_and(|write| ![write.process, self.owner].contains(holder)))
+    }
+
+    fn serve(&self, out: &mut Out<Ownership<K, V>>) {
+        out.wire_all(self.in_the_way(), &Message::Invalidate);
+        self.forward(out);
+    }
+
+    fn forward(&self, out: &mut Out<Ownership<K, V>>) {
+        // Without this: mutant writes_before_invalidated.
+        if let (Some(fault), None) = (self.faults.front(), self.in_the_way().next()) {
+            out.wire(self.owner, Message::Forward(*fault));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+
+    #[test]
+    fn only_faults_take_messages_and_only_differences_travel() {
+        let mut cluster = Cluster::new(vec![Ownership::new(4, 3.into()); 4]);
+        let (read, write) = (Request::Read { number: 1 }, Request::Write { number: 2, value: 7 });
+        let accesses = [
+            (1, 'x', &read),
+            (0, 'x', &write),
+            (1, 'y', &write),
+            (0, 'x', &read),
+            (2, 'x', &read),
+            (1, 'x', &read),
+            (0, 'x', &write),
+        ];
+        let messages = accesses.map(|(id, variable, request)| {
+            (0..2).for_each(|_| cluster.request(id, Keyed::new(variable, request.clone())));
+            cluster.settle()
+        });
+        // The manager is the first owner, and sends nothing to itself.
+        assert_eq!(messages, [0, 3 + 2 * 2, 4, 4, 4, 0, 4 + 2]);
+        assert_eq!(cluster.processes[0].state.page.difference(4).variables, [('x', (6, 7))].into());
+    }
+}
