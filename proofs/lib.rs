@@ -49,6 +49,7 @@ mod crdt;
 mod in_order;
 mod quorum;
 mod register;
+mod sharding;
 mod shared_memory;
 mod time;
 mod transaction;

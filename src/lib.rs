@@ -51,6 +51,7 @@
 //! | [`stack`] | algorithms on one another: a layer on a module, an actor over lossy links, an actor for each key |
 //! | [`quorum`] | quorum systems: the sets of processes whose answers are enough |
 //! | [`time`] | the order of events: logical and hybrid clocks, what happened before what, and how far a clock is off |
+//! | [`sharding`] | consistent hashing: the servers of a key |
 //! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
 //! | [`received`] | the received messages of a sender, in bounded memory |
 //! | [`in_order`] | numbered values in order, which keep those that come early |
@@ -100,6 +101,7 @@ pub mod replication;
 #[cfg(feature = "runtime")]
 pub mod runtime;
 pub mod service;
+pub mod sharding;
 pub mod shared_map;
 pub mod shared_memory;
 pub mod signature;
