@@ -1,3 +1,4 @@
 //! The cores of shared memory.
 
 mod ownership;
+mod paging;

@@ -17,4 +17,5 @@
 pub mod active;
 pub mod chain;
 pub mod primary_backup;
+pub mod raid;
 pub mod view;

@@ -18,6 +18,7 @@ use std::fmt::Debug;
 
 pub mod atomic_snapshot;
 pub mod ownership;
+pub mod paging;
 pub mod single_copy;
 
 /// Request: reads or writes the cell with a key `K`.

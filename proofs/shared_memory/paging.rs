@@ -1,0 +1,35 @@
+//! Paging: three pages in two frames behave as a flat array.
+
+use crate::choices::any_within;
+use synod::shared_memory::paging::{Memory, Path};
+
+fn memory_is_flat(read: fn(&mut Memory, usize) -> (u8, Path)) {
+    let (mut memory, mut flat) = (Memory::new(2, 2, any_within("cached", 1..=3)), [0; 6]);
+    for byte in 1..=4 {
+        let address = any_within("address", 0..=5);
+        if kani::any() {
+            memory.write(address, byte);
+            flat[address] = byte;
+        } else {
+            assert!(read(&mut memory, address).0 == flat[address], "another byte is read");
+        }
+    }
+    assert!(std::array::from_fn(|address| read(&mut memory, address).0) == flat, "another byte is read");
+}
+
+#[kani::proof]
+#[kani::unwind(8)]
+fn a_read_finds_the_last_write_whatever_was_swapped() {
+    memory_is_flat(Memory::read);
+}
+
+#[cfg(all(test, not(kani)))]
+#[test]
+fn a_page_has_to_come_back_from_the_swap() {
+    kani::stand_in::assert_refuted("another byte is read", || {
+        memory_is_flat(|memory, address| match memory.read(address) {
+            (_, Path::Fault) => (0, Path::Fault),
+            found => found,
+        });
+    });
+}
