@@ -48,6 +48,23 @@ fn nodes_agree() {
     assert_eq!(said, "Bob, with number 2, may write: true\nAnn, with number 1, may write: false\n");
 }
 
+#[test]
+fn threads_end_as_the_textbook_says() {
+    let ends = [
+        "two increments: [1] or [2]",
+        "with a lock: [2]",
+        "without the wait group: [0] or [1] or [2]",
+        "two locks in two orders: [] or deadlock",
+        "in one order: []",
+        "a send waits for its receiver: [1]",
+        "both send first: deadlock",
+        "with buffers: [2]",
+        "select: [1, 2, 9] or [1, 9, 2] or [9, 1, 2]",
+        "with a default: [0, 1] or [1, 0]",
+    ];
+    assert_eq!(Vec::from_iter(run(env!("CARGO_BIN_EXE_threads")).lines()), ends);
+}
+
 /// A block of Rust on a page is a whole program, and one of these.
 #[test]
 fn programs_on_pages_are_those_that_run() {
