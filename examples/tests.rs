@@ -65,6 +65,14 @@ fn threads_end_as_the_textbook_says() {
     assert_eq!(Vec::from_iter(run(env!("CARGO_BIN_EXE_threads")).lines()), ends);
 }
 
+#[test]
+fn replicated_data_survives_its_servers() {
+    assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 480 characters\n");
+    assert_eq!(run(env!("CARGO_BIN_EXE_likes")), "165 likes\n".repeat(3));
+    assert_eq!(run(env!("CARGO_BIN_EXE_bank")), "[-30, -30, -30, 30, 30, 30]\n");
+    assert_eq!(run(env!("CARGO_BIN_EXE_failover")), "node 1 alone has \"tea\"\nnode 0 alone has \"tea\"\n");
+}
+
 /// A block of Rust on a page is a whole program, and one of these.
 #[test]
 fn programs_on_pages_are_those_that_run() {

@@ -1,0 +1,79 @@
+//! Accounts on three shards. Three tellers move money between them at once, the bank restarts, and none is lost or made.
+
+use std::error::Error;
+use std::time::Duration;
+use synod::commit::two_phase::TwoPhase;
+use synod::link::perfect::PerfectLinks;
+use synod::runtime::store::{Disk, Owner, disk::Changes};
+use synod::runtime::{Handle, Node, transport::memory::Hub};
+use synod::sharding::{Ring, hash};
+use synod::stack::{Both, Stack};
+use synod::transaction::locking::{Locking, Sharded};
+use synod::transaction::{Abort, Ended, Placement, Submit, Transaction, Values};
+
+type Fallible<T> = Result<T, Box<dyn Error>>;
+
+struct Teller {
+    node: Handle<Submit<u8, i64>, Ended<u8, i64>>,
+    requests: u64,
+}
+
+impl Teller {
+    /// Returns what a transaction has found; `None` if that is not what it expected.
+    async fn submit(&mut self, transaction: Transaction<u8, i64>) -> Fallible<Option<Values<u8, i64>>> {
+        loop {
+            self.requests += 1;
+            let submit = Submit { number: self.requests, transaction: transaction.clone() };
+            match self.node.call(submit, Submit::is_answered_by).await?.outcome {
+                Err(Abort::TimedOut | Abort::Conflict) => {}
+                Err(Abort::Unexpected) => return Ok(None),
+                outcome => return Ok(Some(outcome?)),
+            }
+        }
+    }
+
+    /// Moves 10 from an account to each of the five others.
+    async fn pay_all(&mut self, from: u8) -> Fallible<()> {
+        for to in (0..6).filter(|to| *to != from) {
+            while let Some(found) = self.submit(Transaction::default().read(from).read(to)).await? {
+                let transfer =
+                    [(from, -10), (to, 10)].into_iter().fold(Transaction::default(), |transfer, (account, more)| {
+                        transfer
+                            .expect(account, found[&account])
+                            .write(account, Some(found[&account].unwrap_or(0) + more))
+                    });
+                if self.submit(transfer).await?.is_some() {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Fallible<()> {
+    let (folder, hub, mut ring) = (tempfile::tempdir()?, Hub::default(), Ring::default());
+    (0..3).for_each(|id| ring.add(id.into(), id as u64, 100));
+    let placement = Placement::new(3, move |account: &u8| *ring.owner(hash([*account])).expect("there are servers"));
+    let start = async |id: usize, is_new| -> Fallible<Teller> {
+        let (folder, owner) = (
+            folder.path().join(id.to_string()),
+            Owner { cluster: "bank".into(), node: id.into(), algorithm: "accounts".into() },
+        );
+        let store = if is_new { Disk::<_, Changes>::create(folder, &owner) } else { Disk::open(folder, &owner) };
+        let below = Both::new(PerfectLinks::new(), TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)));
+        let node = Node::builder(Stack::new(Sharded::new(placement.clone(), Locking::InOrder), below));
+        Ok(Teller {
+            node: node.id(id).processes(3).transport(hub.transport()).store(store?).start().await?,
+            requests: 0,
+        })
+    };
+    let [mut a, mut b, mut c] = [start(0, true).await?, start(1, true).await?, start(2, true).await?];
+    tokio::try_join!(a.pay_all(0), b.pay_all(1), c.pay_all(2))?;
+    tokio::try_join!(a.node.shutdown(), b.node.shutdown(), c.node.shutdown())?;
+    let mut tellers = [start(0, false).await?, start(1, false).await?, start(2, false).await?];
+    let balances = tellers[0].submit((0..6).fold(Transaction::default(), Transaction::read)).await?.unwrap_or_default();
+    println!("{:?}", Vec::from_iter(balances.into_values().flatten()));
+    Ok(())
+}

@@ -1,0 +1,153 @@
+//! A text of the CRDT library yrs on three servers, each a process of its own, which are killed and started again.
+//!
+//! A server saves nothing itself. It gives its updates to the logged broadcast, applies what that delivers, and gives a snapshot when asked.
+
+use std::error::Error;
+use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
+use synod::broadcast::logged::{BYTES, Indication, Log, Logged, Request, Snapshot};
+use synod::bytes::Bytes;
+use synod::runtime::store::{Disk, Owner, disk::Changes};
+use synod::runtime::{Handle, Node, transport::tcp::Tcp};
+use yrs::updates::decoder::Decode;
+use yrs::{Doc, GetString, ReadTxn, StateVector, Text, Transact, Update};
+
+type Fallible<T = ()> = Result<T, Box<dyn Error>>;
+type Store = Disk<Log<Bytes, Bytes>, Changes>;
+
+/// All that connects the two libraries.
+async fn take(
+    told: Indication<Bytes, Bytes>,
+    document: &Doc,
+    node: &Handle<Request<Bytes, Bytes>, Indication<Bytes, Bytes>>,
+) -> Fallible {
+    let apply = |bytes: &[u8]| -> Fallible { Ok(document.transact_mut().apply_update(Update::decode_v1(bytes)?)?) };
+    match told {
+        Indication::Deliver(updates) => updates.iter().try_for_each(|update| apply(&update.payload))?,
+        Indication::Merge(snapshot) => apply(&Vec::from_iter(snapshot.parts.iter().flat_map(|part| part.to_vec())))?,
+        Indication::SnapshotWanted(version) => {
+            let state = document.transact().encode_state_as_update_v1(&StateVector::default());
+            let parts = Vec::from_iter(state.chunks(BYTES).map(Bytes::from)).into();
+            node.request(Request::Snapshot(Snapshot { version, parts })).await?;
+        }
+        Indication::Lacking(_) => {}
+        // The document may have an edit now that nobody else will get. A restart forgets that.
+        Indication::Error(error) => return Err(error.into()),
+    }
+    Ok(())
+}
+
+/// A server: it prints its address, reads those of all, and then answers each line with its text.
+#[tokio::main(flavor = "current_thread")]
+async fn serve(id: usize, folder: &Path) -> Fallible {
+    let port = Tcp::bind("127.0.0.1:0").await?;
+    println!("{}", port.address());
+    let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
+    let addresses = read_line().await?.ok_or("no addresses")?;
+    // The period is short, so that a server which was away needs a snapshot.
+    let node = Node::builder(Logged::bytes(3).period(200)).id(id).addresses(addresses.split(' ')).transport(port);
+    let node = node.store(Store::open(folder.join(id.to_string()), &owner(id))?).start().await?;
+    // Each start has a new client id, so that yrs uses no number twice either.
+    let document = Doc::new();
+    let (text, mut indications, mut line) = (document.get_or_insert_text("text"), node.indications(), read_line());
+    loop {
+        let order = tokio::select! {
+            biased;
+            told = indications.next() => {
+                take(told.ok_or("the node has stopped")?, &document, &node).await?;
+                continue;
+            }
+            order = &mut line => order?.ok_or("no more orders")?,
+        };
+        match Vec::from_iter(order.split(' '))[..] {
+            ["moved", peer, address] => node.peers().change(peer.parse()?, address)?,
+            ["type", word] => {
+                let update = {
+                    let mut transaction = document.transact_mut();
+                    text.push(&mut transaction, word);
+                    transaction.encode_update_v1()
+                };
+                node.request(Request::Broadcast(update.into())).await?;
+            }
+            ["await", length] => {
+                while text.len(&document.transact()) < length.parse()? {
+                    take(indications.next().await.ok_or("the node has stopped")?, &document, &node).await?;
+                }
+            }
+            _ => return Err(format!("unknown order: {order}").into()),
+        }
+        println!("{}", text.get_string(&document.transact()));
+        line = read_line();
+    }
+}
+
+fn owner(id: usize) -> Owner {
+    Owner { cluster: "notes".into(), node: id.into(), algorithm: "yrs on logged".into() }
+}
+
+/// A server, from outside. To drop it kills it.
+struct Server(Child, Lines<BufReader<ChildStdout>>);
+
+impl Server {
+    fn start(id: usize, folder: &Path) -> Fallible<Self> {
+        let mut child = Command::new(std::env::current_exe()?)
+            .arg(id.to_string())
+            .arg(folder)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()?;
+        let lines = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
+        Ok(Server(child, lines))
+    }
+
+    fn tell(&mut self, line: &str) -> Fallible<&mut Self> {
+        writeln!(self.0.stdin.as_mut().ok_or("no input")?, "{line}")?;
+        Ok(self)
+    }
+
+    fn hear(&mut self) -> Fallible<String> {
+        Ok(self.1.next().ok_or("the server has ended")??)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+fn main() -> Fallible {
+    if let [_, id, folder] = &Vec::from_iter(std::env::args())[..] {
+        return serve(id.parse()?, Path::new(folder));
+    }
+    let folder = tempfile::tempdir()?;
+    let (mut servers, mut addresses, mut typed) = (Vec::new(), Vec::new(), 0);
+    (0..3).try_for_each(|id| Store::create(folder.path().join(id.to_string()), &owner(id)).map(drop))?;
+    for id in 0..3 {
+        servers.push(Server::start(id, folder.path())?);
+        addresses.push(servers[id].hear()?);
+    }
+    servers.iter_mut().try_for_each(|server| server.tell(&addresses.join(" ")).map(drop))?;
+    for (away, letter) in (0..3).cycle().zip('a'..='f') {
+        drop(servers.remove(away));
+        for turn in 0..40 {
+            servers[turn % 2].tell(&format!("type {letter}{}", turn % 10))?.hear()?;
+            typed += 2;
+        }
+        let mut back = Server::start(away, folder.path())?;
+        addresses[away] = back.hear()?;
+        back.tell(&addresses.join(" "))?;
+        for server in &mut servers {
+            server.tell(&format!("moved {away} {}", addresses[away]))?.hear()?;
+        }
+        servers.insert(away, back);
+    }
+    let texts = servers
+        .iter_mut()
+        .map(|server| server.tell(&format!("await {typed}"))?.hear())
+        .collect::<Fallible<Vec<_>>>()?;
+    assert!(texts.iter().all(|text| *text == texts[0]), "{texts:?}");
+    println!("after six kills, all three have the same {} characters", texts[0].len());
+    Ok(())
+}
