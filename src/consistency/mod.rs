@@ -118,6 +118,14 @@ pub trait Object: Data {
         true
     }
 
+    /// Returns whether this state is of no use to an operation, which has to get this answer if there is one. States that are of no use to
+    /// any of some operations have to allow the same orders of them, and are searched as one: such as texts that are replaced before anybody
+    /// reads them. It may say no too often, and never yes.
+    fn is_useless_to(&self, operation: &Self::Operation, answer: Option<&Self::Answer>) -> bool {
+        let _ = (operation, answer);
+        false
+    }
+
     /// Returns whether an answer tells that another operation has happened before. If not, the answer would have been the same without it.
     /// `None` where neither is certain: then [causal consistency](models::Model::Causal) cannot be judged, and violations are explained with
     /// more operations than necessary.

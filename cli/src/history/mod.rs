@@ -19,6 +19,9 @@ use std::path::Path;
 use store::{Access, Store, Told, Value};
 use synod::consistency::models::{Finding, Model, Recorded, Violation, judge_within};
 
+/// The positions for each operation in a first, short search.
+const GLANCE: u64 = 4;
+
 /// The result, as `--json` prints it.
 #[derive(Serialize)]
 struct Row {
@@ -79,10 +82,26 @@ pub fn run(args: &args::Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 
 /// Judges each group of keys by itself that operations connect, where the model allows that; all of them together where it does not.
 fn judge(history: &History, model: Model, positions: u64) -> Result<Finding, String> {
-    let mut found = Finding::Satisfied;
-    for group in groups(history, model) {
+    let judge = |group: &[usize], positions| {
         let some: Vec<Recorded<Store>> = group.iter().map(|place| history.operations[*place].clone()).collect();
-        match judge_within(&Store::default(), &some, model, positions).map_err(|error| error.to_string())? {
+        judge_within(&Store::default(), &some, model, positions).map_err(|error| error.to_string())
+    };
+    let (mut found, mut groups) = (Finding::Satisfied, groups(history, model));
+    // A glance at each comes first, so that a hard one does not hold up the verdict that an easy one gives.
+    if groups.len() > 1 {
+        for group in std::mem::take(&mut groups) {
+            match judge(&group, positions.min(GLANCE * group.len() as u64))? {
+                Finding::Satisfied => {}
+                Finding::Violated(_) => {
+                    groups = vec![group];
+                    break;
+                }
+                _ => groups.push(group),
+            }
+        }
+    }
+    for group in groups {
+        match judge(&group, positions)? {
             Finding::Violated(Violation { until, is_shortest, concerned }) => {
                 let concerned = concerned.into_iter().map(|place| group[place]).collect();
                 return Ok(Finding::Violated(Violation { until: group[until], is_shortest, concerned }));

@@ -190,6 +190,20 @@ impl Object for Store {
         begun.into_iter().any(|length| wanted.is_made_of(length, &parts))
     }
 
+    /// A value with which no read begins stays such a one, whatever is appended.
+    fn is_useless_to(&self, operation: &Vec<Access>, answer: Option<&Vec<Told>>) -> bool {
+        let (1, Some((key, value)), [access]) = (self.0.len(), self.0.first_key_value(), &operation[..]) else {
+            return false;
+        };
+        access.key() == key
+            && match (access, answer.map(Vec::as_slice)) {
+                (Access::Read(_), Some([Told::Value(wanted)])) => !value.begins(wanted),
+                (Access::Read(_) | Access::Write(..), _) => true,
+                (Access::Append(_, more), _) => std::mem::discriminant(more) == std::mem::discriminant(value),
+                (Access::CompareAndSet(..), _) => false,
+            }
+    }
+
     fn tells_of(operation: &Vec<Access>, answer: &Vec<Told>, other: &Vec<Access>) -> Option<bool> {
         let mut tells = Some(false);
         for (access, told) in operation.iter().zip(answer) {
@@ -232,5 +246,79 @@ impl Display for Value {
                 write!(f, "[{}]", list.join(" "))
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use synod::consistency::models::{Finding, Model, Recorded, judge, judge_within};
+    use synod::random::Random;
+
+    /// The store without its hints to the search.
+    #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+    struct Plain(Store);
+
+    impl Object for Plain {
+        type Operation = Vec<Access>;
+        type Answer = Vec<Told>;
+
+        fn apply(&mut self, operation: &Vec<Access>) -> Vec<Told> {
+            self.0.apply(operation)
+        }
+
+        fn changes_nothing(_: &Vec<Access>) -> bool {
+            false
+        }
+    }
+
+    /// Makes accesses in their order, and records them with these times.
+    fn recorded<O: Object<Operation = Vec<Access>> + Default>(
+        accesses: &[(Access, u64, Option<u64>)],
+    ) -> Vec<Recorded<O>> {
+        let mut store = O::default();
+        let record = |(client, (access, called, answered)): (u64, &(Access, u64, Option<u64>))| {
+            let operation = vec![access.clone()];
+            Recorded { client, called: *called, answered: answered.zip(Some(store.apply(&operation))), operation }
+        };
+        (0..).zip(accesses).map(record).collect()
+    }
+
+    #[test]
+    fn hints_change_no_verdict() {
+        let (mut random, mut verdicts) = (Random::new(1), [0; 2]);
+        for _ in 0..3_000 {
+            let accesses = Vec::from_iter((0..7).map(|turn| {
+                let [one, other] = [(); 2].map(|()| Value::Text(["a", "b", "c"][random.below(3)].into()));
+                let access = match random.below(12) {
+                    0 => Access::CompareAndSet(Value::Nothing, one, other),
+                    1..4 => Access::Write(Value::Nothing, one),
+                    4..8 => Access::Append(Value::Nothing, one),
+                    _ => Access::Read(Value::Nothing),
+                };
+                let called = 2 * (turn + random.below(7) as u64);
+                (access, called, Some(called + 1 + 2 * random.below(5) as u64).filter(|_| random.below(8) > 0))
+            }));
+            let is_satisfied =
+                judge(&Plain::default(), &recorded(&accesses), Model::Linearizable) == Ok(Finding::Satisfied);
+            let hinted = judge(&Store::default(), &recorded(&accesses), Model::Linearizable);
+            assert_eq!(hinted == Ok(Finding::Satisfied), is_satisfied, "{accesses:?}");
+            verdicts[usize::from(is_satisfied)] += 1;
+        }
+        assert!(verdicts.iter().all(|count| *count > 300), "{verdicts:?}");
+    }
+
+    /// Ten appends have 3,628,800 orders, and 1,024 subsets.
+    #[test]
+    fn the_order_of_appends_that_nobody_reads_is_not_searched() {
+        let (key, text) = (Value::default, |number: u64| Value::Text(format!("<{number}>")));
+        let mut accesses = Vec::from_iter((0..10).map(|number| (Access::Append(key(), text(number)), 0, Some(1))));
+        accesses.extend([
+            (Access::Write(key(), text(10)), 2, Some(3)),
+            (Access::Read(key()), 6, Some(7)),
+            (Access::Append(key(), text(11)), 4, Some(5)),
+        ]);
+        let found = judge_within(&Store::default(), &recorded(&accesses), Model::Linearizable, 10_000);
+        assert!(matches!(found, Ok(Finding::Violated(_))), "{found:?}");
     }
 }

@@ -2,13 +2,14 @@
 //!
 //! The search puts one operation after the other, and goes back where it cannot go on (Wing and Gong, *Testing and Verifying Concurrent
 //! Objects*, 1993). It remembers the positions that it has seen: which operations have happened, and what became of the object (Lowe,
-//! *Testing for linearizability*, 2017). Four rules keep it from most of its ways, and none of them loses an order:
+//! *Testing for linearizability*, 2017). Five rules keep it from most of its ways, and none of them loses an order:
 //!
 //! - an operation that changes nothing happens as soon as it is answered as it was;
 //! - where an answer of such an operation is out of reach, whatever may happen before it, nothing is tried further. Looked at are the next
 //!   such answer, and the first that tells of what has just happened;
 //! - in time, of equal operations with equal answers the one that was answered first happens first;
-//! - an operation that was never answered happens only where the next one would do something else without it.
+//! - an operation that was never answered happens only where the next one would do something else without it;
+//! - states of the object that are of no use to any later operation are one.
 
 use super::Known;
 use super::rest::Rest;
@@ -31,6 +32,9 @@ pub(super) enum Found {
 
 /// How many reads are looked at to find one that tells of an operation.
 const SOON: usize = 64;
+
+/// Before more operations than these, a state counts as useful: to ask each would take longer than it saves.
+const ASKED: usize = 4096;
 
 /// Searches for an order. `allowance` is the number of positions that may still be visited, and is used up.
 pub(super) fn search<O: Object>(first: &O, history: &[Known<O>], view: &View, allowance: &mut u64) -> Found {
@@ -245,7 +249,11 @@ impl<'a, O: Object> Search<'a, O> {
 
     /// Sums up what later answers depend on: which operations have happened, and what became of the object.
     fn position(&self, object: &O) -> [u64; 2] {
-        let last = self.last();
+        let is_useless =
+            |known: &Known<O>| object.is_useless_to(known.operation, known.answered.map(|(_, answer)| answer));
+        let is_useful = self.history.len() - self.order.len() > ASKED
+            || !self.rest.iter().all(|place| is_useless(&self.history[place as usize]));
+        let (object, last) = (is_useful.then_some(object), self.last());
         [0_u8, 1].map(|salt| {
             let mut hasher = DefaultHasher::new();
             (salt, object, last).hash(&mut hasher);
