@@ -18,6 +18,7 @@
 //! | an actor over lossy links | `linked(actor, PerfectLinks::new())` |
 //! | an actor that assumes FIFO links | `linked(actor, PerfectLinks::new().in_order())` |
 //! | an actor for each key | `Many::<Key, _>::new(actor)` |
+//! | the same, until the layer above lets a key go | `Many::new(actor).forgetting()` |
 //! | a layer on two modules | `Stack::new(layer, Both::new(first, second))` |
 //! | something around any actor | a layer that calls it by [`inner`], as [`OverLinks`] does |
 //! | a layer over lossy links | `Stack::new(layer, linked(module, PerfectLinks::new()))` |
