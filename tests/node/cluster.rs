@@ -65,8 +65,10 @@ async fn a_restarted_acceptor_keeps_its_promise_and_its_vote() {
     // Its first ballot may be below the promise; then it tries a higher one, as applications of Paxos do.
     let decided = soon(async {
         loop {
-            let attempt = third.call(Propose("coffee"), |_, _| true);
-            if let Ok(decided) = tokio::time::timeout(std::time::Duration::from_millis(200), attempt).await {
+            third.request(Propose("coffee")).await.unwrap();
+            if let Ok(decided) =
+                tokio::time::timeout(std::time::Duration::from_millis(200), third.indications().next()).await
+            {
                 break decided.unwrap();
             }
         }

@@ -171,6 +171,9 @@ async fn an_open_batch_has_happened() {
         members.push(member(id, &hub, store, folder.path()).await);
     }
     decides(&members[0], "tea").await;
+    for other in &members[1..] {
+        soon(other.indications().next()).await;
+    }
     for member in &members {
         soon(member.shutdown()).await.unwrap();
     }

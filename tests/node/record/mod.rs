@@ -36,8 +36,9 @@ async fn member(id: usize, hub: &Hub<Message<Value>>, kept: &Kept<Acceptor<Value
 async fn decides(member: &Member, value: &str) -> Value {
     soon(async {
         loop {
-            let attempt = member.call(Propose(value.to_string()), |_, _| true);
-            if let Ok(decided) = tokio::time::timeout(Duration::from_millis(200), attempt).await {
+            // A decision is told once, and may have come before the proposal: a call would miss it.
+            member.request(Propose(value.to_string())).await.unwrap();
+            if let Ok(decided) = tokio::time::timeout(Duration::from_millis(200), member.indications().next()).await {
                 return decided.unwrap().0;
             }
         }
@@ -54,13 +55,18 @@ async fn three_with_a_crash(fate: Fate, folder: &Path) {
         members.push(member(id, &hub, store, folder).await);
     }
     assert_eq!(decides(&members[0], "tea").await, "tea");
-    soon(members[1].indications().next()).await;
+    for other in &members[1..] {
+        soon(other.indications().next()).await;
+    }
     let failing = stores[1].clone().fates([fate]);
     soon(members[0].request(Propose("milk".to_string()))).await.unwrap();
     until(|| members[1].status().stopped.is_some()).await;
     until(|| !failing.is_open()).await;
     members[1] = member(1, &hub, &stores[1], folder).await;
     assert_eq!(decides(&members[1], "coffee").await, "tea");
+    // No majority has needed the third, which may be far behind.
+    let last = stores[1].value().and_then(|acceptor| acceptor.promised);
+    until(|| stores[2].value().and_then(|acceptor| Some(acceptor.vote?.ballot)) >= last).await;
     for member in &members {
         soon(member.shutdown()).await.unwrap();
     }
