@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use synod::broadcast::logged::{Body, Indication, Logged, Request, Snapshot};
 use synod::broadcast::{Broadcast, Deliver};
 use synod::stack::{Layer, Outputs, Stack};
-use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, history};
+use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System};
 
 /// The logged broadcast in all its places.
 pub fn algorithm() -> Algorithm {
@@ -152,8 +152,9 @@ fn recovering(actors: Vec<Process>, scripts: &[&[Payload]]) -> System<Process, I
             system.script(id, Script::at_any_time(script.iter().copied().map(Broadcast)))
         })
         .observing(first, Incarnations::observe)
+        .sometimes("an update has a cause")
+        .history(|seen| seen.causes.values().any(|causes| !causes.is_empty()))
         .always("once, and in causal order")
-        .given(history(|seen: &Incarnations| seen.causes.values().any(|causes| !causes.is_empty())))
         .history(|seen| !seen.is_out_of_order)
         .always("a restart loses nothing")
         .everything(|view| {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use synod::consistency::{Call, Judge, Linearizable};
 use synod::event::{Data, Module};
 use synod::stack::Either;
-use synod::system::{Observation, ObservationOf, Script, System, history};
+use synod::system::{Observation, ObservationOf, Script, System};
 use synod::transaction::{self, Abort, Tables};
 
 pub mod commit_wait;
@@ -107,7 +107,6 @@ pub fn serializable<A: Transacting>(actors: Vec<A>, scripts: Scripts) -> System<
     submitting(actors, scripts)
         .observing(first, |outcomes, seen| outcomes.observe::<A>(seen))
         .always("strict serializability")
-        .given(history(|outcomes: &Outcomes| outcomes.committed > 0))
         .history(|outcomes| outcomes.judge.is_satisfied())
         .sometimes("two transactions commit")
         .history(|outcomes| outcomes.committed >= 2)
