@@ -15,6 +15,7 @@
 use crate::event::Module;
 use crate::step::{self, Effects, Input, InputOf};
 use stateright::actor::Id;
+use std::borrow::Cow;
 use std::collections::VecDeque;
 
 /// One process. Its methods panic when the actor [breaks the contract](step::Misuse).
@@ -37,8 +38,12 @@ impl<A: Module> Process<A> {
 
     /// Takes a step.
     pub fn step(&mut self, input: InputOf<A>) -> Effects<A> {
-        let (state, effects) = step::react(&self.actor, self.id, self.processes, &self.state, input).expect(CONTRACT);
-        self.take(state, effects)
+        let (mut effects, mut room) = (Effects::none(), step::Room::default());
+        let advance = |state: &mut Cow<_>| {
+            step::advance(&self.actor, self.id, self.processes, state, input, &mut effects, &mut room)
+        };
+        step::in_place(&mut self.state, advance).expect(CONTRACT);
+        self.keep_saved(effects)
     }
 
     /// Handles a request.
@@ -54,13 +59,11 @@ impl<A: Module> Process<A> {
     /// Crashes, and recovers.
     pub fn restart(&mut self) -> Effects<A> {
         let (state, effects) = step::start(&self.actor, self.id, self.processes, &self.storage).expect(CONTRACT);
-        self.take(Some(state), effects)
+        self.state = state;
+        self.keep_saved(effects)
     }
 
-    fn take(&mut self, state: Option<A::State>, effects: Effects<A>) -> Effects<A> {
-        if let Some(state) = state {
-            self.state = state;
-        }
+    fn keep_saved(&mut self, effects: Effects<A>) -> Effects<A> {
         self.storage = effects.saved.clone().or(self.storage.take());
         effects
     }

@@ -48,6 +48,7 @@
 //! | --- | --- |
 //! | [`event`] | requests, indications and wire messages: what an actor exchanges with the world |
 //! | [`step`] | one step of one process: the only place that calls handlers |
+//! | [`crash_stop`] | the declaration that an algorithm must not be restarted |
 //! | [`stack`] | algorithms on one another: a layer on a module, an actor over lossy links, an actor for each key |
 //! | [`quorum`] | quorum systems: the sets of processes whose answers are enough |
 //! | [`time`] | the order of events: logical and hybrid clocks, what happened before what, and how far a clock is off |
@@ -56,6 +57,7 @@
 //! | [`received`] | the received messages of a sender, in bounded memory |
 //! | [`in_order`] | numbered values in order, which keep those that come early |
 //! | [`bytes`], [`shared_map`] | values and maps whose clones cost nothing |
+//! | [`size`] | an estimate of the bytes in a value, to bound messages |
 //! | [`patch`] | the change from one value to the next, to be saved instead of the whole |
 //! | [`random`] | pseudo-random numbers that are the same for the same seed |
 //! | [`rename`](mod@rename) | exchanging the names of processes in data |
@@ -83,6 +85,7 @@ pub mod check;
 pub mod commit;
 pub mod consensus;
 pub mod consistency;
+pub mod crash_stop;
 pub mod crdt;
 pub mod detector;
 pub mod election;
@@ -105,6 +108,7 @@ pub mod sharding;
 pub mod shared_map;
 pub mod shared_memory;
 pub mod signature;
+pub mod size;
 pub mod snapshot;
 pub mod stack;
 pub mod step;

@@ -5,15 +5,44 @@
 //! refused.
 
 use crate::event::{Event, Module};
+use crate::{crash_stop, size};
+use replace_with::replace_with_or_abort_and_return;
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::fmt;
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::Duration;
 
-/// The number of messages to itself that a process may handle in one step, before the step counts as endless.
+/// The number of messages to itself that a process may always handle in one step.
+///
+/// A step that works off a backlog may handle more, in proportion to the size of the state and of the pending messages.
+/// Beyond that, the step counts as endless.
 pub const SELF_MESSAGES_MAX: usize = 10_000;
+
+/// Returns the number of events that a step may handle in all, given its backlog after the first `least` events.
+///
+/// Work that ends was caused by data in the state or in the pending events, so the size of both bounds it. An endless
+/// exchange exceeds any bound that is fixed at one moment.
+#[cold]
+pub(crate) fn events_allowed(least: usize, pending: usize, bytes: u64) -> usize {
+    /// The counters and lengths that a state has even without a backlog.
+    const FIXED_BYTES: u64 = 64;
+    const EVENTS_PER_BYTE: usize = 4;
+    let bytes = usize::try_from(bytes.saturating_sub(FIXED_BYTES)).unwrap_or(usize::MAX);
+    bytes.saturating_add(pending).saturating_mul(EVENTS_PER_BYTE).saturating_add(least)
+}
+
+/// Lets `handler` change `state` in place. Handlers take a `Cow`, which cannot borrow mutably, so the state is moved.
+pub(crate) fn in_place<S: Clone, T>(state: &mut S, handler: impl FnOnce(&mut Cow<S>) -> T) -> T {
+    // A panic must not unwind while the state is moved out: that would abort the program.
+    let outcome = replace_with_or_abort_and_return(state, |state| {
+        let mut state = Cow::Owned(state);
+        (catch_unwind(AssertUnwindSafe(|| handler(&mut state))), state.into_owned())
+    });
+    outcome.unwrap_or_else(|panic| resume_unwind(panic))
+}
 
 /// An input to which a process reacts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -258,10 +287,14 @@ impl<A: Module> Step<'_, A> {
     #[inline(always)]
     fn finish(mut self, state: &mut Cow<A::State>, room: &mut Room<A>) -> Result<(), Misuse> {
         let Room { out, to_self } = room;
+        let mut allowed = SELF_MESSAGES_MAX;
         for handled in 0.. {
             self.sort(out, to_self)?;
             let Some(message) = to_self.pop_front() else { break };
             if handled == SELF_MESSAGES_MAX {
+                allowed = events_allowed(handled, to_self.len(), size::of(&(&**state, &message, &*to_self)));
+            }
+            if handled == allowed {
                 return Err(Misuse::EndlessStep { process: self.id });
             }
             self.actor.on_msg(self.id, state, self.id, Event::Wire(message), out);
@@ -304,6 +337,7 @@ impl<A: Module> Step<'_, A> {
             Command::Save(storage) => self.effects.saved = Some(storage),
             Command::SetTimer(timer, range) => self.effects.changes.push(Change::SetTimer(timer, range)),
             Command::CancelTimer(timer) => self.effects.changes.push(Change::CancelTimer(timer)),
+            Command::ChooseRandom(key, _) if crash_stop::declared(&key).is_some() => {}
             Command::ChooseRandom(key, values) => self.effects.changes.push(Change::Choose(key, values)),
         }
         Ok(())

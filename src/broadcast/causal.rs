@@ -115,7 +115,8 @@ impl<P: Data> Layer for Causal<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<P> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<P> {
+        out.assume_crash_stop("causal");
         State { broadcast: 0, delivered: VectorClock::default(), buffer: BTreeSet::new() }
     }
 

@@ -20,6 +20,7 @@
 //! what it does not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver, Message};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
 use crate::received::Received;
 use crate::rename::Rename;
@@ -58,7 +59,8 @@ impl<P: Data> Actor for Eager<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("eager", out);
         State::default()
     }
 

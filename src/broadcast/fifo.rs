@@ -98,7 +98,8 @@ impl<P: Data> Layer for Fifo<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<P> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<P> {
+        out.assume_crash_stop("fifo");
         State { broadcast: 0, received: BTreeMap::new() }
     }
 

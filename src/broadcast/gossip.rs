@@ -21,6 +21,7 @@
 //! not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver, Message};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
 use crate::received::Received;
 use crate::rename::Rename;
@@ -71,7 +72,8 @@ impl<P: Data> Actor for Gossip<P> {
     type Timer = ();
     type Random = Listener;
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<P> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
+        crash_stop::assume("gossip", out);
         State { broadcast: 0, delivered: BTreeMap::new(), telling: BTreeMap::new() }
     }
 

@@ -93,7 +93,8 @@ impl<P: Data> Layer for Rounds<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<P> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<P> {
+        out.assume_crash_stop("rounds");
         let (unordered, delivered, rounds) = Default::default();
         State { broadcast: 0, unordered, delivered, rounds, has_proposed: false, reached: vec![0; self.processes] }
     }

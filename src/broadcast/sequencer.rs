@@ -30,6 +30,7 @@
 //! noticed. `docs/runs/sequencer.md` shows what it does not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, processes};
 use crate::in_order::InOrder;
 use crate::rename::Rename;
@@ -110,7 +111,8 @@ impl<P: Data> Actor for Sequencer<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<P> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
+        crash_stop::assume("sequencer", out);
         State { numbered: 0, received: InOrder::default() }
     }
 

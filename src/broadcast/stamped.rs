@@ -22,6 +22,7 @@
 //! not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
 use crate::time::lamport::{Timestamp, receive, tick};
 use serde::{Deserialize, Serialize};
@@ -92,7 +93,8 @@ impl<P: Data> Actor for Stamped<P> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<P> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
+        crash_stop::assume("stamped", out);
         State { clock: 0, heard: vec![0; self.processes], waiting: BTreeMap::new() }
     }
 

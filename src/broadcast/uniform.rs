@@ -27,6 +27,7 @@
 //! `docs/runs/uniform.md` shows what it does not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver, Message};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
 use crate::quorum::{Majority, ProcessSet, Quorums};
 use crate::received::Received;
@@ -69,7 +70,8 @@ impl<P: Data, Q: Quorums> Actor for Uniform<P, Q> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<P> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<P> {
+        crash_stop::assume("uniform", out);
         State { broadcast: 0, pending: BTreeMap::new(), delivered: BTreeMap::new() }
     }
 

@@ -101,7 +101,8 @@ impl Layer for ThreePhase {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
+        out.assume_crash_stop("three_phase");
         State::default()
     }
 

@@ -13,6 +13,7 @@
 //! errors put into its source, each of which must be noticed. `docs/runs/arbiter.md` shows what it does not guarantee.
 
 use crate::consensus::{Decide, Propose};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, others};
 use crate::stack::Instance;
 use stateright::actor::{Actor, Id, Out};
@@ -42,7 +43,8 @@ impl<V: Data> Actor for Arbiter<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> bool {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> bool {
+        crash_stop::assume("arbiter", out);
         false
     }
 

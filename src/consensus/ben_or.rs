@@ -21,6 +21,7 @@
 //! `docs/runs/ben_or.md` shows what it does not guarantee.
 
 use crate::consensus::{Decide, Propose};
+use crate::crash_stop;
 use crate::event::{Emit, Event, others};
 use crate::quorum::majority;
 use serde::{Deserialize, Serialize};
@@ -68,7 +69,8 @@ impl Actor for BenOr {
     type Timer = ();
     type Random = bool;
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> Option<State> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Option<State> {
+        crash_stop::assume("ben_or", out);
         Some(State::default())
     }
 

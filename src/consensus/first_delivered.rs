@@ -72,7 +72,8 @@ impl<V: Data> Layer for FirstDelivered<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> bool {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> bool {
+        out.assume_crash_stop("first_delivered");
         false
     }
 

@@ -12,6 +12,7 @@
 //! **Checked by** systems of two and three processes; what their applications see against `tla/detector/Detector.tla`; errors put into
 //! its source, each of which must be noticed. `docs/runs/oracle.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::detector::{Indication, Request};
 use crate::event::{Emit, Event};
 use crate::quorum::ProcessSet;
@@ -80,6 +81,7 @@ impl Actor for Oracle {
     type Random = ();
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> ProcessSet {
+        crash_stop::assume("oracle", out);
         for process in self.mistakes.iter() {
             out.set_timer(Mistake::Make(process), SOON);
         }

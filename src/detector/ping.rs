@@ -17,6 +17,7 @@
 //! `tla/detector/Detector.tla`; errors put into its source, each of which must be noticed. `docs/runs/ping.md` shows what it does not
 //! guarantee.
 
+use crate::crash_stop;
 use crate::detector::{Indication, Message, Request};
 use crate::event::{Emit, Event, others};
 use crate::quorum::ProcessSet;
@@ -83,6 +84,7 @@ impl Actor for Ping {
     type Random = ();
 
     fn on_start(&self, id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("ping", out);
         let state = State::default();
         self.begin_round(id, &state, out);
         state

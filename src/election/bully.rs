@@ -18,6 +18,7 @@
 //! `tla/election/Election.tla`; errors put into its source, each of which must be noticed. `docs/runs/bully.md` shows what it does not
 //! guarantee.
 
+use crate::crash_stop;
 use crate::detector::Request;
 use crate::election::Leads;
 use crate::event::{Emit, Event, others, processes};
@@ -115,6 +116,7 @@ impl Actor for Bully {
     type Random = ();
 
     fn on_start(&self, me: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("bully", out);
         let mut state = State { role: Role::Asking, leader: None };
         self.begin_election(me, &mut state, out);
         state

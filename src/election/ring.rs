@@ -93,6 +93,7 @@ impl Layer for Ring {
     type Random = ();
 
     fn on_start(&self, me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
+        out.assume_crash_stop("ring");
         let state = State::default();
         if me == Id::from(0) {
             self.begin_election(me, &state, out);

@@ -16,6 +16,7 @@
 //! against `tla/generals/Generals.tla`; errors put into its source, each of which must be noticed. `docs/runs/oral_messages.md` shows
 //! what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::generals::{EndOfRound, Obey, Order, beyond, commander};
 use crate::quorum::{Byzantine, QuorumError};
@@ -72,6 +73,7 @@ impl<V: Data + Default> Actor for OralMessages<V> {
     type Random = ();
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        crash_stop::assume("oral_messages", out);
         out.set_timer(EndOfRound, self.round..self.round);
         Some(State::default())
     }

@@ -16,6 +16,7 @@
 //! `tla/generals/Generals.tla`; errors put into its source, each of which must be noticed. `docs/runs/signed_messages.md` shows what it
 //! does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::generals::{EndOfRound, Obey, Order, beyond, commander};
 use crate::quorum::ProcessSet;
@@ -78,6 +79,7 @@ impl<V: Data + Default, K: Signatures<V>> Actor for SignedMessages<V, K> {
     type Random = ();
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        crash_stop::assume("signed_messages", out);
         out.set_timer(EndOfRound, self.round..self.round);
         Some(State::default())
     }

@@ -89,7 +89,8 @@ impl<M: Data> Layer for Once<M> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
+        out.assume_crash_stop("once");
         State::default()
     }
 

@@ -18,6 +18,7 @@
 //! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
 //! put into its source, each of which must be noticed. `docs/runs/central.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Emit, Event};
 use crate::mutex::{Indication, Request, Visitor};
 use crate::rename::Rename;
@@ -101,7 +102,8 @@ impl Actor for Central {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("central", out);
         State::default()
     }
 

@@ -63,7 +63,8 @@ impl Layer for EvictingQueue {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
+        out.assume_crash_stop("evicting_queue");
         State::default()
     }
 

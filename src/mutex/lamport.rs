@@ -21,6 +21,7 @@
 //! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
 //! put into its source, each of which must be noticed. `docs/runs/lamport.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Emit, Event, others};
 use crate::mutex::{Indication, Request, Visitor};
 use crate::time::lamport::{Timestamp, tick};
@@ -76,7 +77,8 @@ impl Actor for Lamport {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("lamport", out);
         State::default()
     }
 

@@ -51,7 +51,8 @@ impl Layer for Queue {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State {
+        out.assume_crash_stop("queue");
         State::default()
     }
 

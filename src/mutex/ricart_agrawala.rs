@@ -20,6 +20,7 @@
 //! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
 //! put into its source, each of which must be noticed. `docs/runs/ricart_agrawala.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Emit, Event, others};
 use crate::mutex::{Indication, Place, Request, Visitor};
 use crate::time::lamport::{Timestamp, tick};
@@ -75,7 +76,8 @@ impl Actor for RicartAgrawala {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("ricart_agrawala", out);
         State::default()
     }
 

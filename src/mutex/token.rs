@@ -21,6 +21,7 @@
 //! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
 //! put into its source, each of which must be noticed. `docs/runs/token.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Emit, Event, processes};
 use crate::mutex::{Indication, Place, Request, Visitor};
 use serde::{Deserialize, Serialize};
@@ -103,6 +104,7 @@ impl Actor for Token {
     type Random = ();
 
     fn on_start(&self, id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State {
+        crash_stop::assume("token", out);
         let count = self.ring.len();
         assert!(self.ring.contains(&id), "process {} is outside the ring of {count} processes", usize::from(id));
         let mut state = State { visitor: Visitor::default(), token: None };

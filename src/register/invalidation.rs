@@ -13,6 +13,7 @@
 //! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/register/Histories.tla`;
 //! errors put into its source, each of which must be noticed. `docs/runs/invalidation.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::register::{Indication, Request};
 use serde::{Deserialize, Serialize};
@@ -70,7 +71,8 @@ impl<V: Data> Actor for Invalidation<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<V> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
+        crash_stop::assume("invalidation", out);
         State {
             copy: None,
             value: None,

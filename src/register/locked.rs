@@ -17,6 +17,7 @@
 //! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/locked.md` shows what it does
 //! not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event, processes};
 use crate::quorum::{ProcessSet, Quorums};
 use crate::register::abd::{Timestamp, Version, timestamp};
@@ -81,7 +82,8 @@ impl<V: Data, Q: Quorums> Actor for Locked<V, Q> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<V> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<V> {
+        crash_stop::assume("locked", out);
         State { version: None, queue: VecDeque::new(), operation: None }
     }
 

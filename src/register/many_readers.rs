@@ -67,7 +67,8 @@ impl<V: Data> Layer for ManyReaders<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<V> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<V> {
+        out.assume_crash_stop("many_readers");
         State { latest: None, request: None, accesses: 0 }
     }
 

@@ -71,7 +71,8 @@ impl<V: Data> Layer for ManyWriters<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<V> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<V> {
+        out.assume_crash_stop("many_writers");
         State { operation: None, accesses: 0 }
     }
 

@@ -76,7 +76,8 @@ impl<V: Data> Layer for ReadOne<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<V> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<V> {
+        out.assume_crash_stop("read_one");
         State { value: None, correct: ProcessSet::all(self.processes), writing: None }
     }
 

@@ -109,7 +109,8 @@ impl<V: Data> Layer for AtomicSnapshot<V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> State<V> {
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> State<V> {
+        out.assume_crash_stop("atomic_snapshot");
         State { request: None, scan: None, accesses: 0 }
     }
 

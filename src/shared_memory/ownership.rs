@@ -17,6 +17,7 @@
 //! `tla/register/Histories.tla`; the harness `proofs/shared_memory/ownership.rs`; errors put into its source, each of which must be
 //! noticed. `docs/runs/ownership.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::quorum::ProcessSet;
 use crate::register::Request;
@@ -141,7 +142,8 @@ impl<K: Data, V: Data> Actor for Ownership<K, V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<K, V> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<K, V> {
+        crash_stop::assume("ownership", out);
         let (version, variables, accesses, faults) = Default::default();
         State {
             page: Page { version, variables },

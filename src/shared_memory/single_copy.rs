@@ -12,6 +12,7 @@
 //! **Checked by** systems of three processes, with stops; what their applications see against `tla/register/Histories.tla`; errors put
 //! into its source, each of which must be noticed. `docs/runs/single_copy.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::register::{Indication, Request};
 use crate::shared_memory::{Access, Accessed};
@@ -88,7 +89,8 @@ impl<S: Data, R: Data, I: Data> Actor for SingleCopy<S, R, I> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> S {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> S {
+        crash_stop::assume("single_copy", out);
         self.first.clone()
     }
 

@@ -105,6 +105,7 @@ impl<A: Module> Layer for ChandyLamport<A> {
     type Random = A::Random;
 
     fn on_start(&self, me: Id, stored: Option<&A::Storage>, out: &mut Outputs<Self>) -> Self::State {
+        out.assume_crash_stop("chandy_lamport");
         let mut commands = Out::new();
         let actor = self.actor.on_start(me, &stored.cloned(), &mut commands);
         pass_on(me, commands, out);

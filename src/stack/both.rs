@@ -3,6 +3,7 @@
 //! **Guarantees**: each module does what it does alone. Their messages, timers and choices are kept apart, and what either saves is saved
 //! together with what the other had saved last.
 
+use super::inner::handle_part;
 use super::misuse::{own_indication, refuse};
 use crate::event::{Emit, Event, Module};
 use crate::step::Misuse;
@@ -77,12 +78,8 @@ macro_rules! part {
             out: &mut Out<Self>,
             handler: impl FnOnce(&$Module, &mut Cow<$Module::State>, &mut Out<$Module>),
         ) {
-            let mut commands = Out::new();
-            let mut next = Cow::Borrowed(&state.$module);
-            handler(&self.$module, &mut next, &mut commands);
-            if let Cow::Owned(next) = next {
-                state.to_mut().$module = next;
-            }
+            let handler = |state: &mut Cow<_>, out: &mut _| handler(&self.$module, state, out);
+            let commands = handle_part(state, (|both| &both.$module, |both| &mut both.$module), handler);
             Self::$pass_on(me, state, commands, out);
         }
 

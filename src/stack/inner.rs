@@ -4,17 +4,31 @@
 use super::misuse::{own_indication, refuse};
 use super::{Layer, Outputs};
 use crate::event::{Event, Module};
-use crate::step::Misuse;
+use crate::step::{Misuse, in_place};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 
-/// Calls a handler of an actor, and returns its commands.
+/// Calls a handler of an actor, and returns its commands. The state changes in place and is not cloned.
 pub fn handle<A: Module>(state: &mut A::State, handler: impl FnOnce(&mut Cow<A::State>, &mut Out<A>)) -> Out<A> {
     let mut commands = Out::new();
-    let mut next = Cow::Borrowed(&*state);
-    handler(&mut next, &mut commands);
-    if let Cow::Owned(next) = next {
-        *state = next;
+    in_place(state, |state| handler(state, &mut commands));
+    commands
+}
+
+/// Calls a handler of an actor whose state is a part of `whole`. A borrowed whole is cloned only if the part changes.
+pub(super) fn handle_part<W: Clone, A: Module>(
+    whole: &mut Cow<W>,
+    (part, part_mut): (fn(&W) -> &A::State, fn(&mut W) -> &mut A::State),
+    handler: impl FnOnce(&mut Cow<A::State>, &mut Out<A>),
+) -> Out<A> {
+    let mut state = match whole {
+        Cow::Owned(whole) => return handle(part_mut(whole), handler),
+        Cow::Borrowed(whole) => Cow::Borrowed(part(whole)),
+    };
+    let mut commands = Out::new();
+    handler(&mut state, &mut commands);
+    if let Cow::Owned(state) = state {
+        *part_mut(whole.to_mut()) = state;
     }
     commands
 }

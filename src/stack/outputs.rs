@@ -45,6 +45,12 @@ impl<L: Layer> Outputs<L> {
         self.list.push(Output::Save(storage));
     }
 
+    /// Declares that the layer with this name is incorrect if a process restarts, so that a node
+    /// [refuses a restart](crate::crash_stop). Call it in [`Layer::on_start`].
+    pub fn assume_crash_stop(&mut self, algorithm: &str) {
+        self.choose_random(crate::crash_stop::key(algorithm), Vec::new());
+    }
+
     /// Arms a timer, or arms it anew. The name is the layer's own: the module below may have a timer of the same name.
     pub fn set_timer(&mut self, timer: L::Timer, duration: Range<Duration>) {
         self.list.push(Output::SetTimer(timer, duration));

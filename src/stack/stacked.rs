@@ -1,17 +1,21 @@
 //! A layer on a module, as one actor.
 
+use super::inner::handle_part;
 use super::misuse::{own_indication, refuse};
 use super::outputs::Output;
 use super::{Layer, Outputs, Part, Saved, State};
 use crate::event::{Emit, Event, Module};
-use crate::step::Misuse;
+use crate::size;
+use crate::step::{Misuse, events_allowed};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The number of requests and indications that a layer and the module below it may exchange in one step, before the
-/// step counts as endless.
+/// The number of requests and indications that a layer and the module below it may always exchange in one step.
+///
+/// A step that works off a backlog may take more, in proportion to the size of the state and of the pending events.
+/// Beyond that, the step counts as endless.
 pub const EVENTS_MAX: usize = 10_000;
 
 /// A [`Layer`] on a module: the actor that runs both.
@@ -22,7 +26,7 @@ pub const EVENTS_MAX: usize = 10_000;
 ///
 /// # Panics
 ///
-/// In a handler, when layer and module go on answering each other for [`EVENTS_MAX`] events, or when the module below
+/// In a handler, when layer and module answer each other without end (see [`EVENTS_MAX`]), or when the module below
 /// addresses an indication to another process.
 #[derive(Clone, Debug)]
 pub struct Stack<L, A> {
@@ -103,9 +107,10 @@ impl<L: Layer, A: Module<Request = L::RequestBelow, Indication = L::IndicationBe
 }
 
 /// An event between the two parts.
-enum Between<L: Layer> {
-    Request(L::RequestBelow),
-    Indication(L::IndicationBelow),
+#[derive(Hash)]
+enum Between<R, I> {
+    Request(R),
+    Indication(I),
 }
 
 /// One step of a stack, in the making.
@@ -113,7 +118,7 @@ struct Step<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::I
     stack: &'a Stack<L, A>,
     me: Id,
     /// The events between the parts that have not been handled yet.
-    between: VecDeque<Between<L>>,
+    between: VecDeque<Between<L::RequestBelow, L::IndicationBelow>>,
     /// The values that the parts have saved, in this step or before.
     saved: SavedOf<L, A>,
     has_saved: bool,
@@ -144,13 +149,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
 
     /// Lets the module below handle an event.
     fn below(&mut self, state: &mut Cow<StateOf<L, A>>, handler: impl FnOnce(&mut Cow<A::State>, &mut Out<A>)) {
-        let mut out = Out::new();
-        let mut below = Cow::Borrowed(&state.below);
-        handler(&mut below, &mut out);
-        if let Cow::Owned(below) = below {
-            state.to_mut().below = below;
-        }
-        self.take_from_below(out);
+        self.take_from_below(handle_part(state, (|stack| &stack.below, |stack| &mut stack.below), handler));
     }
 
     fn take_from_layer(&mut self, outputs: Outputs<L>) {
@@ -196,10 +195,14 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
     /// Handles the events between the parts until none is left, and puts out what leaves the process.
     fn finish(mut self, state: &mut Cow<StateOf<L, A>>, out: &mut Out<Stack<L, A>>) {
         let (stack, me) = (self.stack, self.me);
-        let mut handled = 0;
+        let (mut handled, mut allowed) = (0, EVENTS_MAX);
         while let Some(event) = self.between.pop_front() {
+            if handled == EVENTS_MAX {
+                let pending = (&event, &self.between);
+                allowed = events_allowed(EVENTS_MAX, self.between.len(), size::of(&(&**state, pending)));
+            }
+            assert!(handled < allowed, "layer and module answered each other {handled} times in one step");
             handled += 1;
-            assert!(handled <= EVENTS_MAX, "layer and module answered each other {EVENTS_MAX} times in one step");
             match event {
                 Between::Request(request) => self.below(state, |below, out| {
                     stack.below.on_msg(me, below, me, Event::Request(request), out);
@@ -212,7 +215,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
         if self.has_saved {
             // Saved before anything is sent, for environments that carry out commands in their order.
             out.save(self.saved.clone());
-            if state.saved != self.saved {
+            if matches!(state, Cow::Owned(_)) || state.saved != self.saved {
                 state.to_mut().saved = self.saved;
             }
         }

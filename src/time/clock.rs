@@ -93,6 +93,7 @@ impl<R: Data + From<Reading>, I: Data> Layer for Clock<R, I> {
     type Random = ();
 
     fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> u32 {
+        out.assume_crash_stop("clock");
         self.read(0, self.lag, out);
         0
     }

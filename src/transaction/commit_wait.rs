@@ -22,6 +22,7 @@
 //! `tla/transaction/Transactions.tla`; the harness `proofs/versions.rs`; errors put into its source, each of which must be noticed.
 //! `docs/runs/commit_wait.md` shows what it does not guarantee.
 
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::stack::Either;
 use crate::time::clock::Reading;
@@ -94,7 +95,8 @@ impl<K: Data, V: Data> Actor for CommitWait<K, V> {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> State<K, V> {
+    fn on_start(&self, _id: Id, _storage: &Option<()>, out: &mut Out<Self>) -> State<K, V> {
+        crash_stop::assume("commit_wait", out);
         let (earliest, latest, keys, closed, held, open) = Default::default();
         State { earliest, latest, keys, closed, held, open }
     }

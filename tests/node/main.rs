@@ -6,6 +6,7 @@ mod catching_up;
 mod choices;
 mod cluster;
 mod config;
+mod crash_stop;
 mod crashes;
 mod earlier;
 mod early;

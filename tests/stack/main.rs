@@ -1,6 +1,7 @@
 //! Compositions: a layer on a module, two layers, an actor over links. For each a system so small that its states can be
 //! counted by hand.
 
+mod backlog;
 mod both;
 mod cells;
 mod clock;

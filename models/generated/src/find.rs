@@ -1,7 +1,8 @@
 //! Finds where in a file an error fits, and what stands there then.
 //!
-//! What a system can never notice is left alone: tests, constants, and how things are printed. So are conditions of `while` that are
-//! always true: nobody needs a search to see that such a loop does not end.
+//! What a system can never notice is left alone: tests, constants, how things are printed, and the declaration of
+//! crash-stop, which only nodes read. So are conditions of `while` that are always true:
+//! nobody needs a search to see that such a loop does not end.
 
 use crate::modules::{Source, has_tests_alone};
 use crate::signatures::Signatures;
@@ -160,7 +161,7 @@ impl<'a> Finder<'a> {
             Expr::Binary(binary) => is_assignment(&binary.op),
             _ => false,
         };
-        if does {
+        if does && !self.text(expression).contains("crash_stop") {
             let change = format!("leave out {}", one_line(self.text(expression)));
             self.add(expression, Shape::Statement, String::new(), change);
         }

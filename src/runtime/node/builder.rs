@@ -15,6 +15,7 @@ use super::status::Told;
 use super::timers::{Durations, Override};
 use super::transport_source::{Named, OverTcp, TransportSource};
 use super::volatile::Volatile;
+use crate::crash_stop;
 use crate::event::Module;
 use crate::random::Random;
 use crate::runtime::record::{Saving, Scribe, Tape};
@@ -54,6 +55,7 @@ pub struct Builder<A: Module, T = OverTcp, S = Volatile> {
     watcher: Option<Watcher<A>>,
     early: Option<Arc<MayPrecedeSave<A>>>,
     expected: usize,
+    allows_restart: bool,
 }
 
 impl<A: Module> Builder<A> {
@@ -69,6 +71,7 @@ impl<A: Module> Builder<A> {
             watcher: None,
             early: None,
             expected: 0,
+            allows_restart: false,
         }
     }
 }
@@ -107,16 +110,28 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// Sets the transport, in place of TCP in the clear at the node's own address. The configuration's settings for TCP
     /// are then ignored.
     pub fn transport<U: Transport<A::Wire>>(self, transport: U) -> Builder<A, Named<U>, S> {
-        let Builder { actor, config, store, durations, scribe, watcher, early, expected, .. } = self;
-        Builder { actor, config, transport: Named(transport), store, durations, scribe, watcher, early, expected }
+        let Builder { actor, config, store, durations, scribe, watcher, early, expected, allows_restart, .. } = self;
+        Builder {
+            actor,
+            config,
+            transport: Named(transport),
+            store,
+            durations,
+            scribe,
+            watcher,
+            early,
+            expected,
+            allows_restart,
+        }
     }
 
     /// Sets the store for all that must survive a crash. It is used on a thread of its own. A store that names its
     /// owner has to be this node's; and of this cluster, unless the configuration leaves the cluster at its default
     /// name, "synod".
     pub fn store<U: Store<A::Storage>>(self, store: U) -> Builder<A, T, U> {
-        let Builder { actor, config, transport, durations, scribe, watcher, early, expected, .. } = self;
-        Builder { actor, config, transport, store, durations, scribe, watcher, early, expected }
+        let Builder { actor, config, transport, durations, scribe, watcher, early, expected, allows_restart, .. } =
+            self;
+        Builder { actor, config, transport, store, durations, scribe, watcher, early, expected, allows_restart }
     }
 
     /// Sets the number of ids that the actor may name from the beginning. An actor that changes its members itself may
@@ -124,6 +139,14 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// ([`Peers::add`](super::Peers::add)) is lost.
     pub fn expecting(mut self, processes: usize) -> Self {
         self.expected = processes;
+        self
+    }
+
+    /// Lets the node restart even if its actor contains a [crash-stop](crate::crash_stop) algorithm. That is correct
+    /// only for a composition that you have checked with [recoveries](crate::system::System::crash_recovery), or if all
+    /// nodes restart together.
+    pub fn allow_restart(mut self) -> Self {
+        self.allows_restart = true;
         self
     }
 
@@ -213,19 +236,22 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
     /// # Errors
     ///
     /// [`Error`] when the configuration is invalid, the store is another node's, the store or the transport cannot
-    /// start, or the actor fails at once.
+    /// start, the actor fails at once, or it is a [crash-stop](crate::crash_stop) algorithm that has run before.
     pub async fn start(self) -> Result<Handle<A::Request, A::Indication>, Error> {
         in_runtime()?;
-        let Builder { actor, config, transport, store, durations, scribe, watcher, early, expected } = self;
+        let Builder { actor, config, transport, store, durations, scribe, watcher, early, expected, allows_restart } =
+            self;
         config.consistent()?;
         can_record(&config, scribe.is_some())?;
         is_own(&config, store.owner())?;
         let transport = transport.open(&config).await?;
         let id = Id::from(config.id);
+        let guards_restart = store.counts_starts() && !allows_restart;
         let (committer, (incarnation, durable)) = Committer::start(format!("synod-store-{}", config.id), store).await?;
         let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
-        let started = begin_record(&config, scribe, &identity)
+        let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
+            .and_then(|()| begin_record(&config, scribe, &identity))
             .and_then(|tape| first_step(actor, &config, (tape, early), durations, durable));
         let process = match started {
             Ok(process) => process.watched_by(watcher),
@@ -314,6 +340,12 @@ fn is_own(config: &Config, owner: Option<&Owner>) -> Result<(), Error> {
         return Ok(());
     }
     Err(Error::Foreign { owner: owner.clone().into(), cluster: config.cluster.clone(), id: config.id })
+}
+
+/// Refuses the restart of a crash-stop algorithm.
+fn can_restart<A: Module>(actor: &A, id: Id) -> Result<(), Error> {
+    let assumed = catch_unwind(AssertUnwindSafe(|| crash_stop::assumed_by(actor, id)));
+    assumed.map_err(|panic| Error::Panicked(said(&*panic)))?.map(Error::CrashStop).map_or(Ok(()), Err)
 }
 
 /// Begins the record of this incarnation, if there is to be one.

@@ -31,6 +31,9 @@ pub enum Error {
         /// This node's id.
         id: usize,
     },
+    /// The store shows that the node has run before, and this algorithm assumes [crash-stop](crate::crash_stop)
+    /// processes. The node has sent nothing.
+    CrashStop(String),
     /// The store failed. What the node had acknowledged before is durable.
     Store(Cause),
     /// The store cannot save at the moment, and until it can the node takes no requests. This request had no effect;
@@ -60,6 +63,11 @@ impl fmt::Display for Error {
             Error::Foreign { owner, cluster, id } => {
                 write!(f, "the store belongs to {owner}, and this is node {id} of cluster {cluster:?}; give it its own")
             }
+            Error::CrashStop(algorithm) => write!(
+                f,
+                "cannot restart this node: {algorithm} assumes crash-stop processes and has lost its state; leave the \
+                 node down, start all nodes with new stores, or use an algorithm that recovers"
+            ),
             Error::Store(error) => write!(f, "the store failed: {error}"),
             Error::Suspended(error) => {
                 write!(f, "the node takes no requests until it can save again; nothing was done: {error}")

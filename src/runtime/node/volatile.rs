@@ -8,7 +8,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 ///
 /// The starts of such a process are not counted, so its clock numbers them: the number of an incarnation is the time of
 /// its start, in microseconds since 1970. After a clock was set back, peers listen to the process again only when its
-/// time has passed that of its earlier start.
+/// time has passed that of its earlier start. For the same reason a node cannot
+/// [refuse a restart](crate::crash_stop) with this store.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Volatile;
 
@@ -18,6 +19,10 @@ impl Store<()> for Volatile {
     fn start(&mut self) -> Result<(u64, Option<()>), Infallible> {
         let since_1970 = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         Ok((u64::try_from(since_1970.as_micros()).unwrap_or(u64::MAX), None))
+    }
+
+    fn counts_starts(&self) -> bool {
+        false
     }
 
     fn save(&mut self, (): &()) -> Result<(), Infallible> {

@@ -43,6 +43,11 @@ pub trait Store<S>: Send + 'static {
     /// When the store cannot be read, or the new number cannot be made durable.
     fn start(&mut self) -> Result<(u64, Option<S>), Self::Error>;
 
+    /// Returns whether [`start`](Store::start) counts from 1, so that a larger number means a restart.
+    fn counts_starts(&self) -> bool {
+        true
+    }
+
     /// Makes `value` durable: once this returns, the value survives a crash of the machine.
     ///
     /// # Errors

@@ -71,7 +71,8 @@ impl<K: Data, A: Instance> Actor for Forgetting<K, A> {
 impl<K: Data, A: Instance> Forgetting<K, A> {
     fn forget((many, floors): &mut Floored<K, StateOf<K, A>>, keys: Range<K>, out: &mut Out<Self>) {
         if keys.end > *floors.get(&keys.start).unwrap_or(&keys.start) {
-            many.awake.retain(|key, _| !keys.contains(key));
+            let awake: Vec<_> = many.awake.range(keys.clone()).map(|(key, _)| key.clone()).collect();
+            awake.iter().for_each(|key| _ = many.awake.remove(key));
             let saved: Vec<_> = many.stored.instances.range(keys.clone()).map(|(key, _)| key.clone()).collect();
             saved.iter().for_each(|key| many.stored.keep(key, None));
             floors.insert(keys.start, keys.end);

@@ -30,6 +30,7 @@ pub use instance::{Instance, Keyed};
 pub use stored::Stored;
 
 use super::misuse::{own_indication, refuse};
+use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
 use crate::step::Misuse;
 use stateright::actor::{Actor, Command, Id, Out};
@@ -83,7 +84,11 @@ impl<K: Data, A: Instance> Actor for Many<K, A> {
     type Timer = Keyed<K, A::Timer>;
     type Random = Keyed<K, A::Random>;
 
-    fn on_start(&self, _me: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
+    fn on_start(&self, me: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
+        // Instances start later, when it is too late to refuse a restart.
+        if let Some(algorithm) = crash_stop::assumed_by(&self.actor, me) {
+            crash_stop::assume(&algorithm, out);
+        }
         let mut stored = storage.clone().unwrap_or_default();
         stored.incarnation += 1;
         out.save(stored.clone());
@@ -128,13 +133,15 @@ impl<K: Data, A: Instance> Many<K, A> {
         handler: impl FnOnce(&mut Cow<A::State>, &mut Out<A>),
     ) {
         let mut commands = Out::new();
-        let mut instance = match state.awake.get(key) {
-            Some(awake) => Cow::Borrowed(awake),
-            None => Cow::Owned(self.start(me, state, key, &mut commands)),
+        let was_awake = state.awake.contains_key(key);
+        let mut instance = match state {
+            Cow::Borrowed(state) if was_awake => Cow::Borrowed(&state.awake[key]),
+            Cow::Owned(state) if was_awake => Cow::Owned(state.awake.remove(key).expect("the instance is awake")),
+            _ => Cow::Owned(self.start(me, state, key, &mut commands)),
         };
         handler(&mut instance, &mut commands);
         if let Cow::Owned(instance) = instance {
-            settle::<K, A>(state, key, instance, out);
+            settle::<K, A>(state, key, instance, was_awake, out);
         }
         put_out::<K, A>(me, state, key, commands, out);
     }
@@ -151,9 +158,9 @@ fn settle<K: Data, A: Instance>(
     state: &mut Cow<StateOf<K, A>>,
     key: &K,
     instance: A::State,
+    was_awake: bool,
     out: &mut Out<Many<K, A>>,
 ) {
-    let was_awake = state.awake.contains_key(key);
     if A::is_at_rest(&instance) {
         if was_awake {
             state.to_mut().awake.remove(key);
