@@ -86,6 +86,7 @@ pub mod commit;
 pub mod consensus;
 pub mod consistency;
 pub mod crash_stop;
+mod copies;
 pub mod crdt;
 pub mod detector;
 pub mod election;

@@ -152,6 +152,7 @@ pub enum Message<C, O> {
         /// How often the caller had been restarted.
         incarnation: u64,
         /// The number below which the incarnation has no open call.
+        #[serde(serialize_with = "crate::copies::varying")]
         base: u64,
         /// The number of the call among those of the incarnation.
         sequence: u64,

@@ -32,7 +32,7 @@ async fn messages_arrive_in_order_and_say_who_has_sent_them() {
 
 #[tokio::test]
 async fn long_messages_arrive_and_those_beyond_the_limit_do_not_leave() {
-    let settings = Settings { frame_limit: 1 << 20, ..quick() };
+    let settings = Settings { frame_limit: 1 << 12, ..quick() };
     let (mut zero, mut one, _) = pair(settings).await;
     let long = "m".repeat((1 << 20) - 10);
     zero.send(1, format!("{long}{long}"));

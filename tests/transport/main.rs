@@ -3,6 +3,7 @@
 mod common;
 mod flow;
 mod frames;
+mod large;
 mod memory;
 mod pairs;
 mod refusals;

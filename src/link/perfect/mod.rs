@@ -106,6 +106,7 @@ pub enum Frame<M> {
         /// The number of times that the sender had been restarted when it sent the message.
         incarnation: u64,
         /// The number below which the incarnation's messages on this link have all been acknowledged.
+        #[serde(serialize_with = "crate::copies::varying")]
         base: u64,
         /// The number of the message among those of the incarnation on this link, counted from 0.
         sequence: u64,

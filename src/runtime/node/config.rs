@@ -26,7 +26,7 @@
 //! parts = 16                      # files that are kept; beyond that, the oldest are removed
 //!
 //! [transport]                     # all nodes of a cluster should have the same; times are in milliseconds
-//! frame_limit = 4194304           # bytes of one message, at most
+//! frame_limit = 4194304           # bytes of one frame; messages up to 256 times as long are fragmented
 //! queue_messages = 16384          # that wait for a peer; beyond that, the oldest is dropped
 //! queue_bytes = 16777216          # that wait for a peer; beyond that, the oldest message is dropped
 //! handshake = 5000                # that a connection may take to be made

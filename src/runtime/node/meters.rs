@@ -25,6 +25,7 @@
 //! | `synod_peer_messages_sent_total`, `synod_peer_bytes_sent_total` | counter | `peer` | messages and bytes that have left |
 //! | `synod_peer_messages_received_total`, `synod_peer_bytes_received_total` | counter | `peer` | messages and bytes that have arrived |
 //! | `synod_peer_messages_dropped_total` | counter | `peer`, `reason` | messages that never left |
+//! | `synod_peer_copies_dropped_total` | counter | `peer` | retransmissions of messages that were still in flight |
 //! | `synod_peer_messages_queued` | gauge | `peer` | messages that wait for the peer |
 //! | `synod_peer_connected` | gauge | `peer` | 1 while messages can leave |
 //! | `synod_connections_refused_total` | counter | `reason` | connections that were refused or given up |
@@ -145,6 +146,7 @@ fn tell(labels: &[Label], traffic: &PeerTraffic) {
     counter!("synod_peer_bytes_sent_total", labels()).absolute(traffic.sent.bytes);
     counter!("synod_peer_messages_received_total", labels()).absolute(traffic.received.messages);
     counter!("synod_peer_bytes_received_total", labels()).absolute(traffic.received.bytes);
+    counter!("synod_peer_copies_dropped_total", labels()).absolute(traffic.dropped_copies);
     gauge!("synod_peer_messages_queued", labels()).set(traffic.queued.messages as f64);
     gauge!("synod_peer_connected", labels()).set(if traffic.connected { 1.0 } else { 0.0 });
     for (reason, messages) in [

@@ -8,6 +8,8 @@ use crate::runtime::transport::Letter;
 use crate::runtime::{Batch, Core};
 use crate::step::{Change, Effects, Input, InputOf, MayPrecedeSave, Misuse};
 use stateright::actor::Actor;
+use std::collections::VecDeque;
+use std::ops::Range;
 use std::sync::Arc;
 use tokio::time::Instant;
 
@@ -21,10 +23,26 @@ pub(super) struct Early<A: Module> {
     pub durable: Option<A::Storage>,
 }
 
+/// The numbers of messages that timeouts have caused.
+#[derive(Default)]
+pub(super) struct Timed(VecDeque<Range<u64>>);
+
+impl Timed {
+    /// Returns whether a timeout has caused this message, and forgets the messages before it.
+    pub fn contains(&mut self, number: u64) -> bool {
+        while self.0.front().is_some_and(|numbers| numbers.end <= number) {
+            self.0.pop_front();
+        }
+        self.0.front().is_some_and(|numbers| numbers.start <= number)
+    }
+}
+
 pub(super) struct Process<A: Module> {
     pub core: Core<A>,
     /// The effects that are not released yet.
     pub batch: Batch<A>,
+    /// The messages in the batch that timeouts have caused.
+    pub timed: Timed,
     /// The record of the process, if it has one.
     pub tape: Option<Tape<A>>,
     early: Option<Early<A>>,
@@ -37,6 +55,8 @@ pub(super) struct Process<A: Module> {
     random: Random,
     /// The number of indications in this incarnation.
     indications: u64,
+    /// The number of messages in this incarnation.
+    messages: u64,
 }
 
 impl<A: Module> Process<A> {
@@ -59,6 +79,8 @@ impl<A: Module> Process<A> {
             durations,
             random,
             indications: 0,
+            messages: 0,
+            timed: Timed::default(),
         };
         process.arm(&started.changes, Instant::now());
         process.gather(started);
@@ -139,10 +161,13 @@ impl<A: Module> Process<A> {
 
     /// Fires the next timer, if one is due.
     pub fn fire(&mut self, now: Instant) -> Result<bool, Misuse> {
-        match self.timers.due(now) {
-            Some(timer) => self.react(Input::Timeout(timer)).map(|()| true),
-            None => Ok(false),
+        let Some(timer) = self.timers.due(now) else { return Ok(false) };
+        let first = self.messages;
+        self.react(Input::Timeout(timer))?;
+        if first < self.messages {
+            self.timed.0.push_back(first..self.messages);
         }
+        Ok(true)
     }
 
     /// Returns the earliest deadline of a timer.
@@ -180,6 +205,7 @@ impl<A: Module> Process<A> {
             tape.effects(&effects);
         }
         self.indications += effects.indications.len() as u64;
+        self.messages += effects.sent.len() as u64;
         let tells = !effects.indications.is_empty();
         match &self.early {
             Some(early) => self.batch.add_declared(effects, early.durable.as_ref(), &*early.may_precede_save),

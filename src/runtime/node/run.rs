@@ -18,6 +18,8 @@ use crate::event::Module;
 use crate::runtime::transport::{Counters, Letter, Outbox};
 use crate::runtime::{Batch, Departure};
 use crate::step::{Input, Misuse};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -92,6 +94,8 @@ pub(super) struct Run<A: Module, O> {
 pub(super) struct Progress {
     /// The number of messages that were taken in.
     received: u64,
+    /// The number of letters that were taken from the inbox, by sender.
+    letters: BTreeMap<Id, u64>,
     /// The number of the next message that leaves.
     sent: u64,
     /// The number of the next indication that leaves.
@@ -217,6 +221,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 
     fn letter(&mut self, letter: Letter<A::Wire>) -> Result<(), Misuse> {
         let from = letter.from;
+        *self.progress.letters.entry(from).or_default() += 1;
         if from == self.process.core.id() || !self.present.contains(from) {
             self.told.refused.fetch_add(1, Relaxed);
             self.meters.refused.increment(1);
@@ -300,7 +305,10 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         let Run { process, outbox, calls, indications, progress, .. } = self;
         let depart = |departure| match departure {
             Departure::Message { to, message } => {
-                outbox.send(to, progress.sent, message);
+                match process.timed.contains(progress.sent) {
+                    true => outbox.send_from_timer(to, progress.sent, message),
+                    false => outbox.send(to, progress.sent, message),
+                }
                 progress.sent += 1;
             }
             Departure::Indication(indication) => {
@@ -313,6 +321,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         match moment {
             Moment::BeforeSave => process.batch.release_early().for_each(depart),
             Moment::Durable => process.batch.release().for_each(depart),
+        }
+        if moment == Moment::Durable {
+            self.outbox.handled(&self.progress.letters);
         }
         if self.progress.sent > sent {
             self.outbox.flush();
@@ -377,7 +388,7 @@ async fn refuse<R, I>(
 
 /// Waits until nothing waits for a peer that is connected.
 async fn all_sent(counters: &Counters) {
-    while counters.snapshot().peers.values().any(|peer| peer.connected && peer.queued.messages > 0) {
+    while !counters.is_drained() {
         sleep(Duration::from_millis(1)).await;
     }
 }

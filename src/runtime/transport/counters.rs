@@ -120,6 +120,14 @@ impl Counters {
         self.lines().iter().filter(|(_, line)| reached(line)).map(|(id, _)| *id).collect()
     }
 
+    /// Returns whether no connected peer has messages to get or a query to answer. An answer that meets a closed
+    /// socket resets the connection, which loses what is still on it.
+    pub(in crate::runtime) fn is_drained(&self) -> bool {
+        let is_busy =
+            |line: &Line| line.queued.messages() > 0 || line.confirmed.load(Relaxed) < line.queried.load(Relaxed);
+        !self.lines().values().any(|line| line.connected.load(Relaxed) && is_busy(line))
+    }
+
     /// Counts what was refused; gives how often it was.
     pub(super) fn refuse(&self, why: Refusal) -> u64 {
         self.refused[why as usize].fetch_add(1, Relaxed) + 1
@@ -162,6 +170,10 @@ pub(super) struct Line {
     pub(super) dropped_oldest: AtomicU64,
     pub(super) dropped_unsendable: AtomicU64,
     pub(super) dropped_with_connection: AtomicU64,
+    pub(super) dropped_copies: AtomicU64,
+    /// The position of the last query on this connection, and that of the last confirmation that has arrived.
+    pub(super) queried: AtomicU64,
+    pub(super) confirmed: AtomicU64,
 }
 
 /// Messages and bytes. Whoever counts is alone at that: the one connection that sends, the one that receives. So it costs no
@@ -184,6 +196,10 @@ impl Flow {
         self.bytes.store(bytes as u64, Relaxed);
     }
 
+    pub(super) fn messages(&self) -> u64 {
+        self.messages.load(Relaxed)
+    }
+
     fn snapshot(&self) -> Amount {
         Amount { messages: self.messages.load(Relaxed), bytes: self.bytes.load(Relaxed) }
     }
@@ -202,6 +218,7 @@ impl Line {
             dropped_oldest: self.dropped_oldest.load(Relaxed),
             dropped_unsendable: self.dropped_unsendable.load(Relaxed),
             dropped_with_connection: self.dropped_with_connection.load(Relaxed),
+            dropped_copies: self.dropped_copies.load(Relaxed),
         }
     }
 }
@@ -240,10 +257,13 @@ pub struct PeerTraffic {
     pub queued: Amount,
     /// Messages dropped because the queue was full.
     pub dropped_oldest: u64,
-    /// Messages dropped because they are beyond the limit of a frame, or do not serialise.
+    /// Messages dropped because they are too large for the peer, or do not serialise.
     pub dropped_unsendable: u64,
     /// Messages dropped because the connection broke while they were being written.
     pub dropped_with_connection: u64,
+    /// Retransmissions that were not sent because the original was still in flight. Nothing is lost by that.
+    #[serde(default)]
+    pub dropped_copies: u64,
 }
 
 /// Messages, and the bytes that they take on the wire.

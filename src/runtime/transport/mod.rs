@@ -79,6 +79,19 @@ pub trait Outbox<W>: Send + 'static {
     /// peer is full, its oldest message is dropped and counted; so is a message to a peer without address.
     fn send(&mut self, to: Id, number: u64, message: W);
 
+    /// Sends a message that a timeout has caused, as [`send`](Outbox::send) does. It may be a retransmission, so a
+    /// transport may drop it while an equal message is still in flight.
+    fn send_from_timer(&mut self, to: Id, number: u64, message: W) {
+        self.send(to, number, message);
+    }
+
+    /// Reports how many letters from each sender the node has handled since it started; their replies were passed to
+    /// this outbox before. A node calls this after each batch of steps. A transport may use it for flow control, so a
+    /// wrapper that drops or adds letters must not forward the call.
+    fn handled(&mut self, letters: &BTreeMap<Id, u64>) {
+        let _ = letters;
+    }
+
     /// Sends the messages that were queued so far. A transport may wait for this call to put several messages into one
     /// packet.
     fn flush(&mut self);

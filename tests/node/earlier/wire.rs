@@ -6,7 +6,7 @@
 use crate::soon;
 use synod::event::Module;
 use synod::runtime::transport::tcp::Tcp;
-use synod::runtime::transport::tcp::frame::{HEADER, SIGN_OF_LIFE};
+use synod::runtime::transport::tcp::frame::{self, HEADER, SIGN_OF_LIFE};
 use synod::runtime::transport::{Identity, Letter, Outbox, Transport};
 use synod::service::key_value::Replica;
 use synod::stateright::actor::Id;
@@ -21,6 +21,9 @@ const HELLO: &[u8] = b"SYNOD\n\0\x02\0\x0b\x07kitchen\0\x01\x01";
 
 /// What node 1 answers.
 const WELCOME: &[u8] = b"SYNOD\n\0\x02\0\x0b\0\x07kitchen\x01\x01";
+
+/// What node 1 answers today: the same, with the length of the name in two bytes.
+const PADDED_WELCOME: &[u8] = b"SYNOD\n\0\x02\0\x0c\0\x87\0kitchen\x01\x01";
 
 /// The first message of node 0.
 const ASK: &[u8] = b"\0\0\0\x11\0\x08greeting\0\x81\x80\x80\x80\x10\x01";
@@ -71,7 +74,10 @@ async fn a_node_understands_what_was_said() {
     let (_outbox, mut letters) = node(1, tcp, silent.local_addr().unwrap().to_string()).await;
     let mut connection = TcpStream::connect(address).await.unwrap();
     connection.write_all(HELLO).await.unwrap();
-    hears(&mut connection, WELCOME).await;
+    hears(&mut connection, PADDED_WELCOME).await;
+    // As that commit reads an answer: its kind, the cluster, the node, the incarnation, and nothing after them.
+    let read = |answer: &'static [u8]| frame::decode::<(String, u64, u64)>(&answer[10..]).unwrap();
+    assert_eq!(read(PADDED_WELCOME), read(WELCOME));
     connection.write_all(ASK).await.unwrap();
     let letter = soon(letters.recv()).await.unwrap();
     assert_eq!(letter, Letter { from: Id::from(0), incarnation: 1, number: 0, message: ask() });

@@ -14,6 +14,7 @@ use super::acquaintances;
 use super::channel::{Stream, Writer};
 use super::handshake::number;
 use super::peers::{Counted, Holds, Peer, Shared};
+use super::queue::Carries;
 use super::{receive, send};
 use crate::runtime::transport::counters::Refusal;
 use serde::de::DeserializeOwned;
@@ -21,7 +22,7 @@ use stateright::actor::Id;
 use std::fmt::{self, Display, Formatter};
 use std::io;
 use std::sync::atomic::Ordering::Relaxed;
-use tokio::sync::OwnedMutexGuard;
+use tokio::sync::{OwnedMutexGuard, watch};
 
 /// A connection whose other side is a peer.
 pub(super) struct Connection {
@@ -31,6 +32,8 @@ pub(super) struct Connection {
     /// Leave to take in messages of the peer. A connection that was accepted has it from the beginning; one that this node has
     /// dialled has to wait for it, if messages come on it at all.
     pub(super) turn: Option<OwnedMutexGuard<()>>,
+    /// Whether the peer knows [control frames](super::control). On an accepted connection, its first frame shows that.
+    pub(super) knows_control: Option<bool>,
 }
 
 /// Why a connection ended.
@@ -78,16 +81,23 @@ pub(super) async fn serve<W>(shared: &Shared<W>, peer: &Peer, connection: Connec
 where
     W: DeserializeOwned + Send,
 {
-    let Connection { stream, incarnation, turn } = connection;
+    let Connection { stream, incarnation, turn, knows_control } = connection;
     let (node, id, dialled) = (shared.identity.number(), number(peer.id), turn.is_none());
     tracing::info!(node, peer = id, incarnation, %place, dialled, "connected");
     let is_common = dialled == shared.leads(peer.id);
     let _common = is_common.then(|| Counted::new(&peer.common));
     let (reader, mut writer) = stream.halves();
+    let knows_control = watch::Sender::new(knows_control);
     let outward = async {
         if is_common || dialled {
             let names_store = acquaintances::store(incarnation).is_some();
-            write_messages(shared, peer, writer, is_common, names_store).await
+            if dialled
+                && *knows_control.borrow() == Some(true)
+                && let Err(ended) = send::announce(&mut writer, shared.settings.stall).await
+            {
+                return ended;
+            }
+            write_messages(shared, peer, writer, (is_common, names_store), knows_control.subscribe()).await
         } else {
             send::signs(&shared.settings, writer.waiting()).await
         }
@@ -99,7 +109,7 @@ where
                 None => peer.turn.clone().lock_owned().await,
             };
             let _heard = Holds::new(&peer.line.heard);
-            receive::messages(shared, peer, incarnation, reader).await
+            receive::messages(shared, peer, incarnation, reader, &knows_control).await
         } else {
             receive::signs(&shared.settings, reader).await
         }
@@ -121,8 +131,8 @@ async fn write_messages<W>(
     shared: &Shared<W>,
     peer: &Peer,
     writer: Writer,
-    is_common: bool,
-    names_store: bool,
+    (is_common, names_store): (bool, bool),
+    mut knows_control: watch::Receiver<Option<bool>>,
 ) -> Ended {
     let gives_way = async {
         match is_common {
@@ -146,7 +156,14 @@ async fn write_messages<W>(
     }
     let connected = Holds::new(&peer.line.connected);
     let known = shared.known.as_ref().filter(|_| names_store);
-    if let Some(ended) = send::messages(&shared.settings, (peer, known), writer, gives_way).await {
+    let carries = async {
+        match knows_control.wait_for(Option::is_some).await.is_ok_and(|knows| *knows == Some(true)) {
+            true if is_common => Carries::Everything,
+            true => Carries::Fragments,
+            false => Carries::Nothing,
+        }
+    };
+    if let Some(ended) = send::messages(&shared.settings, (peer, known), writer, carries, gives_way).await {
         return ended;
     }
     *given_way = true;

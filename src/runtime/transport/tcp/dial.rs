@@ -114,7 +114,7 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
     let mut channel = shared.protection.connect(stream, &shared.identity, peer.id).await?;
     let known = shared.known.as_ref().and_then(|known| known.others.store_of(peer.id));
     let looked_for = (peer.id, addressee(peer.id, known));
-    let incarnation = handshake::present_to(&mut channel.stream, &shared.identity, looked_for).await?;
+    let (incarnation, knows_control) = handshake::present_to(&mut channel.stream, &shared.identity, looked_for).await?;
     if !shared.recognises(peer.id, incarnation).await {
         return Err(Failure::Refused(Refusal::Store));
     }
@@ -122,5 +122,5 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
         return Err(Failure::Refused(Refusal::Incarnation));
     }
     shared.compare(&mut channel.stream, peer, incarnation).await?;
-    Ok(Connection { stream: channel.stream, incarnation, turn: None })
+    Ok(Connection { stream: channel.stream, incarnation, turn: None, knows_control: Some(knows_control) })
 }

@@ -9,11 +9,16 @@
 //! beyond what serde is cautious about (1 MiB); but a sequence of elements that take no bytes can be as long as it pleases,
 //! and a type that contains itself can be as deep. Messages of actors are neither.
 
+use super::in_flight::Key;
+use crate::copies;
 use crate::runtime::round_trip;
+use crate::runtime::transport::size_on_wire;
+use postcard::ser_flavors::Flavor;
 use serde::{Serialize, de::DeserializeOwned};
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
 use std::mem;
+use std::ops::Range;
 
 /// The number of bytes that hold the length of a frame.
 pub const HEADER: usize = 4;
@@ -108,10 +113,21 @@ impl Frames {
 ///
 /// When the message does not serialise, or is longer than `limit`.
 pub fn encode<W: Serialize>(number: u64, message: &W, limit: usize, frame: &mut Vec<u8>) -> Result<(), Box<dyn Error>> {
+    encode_marked(number, message, limit, frame).map(drop)
+}
+
+/// Does the same as [`encode`], and returns the place of the field in which [copies] of the message differ, if it has one.
+fn encode_marked<W: Serialize>(
+    number: u64,
+    message: &W,
+    limit: usize,
+    frame: &mut Vec<u8>,
+) -> Result<Option<Range<usize>>, Box<dyn Error>> {
     let mut bytes = mem::take(frame);
     bytes.clear();
     bytes.extend_from_slice(&SIGN_OF_LIFE);
-    let mut bytes = postcard::to_extend(&(number, message), bytes)?;
+    let Marked { mut bytes, varying } =
+        postcard::serialize_with_flavor(&(number, message), Marked { bytes, varying: None })?;
     let length = bytes.len() - HEADER;
     if length > limit {
         return Err(Oversized { length, limit }.into());
@@ -119,7 +135,36 @@ pub fn encode<W: Serialize>(number: u64, message: &W, limit: usize, frame: &mut 
     let announced = u32::try_from(length)?;
     bytes[..HEADER].copy_from_slice(&announced.to_be_bytes());
     *frame = bytes;
-    Ok(())
+    Ok(varying)
+}
+
+/// The bytes of a frame, and the place of its first [varying](copies::varying) field.
+struct Marked {
+    bytes: Vec<u8>,
+    varying: Option<Range<usize>>,
+}
+
+impl Flavor for Marked {
+    type Output = Self;
+
+    #[inline]
+    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+        self.bytes.push(byte);
+        Ok(())
+    }
+
+    #[inline]
+    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+        if copies::is_varying() && self.varying.is_none() {
+            self.varying = Some(self.bytes.len()..self.bytes.len() + bytes.len());
+        }
+        self.bytes.extend_from_slice(bytes);
+        Ok(())
+    }
+
+    fn finalize(self) -> postcard::Result<Self> {
+        Ok(self)
+    }
 }
 
 /// Does the same as [`encode`], and tests that the message will be [read back](round_trip) unchanged: each message in
@@ -134,11 +179,30 @@ pub fn encode_tried<W: Serialize + DeserializeOwned>(
     limit: usize,
     frame: &mut Vec<u8>,
 ) -> Result<(), Box<dyn Error>> {
-    encode(number, message, limit, frame)?;
+    encode_keyed(number, message, limit, frame).map(drop)
+}
+
+/// Does the same as [`encode_tried`]. Returns the key that copies of the message share, and whether it is numbered.
+pub(super) fn encode_keyed<W: Serialize + DeserializeOwned>(
+    number: u64,
+    message: &W,
+    limit: usize,
+    frame: &mut Vec<u8>,
+) -> Result<(Key, bool), Box<dyn Error>> {
+    let varying = encode_marked(number, message, limit, frame)?;
     if round_trip::is_tried(number) {
         round_trip::read_back::<(u64, W)>(&frame[HEADER..])?;
     }
-    Ok(())
+    let start = HEADER + size_on_wire(&number) as usize;
+    Ok((key(frame, start, varying.clone().unwrap_or(start..start)), varying.is_some()))
+}
+
+/// Returns the length and the checksum of a frame from `start` on, without the bytes that are `skipped`.
+fn key(frame: &[u8], start: usize, skipped: Range<usize>) -> Key {
+    let mut checksum = crc32fast::Hasher::new();
+    checksum.update(&frame[start..skipped.start]);
+    checksum.update(&frame[skipped.end..]);
+    ((frame.len() - start - skipped.len()) as u64) << 32 | u64::from(checksum.finalize())
 }
 
 /// Returns the number and the message in a frame.
@@ -157,6 +221,17 @@ pub fn decode<W: DeserializeOwned>(frame: &[u8]) -> Result<(u64, W), postcard::E
 mod tests {
     use super::*;
     use crate::runtime::round_trip::Vote;
+
+    #[test]
+    fn copies_of_a_numbered_message_share_their_key() {
+        use crate::link::perfect::Frame;
+        let key = |number, base, sequence| {
+            let message = Some(Frame::Data { incarnation: 1, base, sequence, message: 'm' });
+            encode_keyed(number, &message, 100, &mut Vec::new()).expect("it is short")
+        };
+        assert!(key(0, 0, 500) == key(900, 400, 500) && key(0, 0, 500) != key(0, 0, 501) && key(0, 0, 0).1);
+        assert!(!encode_keyed(0, &(1_u64, 'm'), 100, &mut Vec::new()).expect("it is short").1);
+    }
 
     /// The peer would take `Yes` for `No`.
     #[test]

@@ -5,6 +5,9 @@
 //! follows (two bytes), and that in postcard's format. The first ten bytes are the same in every version, so that a later one
 //! can tell an earlier one why they do not understand each other. Nothing that is longer than 256 bytes is read, and nothing
 //! beyond the handshake. Two nodes that name their stores go on in the same form: see `past`.
+//!
+//! A node that knows control frames encodes the length of the cluster's name in its welcome with one byte more than
+//! necessary. Earlier releases read the same length, and would refuse any other addition.
 
 use super::acquaintances::life;
 use crate::runtime::transport::Identity;
@@ -24,6 +27,9 @@ pub(super) const NAME_LIMIT: usize = 200;
 
 /// How much is read of what the other says, in bytes.
 const LIMIT: usize = 256;
+
+/// The bit that is set in every byte of an encoded number but the last.
+const CONTINUES: u8 = 0x80;
 
 /// The message of the node that dials.
 #[derive(Debug, Serialize, Deserialize)]
@@ -89,20 +95,25 @@ pub async fn present<S>(stream: &mut S, identity: &Identity, peer: Id) -> Result
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    present_to(stream, identity, (peer, number(peer))).await
+    present_to(stream, identity, (peer, number(peer))).await.map(|(incarnation, _)| incarnation)
 }
 
-/// As [`present`], to a peer that is looked for under this number.
-pub(super) async fn present_to<S>(stream: &mut S, identity: &Identity, (peer, to): (Id, u64)) -> Result<u64, Failure>
+/// As [`present`], to a peer that is looked for under this number. Also returns whether it knows control frames.
+pub(super) async fn present_to<S>(
+    stream: &mut S,
+    identity: &Identity,
+    (peer, to): (Id, u64),
+) -> Result<(u64, bool), Failure>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
     let (cluster, from) = (identity.cluster.clone(), number(identity.node));
     say(stream, &Hello { cluster, from, to, incarnation: identity.incarnation }).await?;
-    match hear(stream).await? {
+    let answer = hear_bytes(stream).await?;
+    match parse(&answer)? {
         Answer::Welcome { cluster, .. } if cluster != identity.cluster => Err(Failure::Refused(Refusal::Cluster)),
         Answer::Welcome { node, .. } if node != number(peer) => Err(Failure::Refused(Refusal::Node)),
-        Answer::Welcome { incarnation, .. } => Ok(incarnation),
+        Answer::Welcome { incarnation, .. } => Ok((incarnation, answer.get(end_of_length(&answer)) == Some(&0))),
         Answer::Refused(why) => Err(Failure::RefusedByPeer(why)),
         Answer::Connected => Err(Failure::Connected),
         Answer::Mistaken { node } => Err(Failure::Mistaken { node }),
@@ -129,7 +140,16 @@ where
 /// The dialled side: answers.
 pub(super) async fn welcome<S: AsyncWrite + Unpin>(stream: &mut S, identity: &Identity) -> io::Result<()> {
     let (cluster, node, incarnation) = (identity.cluster.clone(), number(identity.node), identity.incarnation);
-    say(stream, &Answer::Welcome { cluster, node, incarnation }).await
+    let mut answer = postcard::to_stdvec(&Answer::Welcome { cluster, node, incarnation }).map_err(io::Error::other)?;
+    let end = end_of_length(&answer);
+    answer[end] |= CONTINUES;
+    answer.insert(end + 1, 0);
+    say_bytes(stream, &answer).await
+}
+
+/// Returns the place, in a welcome, of the last byte of the length of the cluster's name. It is zero only if padded.
+fn end_of_length(welcome: &[u8]) -> usize {
+    1 + welcome.iter().skip(1).take_while(|&byte| byte & CONTINUES != 0).count()
 }
 
 /// The dialled side: says why not, and hangs up. Those who do not speak the protocol are told nothing.
@@ -156,14 +176,21 @@ impl Identity {
 }
 
 pub(super) async fn say<S: AsyncWrite + Unpin, T: Serialize>(stream: &mut S, what: &T) -> io::Result<()> {
-    let what = postcard::to_extend(what, Vec::new()).map_err(io::Error::other)?;
+    say_bytes(stream, &postcard::to_stdvec(what).map_err(io::Error::other)?).await
+}
+
+async fn say_bytes<S: AsyncWrite + Unpin>(stream: &mut S, what: &[u8]) -> io::Result<()> {
     let length = u16::try_from(what.len()).map_err(io::Error::other)?;
-    let whole = [&MAGIC[..], &VERSION.to_be_bytes(), &length.to_be_bytes(), &what].concat();
+    let whole = [&MAGIC[..], &VERSION.to_be_bytes(), &length.to_be_bytes(), what].concat();
     stream.write_all(&whole).await?;
     stream.flush().await
 }
 
 pub(super) async fn hear<S: AsyncRead + Unpin, T: DeserializeOwned>(stream: &mut S) -> Result<T, Failure> {
+    parse(&hear_bytes(stream).await?)
+}
+
+async fn hear_bytes<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, Failure> {
     let mut magic = MAGIC.map(|_| 0);
     stream.read_exact(&mut magic).await?;
     if magic != MAGIC {
@@ -181,7 +208,11 @@ pub(super) async fn hear<S: AsyncRead + Unpin, T: DeserializeOwned>(stream: &mut
     if length > LIMIT {
         return Err(Failure::Refused(Refusal::Garbage));
     }
-    match postcard::take_from_bytes(&what) {
+    Ok(what)
+}
+
+fn parse<T: DeserializeOwned>(what: &[u8]) -> Result<T, Failure> {
+    match postcard::take_from_bytes(what) {
         Ok((said, [])) => Ok(said),
         _ => Err(Failure::Refused(Refusal::Garbage)),
     }

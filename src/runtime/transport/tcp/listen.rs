@@ -90,7 +90,7 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
         Ok(Known { peer, incarnation, turn, end }) => {
             handshake::welcome(&mut stream, &shared.identity).await?;
             shared.compare(&mut stream, &peer, incarnation).await?;
-            Ok(Met { connection: Connection { stream, incarnation, turn: Some(turn) }, peer, end })
+            Ok(Met { connection: Connection { stream, incarnation, turn: Some(turn), knows_control: None }, peer, end })
         }
         Err(failure) => {
             // Who is refused may have gone already.

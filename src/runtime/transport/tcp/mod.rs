@@ -6,6 +6,19 @@
 //! heard where only it can reach the other. What cannot leave waits, up to the bounds of [`Settings`]; then the oldest is
 //! dropped.
 //!
+//! **Large messages.** A message above [`Settings::frame_limit`] is sent in fragments, up to [`Settings::message_limit`]
+//! (1 GiB by default). Such messages do not count towards `queue_bytes`: four times as many bytes of them may wait for a
+//! peer, and two of any size.
+//!
+//! **Retransmissions.** A live connection loses nothing, so a retransmission is dropped while the original is queued, on
+//! the connection, or not yet handled by the peer. That holds for the numbered messages of
+//! [perfect links](crate::link::perfect) and [calls](crate::link::call), and for any message that a timer
+//! [sends again](Outbox::send_from_timer) unchanged while the original ends a backlog of 8 KiB or more. So algorithms need
+//! no backoff of their own on a slow link or with a slow peer, and retransmit at their usual pace after a loss.
+//!
+//! **Earlier releases** neither reassemble fragments nor confirm what they have handled. A message to such a peer that
+//! exceeds `frame_limit` is dropped, and a retransmission is dropped only while the original is queued.
+//!
 //! A connection is refused, and counted in [`Counters`], when the other side is of another cluster or protocol, looks
 //! for another node, is not among the peers, was started before the latest incarnation seen, is silent, or sends
 //! anything that cannot be understood. No connection costs more memory than the longest message, and no number of
@@ -47,6 +60,7 @@ mod acquaintances;
 mod backoff;
 mod channel;
 mod connection;
+mod control;
 mod dial;
 mod error;
 pub mod frame;
@@ -54,6 +68,8 @@ mod half_open;
 // Public for `proofs/fuzz` alone.
 #[doc(hidden)]
 pub mod handshake;
+mod in_flight;
+mod intake;
 mod listen;
 mod outbox;
 mod past;
@@ -77,6 +93,7 @@ use outbox::TcpOutbox;
 use peers::Shared;
 use serde::{Serialize, de::DeserializeOwned};
 use std::net::SocketAddr;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
@@ -93,6 +110,10 @@ pub struct Tcp {
     #[cfg(feature = "tls")]
     tls: Option<tls::Tls>,
 }
+
+// No method changes a `Tcp` through a reference, so a panic cannot leave one half changed.
+impl UnwindSafe for Tcp {}
+impl RefUnwindSafe for Tcp {}
 
 impl Tcp {
     /// Opens a port at `address`, which is `host:port`: a name, or an address of IPv4 or IPv6 (`[::1]:7000`). Port 0 is any that

@@ -1,7 +1,8 @@
 //! The sending side: each message is encoded at once, into the queue of its recipient.
 
-use super::frame;
+use super::frame::{self, HEADER};
 use super::handshake;
+use super::in_flight::Repeats;
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::counters::worth_telling;
 use crate::runtime::transport::{Addresses, Outbox};
@@ -24,6 +25,8 @@ struct Recipient {
     peer: Arc<Peer>,
     /// Whether something was sent to it since the last flush.
     waits: bool,
+    /// The number of its messages that the node has handled.
+    handled: u64,
 }
 
 impl<W: DeserializeOwned + Send + 'static> TcpOutbox<W> {
@@ -37,7 +40,7 @@ impl<W: DeserializeOwned + Send + 'static> TcpOutbox<W> {
     fn follow(&mut self) {
         self.flush_all();
         let peers = self.shared.reconcile(&mut self.addresses);
-        self.peers = peers.into_iter().map(|(id, peer)| (id, Recipient { peer, waits: false })).collect();
+        self.peers = peers.into_iter().map(|(id, peer)| (id, Recipient { peer, waits: false, handled: 0 })).collect();
     }
 
     fn flush_all(&mut self) {
@@ -48,8 +51,8 @@ impl<W: DeserializeOwned + Send + 'static> TcpOutbox<W> {
     }
 }
 
-impl<W: Serialize + DeserializeOwned + Send + 'static> Outbox<W> for TcpOutbox<W> {
-    fn send(&mut self, to: Id, number: u64, message: W) {
+impl<W: Serialize + DeserializeOwned + Send + 'static> TcpOutbox<W> {
+    fn queue(&mut self, to: Id, number: u64, message: W, repeats: Repeats) {
         // Whoever has just given a peer an address may send to it at once.
         if self.addresses.has_changed().unwrap_or(false) {
             self.follow();
@@ -62,16 +65,24 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Outbox<W> for TcpOutbox<W
             }
             return;
         };
-        let line = &recipient.peer.line;
-        if let Err(error) = frame::encode_tried(number, &message, self.shared.settings.frame_limit, &mut self.frame) {
-            let times = line.dropped_unsendable.fetch_add(1, Relaxed) + 1;
-            if worth_telling(times) {
-                tracing::error!(node, peer = handshake::number(to), times, "message dropped: {error}");
+        let (Peer { line, queue, .. }, settings) = (&*recipient.peer, &self.shared.settings);
+        let (key, repeats) = match frame::encode_keyed(number, &message, settings.message_limit(), &mut self.frame) {
+            Ok((key, is_numbered)) => (key, if is_numbered { Repeats::Yes } else { repeats }),
+            Err(error) => {
+                let times = line.dropped_unsendable.fetch_add(1, Relaxed) + 1;
+                if worth_telling(times) {
+                    tracing::error!(node, peer = handshake::number(to), times, "message dropped: {error}");
+                }
+                return;
             }
-            return;
-        }
+        };
         recipient.waits = true;
-        if recipient.peer.queue.push(&self.frame) > 0 {
+        let dropped = if self.frame.len() - HEADER > settings.frame_limit {
+            queue.push_large(std::mem::take(&mut self.frame), key, repeats)
+        } else {
+            queue.push(&self.frame, key, repeats)
+        };
+        if dropped > 0 {
             let times = line.dropped_oldest.load(Relaxed);
             if worth_telling(times) {
                 tracing::warn!(
@@ -80,6 +91,29 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Outbox<W> for TcpOutbox<W
                     times,
                     "oldest message dropped: the peer is slow or away"
                 );
+            }
+        }
+    }
+}
+
+impl<W: Serialize + DeserializeOwned + Send + 'static> Outbox<W> for TcpOutbox<W> {
+    fn send(&mut self, to: Id, number: u64, message: W) {
+        self.queue(to, number, message, Repeats::No);
+    }
+
+    fn send_from_timer(&mut self, to: Id, number: u64, message: W) {
+        self.queue(to, number, message, Repeats::Perhaps);
+    }
+
+    fn handled(&mut self, letters: &BTreeMap<Id, u64>) {
+        self.shared.is_reported.store(true, Relaxed);
+        if self.addresses.has_changed().unwrap_or(false) {
+            self.follow();
+        }
+        for (from, &handled) in letters {
+            if let Some(recipient) = self.peers.get_mut(from).filter(|recipient| recipient.handled < handled) {
+                recipient.handled = handled;
+                recipient.peer.intake.advance(handled, &recipient.peer.queue);
             }
         }
     }

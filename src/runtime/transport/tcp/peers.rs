@@ -3,6 +3,7 @@
 use super::acquaintances::{self, Known};
 use super::channel::{Protection, Stream};
 use super::handshake::{Failure, number};
+use super::intake::Intake;
 use super::queue::Queue;
 use super::{Settings, dial};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
@@ -26,6 +27,9 @@ pub(super) struct Shared<W> {
     pub(super) counters: Arc<Counters>,
     /// Where the messages of the peers go.
     pub(super) inbox: mpsc::Sender<Letter<W>>,
+    /// Whether the node reports what it has [handled](crate::runtime::transport::Outbox::handled). Otherwise a message
+    /// counts as handled once it is in the inbox.
+    pub(super) is_reported: AtomicBool,
     /// Cancelled when the transport ends: every task stops at its next await.
     pub(super) end: CancellationToken,
     runtime: Handle,
@@ -39,6 +43,7 @@ pub(super) struct Peer {
     pub(super) id: Id,
     pub(super) address: watch::Sender<String>,
     pub(super) queue: Queue,
+    pub(super) intake: Intake,
     pub(super) line: Arc<Line>,
     /// Cancelled when the peer is removed.
     pub(super) end: CancellationToken,
@@ -66,8 +71,20 @@ impl<W: DeserializeOwned + Send + 'static> Shared<W> {
         end: CancellationToken,
     ) -> Arc<Self> {
         let (peers, newest) = (Mutex::default(), Mutex::default());
-        let runtime = Handle::current();
-        Arc::new(Shared { identity, known, settings, protection, counters, inbox, end, runtime, peers, newest })
+        let (runtime, is_reported) = (Handle::current(), AtomicBool::new(false));
+        Arc::new(Shared {
+            identity,
+            known,
+            settings,
+            protection,
+            counters,
+            inbox,
+            is_reported,
+            end,
+            runtime,
+            peers,
+            newest,
+        })
     }
 
     /// Makes the peers those that `addresses` has now, and gives them.
@@ -105,7 +122,8 @@ impl<W: DeserializeOwned + Send + 'static> Shared<W> {
         let peer = Arc::new(Peer {
             id,
             address: watch::Sender::new(address.to_owned()),
-            queue: Queue::new(self.settings.queue_messages, self.settings.queue_bytes, line.clone()),
+            queue: Queue::new(&self.settings, line.clone()),
+            intake: Intake::default(),
             line,
             end: self.end.child_token(),
             latest: lock(&self.newest).entry(id).or_default().clone(),

@@ -3,32 +3,73 @@
 use super::Settings;
 use super::acquaintances::life;
 use super::connection::Ended;
+use super::control::{self, Control};
 use super::frame::{self, Frames, HEADER};
+use super::intake::Mark;
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::Letter;
 use crate::runtime::transport::counters::Refusal;
 use serde::de::DeserializeOwned;
 use std::pin::pin;
+use std::sync::atomic::Ordering::Relaxed;
 use tokio::io::{AsyncRead, AsyncReadExt};
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
-/// Hands messages to the node. Reads only when everything read before has found room there.
+/// Hands messages to the node. Reads only when everything read before has found room there, and less than
+/// `queue_bytes` of it are not handled. The first frame shows whether the peer `knows_control`, if the handshake has not.
 pub(super) async fn messages<W: DeserializeOwned + Send>(
     shared: &Shared<W>,
     peer: &Peer,
     incarnation: u64,
     mut reader: impl AsyncRead + Unpin,
+    knows_control: &watch::Sender<Option<bool>>,
 ) -> Ended {
     let incarnation = life(incarnation);
-    let mut frames = Frames::new(shared.settings.frame_limit);
+    let mut frames = Frames::new(shared.settings.frame_limit.max(control::LIMIT_MIN));
+    let mut fragments = Vec::new();
+    let mut is_first = knows_control.borrow().is_none();
     let silence = shared.settings.silence;
     let mut patience = pin!(sleep(silence));
+    let mark = |mark| {
+        let before = if shared.is_reported.load(Relaxed) { peer.line.received.messages() } else { 0 };
+        peer.intake.mark(before, mark, &peer.queue);
+    };
     loop {
+        let mut unmarked = 0;
         loop {
             let frame = match frames.next_frame() {
                 Ok(Some(frame)) => frame,
                 Ok(None) => break,
                 Err(_) => return Ended::Refused(Refusal::Oversized),
+            };
+            let control = Control::read(frame);
+            if std::mem::take(&mut is_first) {
+                knows_control.send_replace(Some(control.is_some()));
+            }
+            let whole;
+            let frame = match control {
+                None => frame,
+                Some(Control::Query(position)) => {
+                    mark(Mark::Query(position));
+                    continue;
+                }
+                Some(Control::Confirm(position)) => {
+                    peer.line.confirmed.store(position, Relaxed);
+                    mark(Mark::Confirm(position));
+                    continue;
+                }
+                Some(Control::Part(bytes) | Control::Last(bytes)) => {
+                    if fragments.len() + bytes.len() > shared.settings.message_limit() {
+                        return Ended::Refused(Refusal::Oversized);
+                    }
+                    fragments.extend_from_slice(bytes);
+                    if matches!(control, Some(Control::Part(_))) {
+                        continue;
+                    }
+                    whole = std::mem::take(&mut fragments);
+                    &whole
+                }
             };
             if frame.is_empty() || shared.known.as_ref().is_some_and(|known| known.takes_news(peer.id, frame)) {
                 continue;
@@ -44,6 +85,11 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
             };
             place.send(Letter { from: peer.id, incarnation, number, message });
             peer.line.received.add(1, bytes);
+            unmarked += bytes;
+        }
+        if unmarked > 0 {
+            mark(Mark::Bytes(unmarked));
+            peer.intake.room(shared.settings.queue_bytes).await;
         }
         let since = Instant::now();
         loop {

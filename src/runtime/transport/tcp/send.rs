@@ -4,9 +4,10 @@ use super::Settings;
 use super::acquaintances::Known;
 use super::channel::Writer;
 use super::connection::Ended;
+use super::control::Control;
 use super::frame::{CHUNK, SIGN_OF_LIFE};
 use super::peers::Peer;
-use super::queue::Cut;
+use super::queue::{Carries, Cut};
 use crate::runtime::transport::counters::Refusal;
 use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;
@@ -18,13 +19,15 @@ use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 struct Flight<'a> {
     peer: &'a Peer,
     messages: usize,
+    is_broken: bool,
 }
 
 impl Drop for Flight<'_> {
     fn drop(&mut self) {
         let (_, cut) = self.peer.queue.take_back();
-        let lost = self.messages as u64 + u64::from(cut.is_some());
-        self.peer.line.dropped_with_connection.fetch_add(lost, Relaxed);
+        let lost = self.messages + cut.map_or(0, |cut| cut.taken.messages);
+        self.peer.line.dropped_with_connection.fetch_add(lost as u64, Relaxed);
+        self.peer.queue.close(self.is_broken);
     }
 }
 
@@ -34,9 +37,11 @@ pub(super) async fn messages(
     settings: &Settings,
     (peer, known): (&Peer, Option<&Known>),
     mut writer: Writer,
+    carries: impl Future<Output = Carries>,
     gives_way: impl Future<Output = ()>,
 ) -> Option<Ended> {
-    let mut flight = Flight { peer, messages: 0 };
+    let mut flight = Flight { peer, messages: 0, is_broken: true };
+    let (mut carries, mut is_open) = (pin!(carries), false);
     let mut gives_way = pin!(gives_way);
     let mut beat = beat(settings);
     let mut buffer = Vec::with_capacity(CHUNK);
@@ -50,36 +55,50 @@ pub(super) async fn messages(
                 is_last = true;
                 Vec::new()
             }
+            carries = &mut carries, if !is_open => {
+                is_open = true;
+                peer.queue.open(carries);
+                Vec::new()
+            }
             () = peer.queue.ready() => Vec::new(),
-            _ = beat.tick() => known.and_then(|known| known.news(&mut told)).unwrap_or(SIGN_OF_LIFE.into()),
+            _ = beat.tick() => {
+                peer.queue.remind();
+                known.and_then(|known| known.news(&mut told)).unwrap_or(SIGN_OF_LIFE.into())
+            }
         };
         let (taken_back, cut) = peer.queue.take_back();
         let Some(back) = lent.or(taken_back.map(Writer::Clear)) else { return Some(Ended::Closed) };
         writer = back;
-        if let Some(Cut { rest, length }) = cut {
-            flight.messages = 1;
+        if let Some(Cut { rest, taken }) = cut {
+            flight.messages = taken.messages;
             if let Err(ended) = write(writer.waiting(), &rest, settings.stall).await {
                 return Some(ended);
             }
-            peer.line.sent.add(std::mem::take(&mut flight.messages), length);
+            peer.line.sent.add(std::mem::take(&mut flight.messages), taken.bytes);
         }
         if is_last {
+            flight.is_broken = false;
             return end(writer, settings.stall).await.err();
         }
         buffer.clear();
-        flight.messages = peer.queue.take(&mut buffer);
-        let length = buffer.len();
+        let taken = peer.queue.take(&mut buffer);
+        flight.messages = taken.messages;
         buffer.extend_from_slice(&sign);
         if let Err(ended) = write(writer.waiting(), &buffer, settings.stall).await {
             return Some(ended);
         }
-        if flight.messages > 0 {
-            peer.line.sent.add(std::mem::take(&mut flight.messages), length);
-        }
+        peer.line.sent.add(std::mem::take(&mut flight.messages), taken.bytes);
         if buffer.capacity() > 4 * CHUNK {
             buffer = Vec::with_capacity(CHUNK);
         }
     }
+}
+
+/// Shows the accepting node that this one knows control frames too.
+pub(super) async fn announce(writer: &mut Writer, stall: Duration) -> Result<(), Ended> {
+    let mut frame = Vec::new();
+    Control::Query(0).write(&mut frame);
+    write(writer.waiting(), &frame, stall).await
 }
 
 /// Lets the other side know that this one lives, also while the node takes nothing in.

@@ -11,11 +11,13 @@ use std::time::Duration;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
-    /// The size of the longest message, in bytes on the wire: 4 MiB.
+    /// The size of the longest frame, in bytes on the wire: 4 MiB. A longer message is sent in fragments, up to
+    /// [`Settings::message_limit`].
     pub frame_limit: usize,
     /// The number of messages that wait for a peer before the oldest is dropped: 16,384.
     pub queue_messages: usize,
-    /// The number of bytes that wait for a peer before the oldest message is dropped: 16 MiB.
+    /// The number of bytes that wait for a peer before the oldest message is dropped: 16 MiB. A node also stops
+    /// reading from a peer while it has not handled this many bytes of its messages.
     pub queue_bytes: usize,
     /// The time that a connection may take to be made, with its handshake: 5 s.
     #[serde(with = "milliseconds")]
