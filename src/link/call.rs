@@ -19,7 +19,10 @@
 //! **Cost** of a call where nothing is lost: two messages, two message delays, and one write of the machine. One write of a number
 //! whenever a process starts.
 //!
-//! **Bounds.** A called process keeps the answers to a caller from its oldest open call on: the caller says with each call which that is.
+//! **Bounds.** A called process keeps the answers to a caller from that caller's oldest open call to it: each call says which
+//! that is. Calls to other processes do not matter. Of calls that are repeated, a [window](Calls::window) is in flight to
+//! each process and the others wait at the caller, so neither a step nor a save grows with the number of open calls.
+//! [`Saved`] is a [`Patch`] if the machine is one: a store can then write only what a call has changed.
 //!
 //! **Deviations.** The source leaves to the reader how calls are told apart. Here each carries the number of times that its caller had
 //! been restarted, and a number: so no call of one incarnation is taken for one of another.
@@ -31,7 +34,8 @@
 //! weaker guarantees leave open.
 
 use crate::event::{Data, Emit, Event};
-use serde::{Deserialize, Serialize};
+use crate::patch::Patch;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -41,6 +45,13 @@ use std::time::Duration;
 
 /// How long a caller waits for an answer, unless [`Calls::interval`] sets another time.
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
+
+/// The number of calls that may be in flight to one process, unless [`Calls::window`] sets another.
+pub const WINDOW: usize = 32;
+
+/// The low bits of a call's number, which count the calls. The id of the called process is above them, so that the open
+/// calls to one process are adjacent.
+const COUNT_BITS: u32 = 44;
 
 /// A process with a machine of state `S`, which calls the machines of others and has its own called: commands `C`, outputs `O`.
 ///
@@ -74,6 +85,7 @@ pub struct Calls<S, C, O> {
     apply: fn(&mut S, &C) -> O,
     retries: bool,
     remembers: bool,
+    window: usize,
     interval: Range<Duration>,
 }
 
@@ -81,23 +93,35 @@ impl<S, C, O> Calls<S, C, O> {
     /// Creates a process whose machine starts in the state `first`. A call is not repeated: without an answer in time, it is unknown
     /// whether the command was applied.
     pub fn at_most_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Calls { first, apply, retries: false, remembers: true, interval: INTERVAL }
+        Calls { first, apply, retries: false, remembers: true, window: usize::MAX, interval: INTERVAL }
     }
 
     /// Creates a process whose machine starts in the state `first`. A call is repeated until it is answered, and applied whenever it
     /// arrives: for commands that may as well be applied twice.
     pub fn at_least_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Calls { first, apply, retries: true, remembers: false, interval: INTERVAL }
+        Calls { first, apply, retries: true, remembers: false, window: WINDOW, interval: INTERVAL }
     }
 
     /// Creates a process whose machine starts in the state `first`. A call is repeated until it is answered, and applied once.
     pub fn exactly_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
-        Calls { first, apply, retries: true, remembers: true, interval: INTERVAL }
+        Calls { first, apply, retries: true, remembers: true, window: WINDOW, interval: INTERVAL }
     }
 
     /// Sets how long a caller waits for an answer, before it calls again or gives up.
     pub fn interval(self, interval: Range<Duration>) -> Self {
         Calls { interval, ..self }
+    }
+
+    /// Sets the number of calls that may be in flight to one process; later ones wait for their answers. That many calls
+    /// complete per round trip, and the called process keeps about as many answers. Calls that are made
+    /// [at most once](Calls::at_most_once) have no window unless one is set; their timeout starts when they are sent.
+    ///
+    /// # Panics
+    ///
+    /// When `calls` is 0.
+    pub fn window(self, calls: usize) -> Self {
+        assert!(calls > 0, "the window must be at least 1 call");
+        Calls { window: calls, ..self }
     }
 }
 
@@ -201,7 +225,7 @@ pub struct Caller<O> {
 pub struct State<S, C, O> {
     /// How many calls this incarnation has made.
     pub calls: u64,
-    /// The open calls, by their numbers.
+    /// The open calls, by their numbers, which order them by called process and then by age.
     pub open: BTreeMap<u64, Call<C>>,
     /// What is saved.
     pub saved: Saved<S, O>,
@@ -228,10 +252,13 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
         let state = state.to_mut();
         match event {
             Event::Request(call) => {
-                let sequence = state.calls;
+                let (to, sequence) = (call.to, numbers(call.to).start + state.calls);
                 state.calls += 1;
+                let has_room = self.last_in_window(state, to).is_none();
                 state.open.insert(sequence, call);
-                self.call(state, sequence, out);
+                if has_room {
+                    self.call(state, sequence, out);
+                }
             }
             Event::Wire(Message::Call { incarnation, base, sequence, command }) => {
                 let mut answered = None;
@@ -260,6 +287,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
                 {
                     out.cancel_timer(Unanswered(sequence));
                     out.indicate(id, Answer::Returned { number, output });
+                    self.call_next(state, from, out);
                 }
             }
             Event::Indication(_) => {}
@@ -270,8 +298,9 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
         let (state, Unanswered(sequence)) = (state.to_mut(), *timer);
         if self.retries {
             self.call(state, sequence, out);
-        } else if let Some(Call { number, .. }) = state.open.remove(&sequence) {
+        } else if let Some(Call { to, number, .. }) = state.open.remove(&sequence) {
             out.indicate(id, Answer::Unknown { number });
+            self.call_next(state, to, out);
         }
     }
 
@@ -283,11 +312,73 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
 impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
     /// Makes an open call, for the first time or again.
     fn call(&self, state: &State<S, C, O>, sequence: u64, out: &mut Out<Self>) {
-        let base = state.open.first_key_value().map_or(state.calls, |(oldest, _)| *oldest);
         if let Some(Call { to, command, .. }) = state.open.get(&sequence) {
+            let base = state.open.range(numbers(*to)).next().map_or(sequence, |(oldest, _)| *oldest);
             let incarnation = state.saved.incarnation;
             out.set_timer(Unanswered(sequence), self.interval.clone());
             out.wire(*to, Message::Call { incarnation, base, sequence, command: command.clone() });
+        }
+    }
+
+    /// Makes the call that has moved into the window, now that an earlier one to this process is over.
+    fn call_next(&self, state: &State<S, C, O>, to: Id, out: &mut Out<Self>) {
+        if let Some(sequence) = self.last_in_window(state, to) {
+            self.call(state, sequence, out);
+        }
+    }
+
+    /// Returns the last call in the window to a process, if that is full.
+    fn last_in_window(&self, state: &State<S, C, O>, to: Id) -> Option<u64> {
+        if state.open.len() < self.window {
+            return None;
+        }
+        state.open.range(numbers(to)).nth(self.window - 1).map(|(sequence, _)| *sequence)
+    }
+}
+
+/// Returns the numbers that calls to a process can have.
+fn numbers(to: Id) -> Range<u64> {
+    let first = (usize::from(to) as u64) << COUNT_BITS;
+    first..first.saturating_add(1 << COUNT_BITS)
+}
+
+/// Writes the change of the machine, and the answers that are new.
+impl<S, O> Patch for Saved<S, O>
+where
+    S: Patch + Serialize + DeserializeOwned,
+    O: Clone + PartialEq + Serialize + DeserializeOwned,
+{
+    /// The change of the machine or else the whole of it, and the callers that have changed, with their new answers.
+    type Change = Saved<Result<S::Change, S>, O>;
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        let mut callers = BTreeMap::new();
+        for (id, now) in self.callers.iter().filter(|(id, now)| before.callers.get(id) != Some(now)) {
+            let kept = before.callers.get(id).filter(|before| before.incarnation == now.incarnation);
+            let kept = || kept.into_iter().flat_map(|before| before.answers.range(now.base..));
+            if kept().any(|(sequence, output)| now.answers.get(sequence) != Some(output)) {
+                return None;
+            }
+            let mut new = now.clone();
+            kept().for_each(|(sequence, _)| _ = new.answers.remove(sequence));
+            callers.insert(*id, new);
+        }
+        let machine = self.machine.change_since(&before.machine).ok_or_else(|| self.machine.clone());
+        let has_all = before.callers.keys().all(|id| self.callers.contains_key(id));
+        has_all.then_some(Saved { incarnation: self.incarnation, machine, callers })
+    }
+
+    fn apply(&mut self, change: Self::Change) {
+        self.incarnation = change.incarnation;
+        match change.machine {
+            Ok(change) => self.machine.apply(change),
+            Err(whole) => self.machine = whole,
+        }
+        for (id, mut now) in change.callers {
+            if let Some(mut before) = self.callers.remove(&id).filter(|before| before.incarnation == now.incarnation) {
+                now.answers.append(&mut before.answers.split_off(&now.base));
+            }
+            self.callers.insert(id, now);
         }
     }
 }
@@ -315,6 +406,7 @@ impl<O> Caller<O> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::by_hand::Cluster;
     use crate::step::{Input, react, start};
 
     /// The caller has called others before, and so begins here with a later number.
@@ -326,6 +418,56 @@ mod tests {
         let (_, effects) =
             react(&process, id, 2, &state, Input::Wire { from: Id::from(1), message }).expect("it answers");
         assert_eq!(effects.sent, [(Id::from(1), Message::Return { incarnation: 0, sequence: 5, output: 7 })]);
+    }
+
+    #[test]
+    fn calls_to_an_absent_process_pin_nothing_and_a_backlog_waits_at_the_caller() {
+        let mut cluster = Cluster::new(vec![Calls::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
+        for number in 0..2_000 {
+            cluster.request(0, Call { to: Id::from(1 + number as usize % 2), number, command: 1 });
+        }
+        assert_eq!(cluster.in_flight.len(), 2 * WINDOW);
+        while let Some(place) = cluster.in_flight.iter().position(|(_, to, _)| *to != 1) {
+            cluster.deliver(place);
+            let callers = &cluster.processes[2].state.saved.callers;
+            assert!(callers.values().all(|caller| caller.answers.len() <= WINDOW));
+        }
+        assert_eq!((cluster.processes[2].state.saved.machine, cluster.in_flight.len()), (1_000, WINDOW));
+        cluster.settle();
+        assert!(cluster.processes[1].state.saved.machine == 1_000 && cluster.processes[0].state.open.is_empty());
+    }
+
+    fn add(sum: &mut u64, by: u64) -> u64 {
+        *sum += by;
+        *sum
+    }
+
+    #[test]
+    fn a_call_that_is_given_up_makes_room_for_the_next() {
+        let mut cluster =
+            Cluster::new(vec![Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by)).window(1); 2]);
+        (1..=2).for_each(|number| cluster.request(1, Call { to: Id::from(0), number, command: number }));
+        cluster.settle_but(|_, _| true);
+        cluster.timeout(1, Unanswered(0));
+        cluster.settle();
+        assert_eq!(cluster.processes[0].state.saved.machine, 2);
+    }
+
+    #[test]
+    fn a_change_has_only_the_new_answers_and_leads_to_the_new_value() {
+        let saved = |incarnation, base, answers: &[(u64, char)]| {
+            let caller = Caller { incarnation, base, answers: answers.iter().copied().collect() };
+            Saved { incarnation, machine: base, callers: [(Id::from(1), caller)].into() }
+        };
+        let before = saved(0, 0, &[(0, 'a'), (1, 'b')]);
+        for (now, new) in [(saved(0, 1, &[(1, 'b'), (2, 'c')]), 1), (saved(1, 0, &[(1, 'x')]), 1), (before.clone(), 0)]
+        {
+            let (mut patched, change) = (before.clone(), now.change_since(&before).expect("a call can cause it"));
+            assert_eq!(change.callers.values().map(|caller| caller.answers.len()).sum::<usize>(), new);
+            patched.apply(change);
+            assert_eq!(patched, now);
+        }
+        assert!(saved(0, 0, &[(1, 'b')]).change_since(&before).is_none());
     }
 
     #[test]

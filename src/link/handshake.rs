@@ -175,8 +175,9 @@ impl Actor for Handshake {
                 self.ask(to, number, out);
             }
             Event::Wire(Message::Ask(asking)) => {
+                let numbered = |agreeing| (from, Connection { asking, agreeing });
                 // Without this: mutant agrees_to_every_copy.
-                if !state.agreed.iter().any(|(peer, connection)| (*peer, connection.asking) == (from, asking)) {
+                if state.agreed.range(numbered(0)..=numbered(u64::MAX)).next().is_none() {
                     let connection = Connection { asking, agreeing: state.next_number(out) };
                     state.agreed.insert((from, connection));
                     self.agree(from, connection, out);

@@ -14,7 +14,7 @@
 //!
 //! **Cost** of a message: that of perfect links, and nothing more. A receiver keeps messages that came early, at most a
 //! window of them from each peer. It acknowledges a message when it delivers it, so messages that wait for a lost one
-//! are sent again with it.
+//! may be sent again.
 //!
 //! **Deviations.** The source leaves the algorithm to the reader. For processes that do not recover (exercise 4), it is
 //! enough to number messages and to wait for the next number. A receiver that has recovered would then wait for number

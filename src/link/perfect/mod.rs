@@ -22,6 +22,12 @@
 //! the first gap. Messages beyond the window wait at the sender. Messages to a peer that never acknowledges are kept
 //! for ever: no process can know that another will not come back.
 //!
+//! **Flow control.** The window is also bounded in [bytes](PerfectLinks::window_bytes). After a timeout the sender
+//! repeats only a probe: the oldest message, or up to 4 KiB of small ones. It repeats the rest of the window when it gets
+//! an acknowledgement. So no step depends on the backlog, an absent peer gets only probes, and recovery from a loss takes
+//! one timeout and one round trip. The interval is fixed: on a node, the TCP transport drops each copy whose original is
+//! still in flight, so a slow link or a slow receiver causes no retransmissions on the wire.
+//!
 //! **Deviations.** The sources remember every message for ever, to recognise it when it comes again, and say nothing of
 //! recovery. Here each message carries the sender's incarnation, a sequence number, and the number below which all was
 //! acknowledged; a receiver forgets the numbers below that, and all those of an incarnation when a message of the next
@@ -52,6 +58,8 @@ pub use outgoing::Outgoing;
 
 /// The number of messages that may be in flight to one peer, unless [`PerfectLinks::window`] sets another.
 pub const WINDOW: u64 = 1024;
+/// The bytes that may be in flight to one peer, unless [`PerfectLinks::window_bytes`] sets another number: 2 MiB.
+pub const WINDOW_BYTES: u64 = 2 << 20;
 /// The time to wait for acknowledgements before messages are sent again, unless [`PerfectLinks::interval`] sets
 /// another.
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
@@ -60,14 +68,15 @@ pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from
 #[derive(Clone, Debug)]
 pub struct PerfectLinks<M> {
     window: u64,
+    bytes: u64,
     interval: Range<Duration>,
     messages: PhantomData<fn() -> M>,
 }
 
 impl<M> PerfectLinks<M> {
-    /// Creates links with a window of [`WINDOW`] messages, which are sent again after [`INTERVAL`].
+    /// Creates links with a window of [`WINDOW`] messages and [`WINDOW_BYTES`], which are sent again after [`INTERVAL`].
     pub fn new() -> Self {
-        PerfectLinks { window: WINDOW, interval: INTERVAL, messages: PhantomData }
+        PerfectLinks { window: WINDOW, bytes: WINDOW_BYTES, interval: INTERVAL, messages: PhantomData }
     }
 
     /// Sets the number of messages that may be in flight to one peer. The two ends of a link should agree on it: a
@@ -79,6 +88,15 @@ impl<M> PerfectLinks<M> {
     pub fn window(self, messages: u64) -> Self {
         assert!(messages > 0, "a link with a window of no messages carries nothing");
         PerfectLinks { window: messages, ..self }
+    }
+
+    /// Sets the bytes that may be in flight to one peer, as [`size::of`](crate::size::of) estimates them. A link carries
+    /// at most this much per round trip, so raise it for a fast link with a long delay. A probe is 1/512 of it.
+    ///
+    /// The oldest message is sent whatever its size, and the `n`-th after it if `n` messages of its size fit. Messages
+    /// of decreasing sizes can so exceed the bound, by a factor of up to 8 with the default [`WINDOW`].
+    pub fn window_bytes(self, bytes: u64) -> Self {
+        PerfectLinks { bytes, ..self }
     }
 
     /// Sets the time to wait for acknowledgements before messages are sent again.
@@ -183,6 +201,7 @@ impl<M: Data> Actor for PerfectLinks<M> {
     }
 
     fn on_timeout(&self, _id: Id, state: &mut Cow<State<M>>, _timer: &Retransmit, out: &mut Out<Self>) {
+        state.to_mut().outgoing.values_mut().for_each(|outgoing| outgoing.go_back(self.window, self.bytes));
         for (to, outgoing) in &state.outgoing {
             transmit(state.incarnation, *to, outgoing, outgoing.on_the_way(self.window), out);
         }
@@ -201,11 +220,11 @@ impl<M: Data> PerfectLinks<M> {
         if state.is_idle() {
             out.set_timer(Retransmit, self.interval.clone());
         }
-        self.change(state, to, |outgoing| outgoing.add(message), out);
+        self.change(state, to, |outgoing| outgoing.add(message, self.window, self.bytes), out);
     }
 
     fn acknowledge(&self, state: &mut State<M>, by: Id, sequence: u64, out: &mut Out<Self>) {
-        self.change(state, by, |outgoing| outgoing.acknowledge(sequence), out);
+        self.change(state, by, |outgoing| outgoing.acknowledge(sequence, self.window, self.bytes), out);
         // Without this: mutants timer_cancelled_too_early, timer_never_cancelled.
         if state.is_idle() {
             out.cancel_timer(Retransmit);

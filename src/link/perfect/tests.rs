@@ -1,6 +1,8 @@
 //! What no closed system tells: how long timers run, what a step puts out, and numbers near their limits.
 
 use super::*;
+use crate::by_hand::Cluster;
+use crate::event::Module;
 use crate::step::{Change, Effects, Input, InputOf, react, start};
 
 type Links = PerfectLinks<u8>;
@@ -111,4 +113,36 @@ fn unless_said_otherwise() {
 #[should_panic = "a link with a window of no messages carries nothing"]
 fn a_window_of_none_is_refused() {
     let _ = Links::new().window(0);
+}
+
+/// A sender with `count` messages of `size` bytes for process 1, and a receiver.
+fn backlog<A>(links: A, count: usize, size: usize) -> Cluster<A>
+where
+    A: Module<Request = Send<String>> + Clone,
+{
+    let mut cluster = Cluster::new(vec![links; 2]);
+    (0..count).for_each(|n| cluster.request(ME, Send { to: PEER.into(), message: format!("{n:size$}") }));
+    cluster
+}
+
+#[test]
+fn an_absent_peer_gets_probes_and_catches_up_after_one_timeout() {
+    for (count, size, window, probe) in [(100, 60_000, 35, 1), (5_000, 7, 1_024, 102)] {
+        let mut cluster = backlog(PerfectLinks::new().in_order(), count, size);
+        assert_eq!(cluster.in_flight.len(), window);
+        for _ in 0..3 {
+            cluster.in_flight.clear();
+            cluster.timeout(ME, Retransmit);
+            cluster.request(ME, Send { to: PEER.into(), message: String::new() });
+            assert_eq!(cluster.in_flight.len(), probe);
+        }
+        assert_eq!(cluster.settle(), 2 * (count + 3), "each message and its acknowledgement, once");
+        assert!(cluster.processes[ME].state.outgoing[&PEER.into()].is_acknowledged());
+    }
+}
+
+#[test]
+fn a_message_larger_than_the_window_is_sent_alone() {
+    let mut cluster = backlog(PerfectLinks::new().window_bytes(100), 3, 1_000);
+    assert_eq!((cluster.in_flight.len(), cluster.settle()), (1, 6));
 }
