@@ -11,6 +11,7 @@ mod crashes;
 mod earlier;
 mod early;
 mod failures;
+mod flow;
 mod foreign;
 mod full;
 mod halves;

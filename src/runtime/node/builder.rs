@@ -39,6 +39,9 @@ use tracing::Instrument;
 /// The time between two reports of the transport's counters to the `metrics` facade.
 const ROUND: Duration = Duration::from_secs(1);
 
+/// The size of the largest request that a node accepts, unless [`Builder::request_limit`] sets another: 64 MiB.
+pub const REQUEST_LIMIT: u64 = 64 << 20;
+
 /// A node that is being put together; [`Node::builder`](super::Node::builder) creates one.
 ///
 /// It needs an id and the addresses of all processes; and, if its actor saves anything, a store. All else has the
@@ -56,6 +59,7 @@ pub struct Builder<A: Module, T = OverTcp, S = Volatile> {
     early: Option<Arc<MayPrecedeSave<A>>>,
     expected: usize,
     allows_restart: bool,
+    request_limit: u64,
 }
 
 impl<A: Module> Builder<A> {
@@ -72,6 +76,7 @@ impl<A: Module> Builder<A> {
             early: None,
             expected: 0,
             allows_restart: false,
+            request_limit: REQUEST_LIMIT,
         }
     }
 }
@@ -110,7 +115,19 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// Sets the transport, in place of TCP in the clear at the node's own address. The configuration's settings for TCP
     /// are then ignored.
     pub fn transport<U: Transport<A::Wire>>(self, transport: U) -> Builder<A, Named<U>, S> {
-        let Builder { actor, config, store, durations, scribe, watcher, early, expected, allows_restart, .. } = self;
+        let Builder {
+            actor,
+            config,
+            store,
+            durations,
+            scribe,
+            watcher,
+            early,
+            expected,
+            allows_restart,
+            request_limit,
+            ..
+        } = self;
         Builder {
             actor,
             config,
@@ -122,6 +139,7 @@ impl<A: Module, T, S> Builder<A, T, S> {
             early,
             expected,
             allows_restart,
+            request_limit,
         }
     }
 
@@ -129,9 +147,32 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// owner has to be this node's; and of this cluster, unless the configuration leaves the cluster at its default
     /// name, "synod".
     pub fn store<U: Store<A::Storage>>(self, store: U) -> Builder<A, T, U> {
-        let Builder { actor, config, transport, durations, scribe, watcher, early, expected, allows_restart, .. } =
-            self;
-        Builder { actor, config, transport, store, durations, scribe, watcher, early, expected, allows_restart }
+        let Builder {
+            actor,
+            config,
+            transport,
+            durations,
+            scribe,
+            watcher,
+            early,
+            expected,
+            allows_restart,
+            request_limit,
+            ..
+        } = self;
+        Builder {
+            actor,
+            config,
+            transport,
+            store,
+            durations,
+            scribe,
+            watcher,
+            early,
+            expected,
+            allows_restart,
+            request_limit,
+        }
     }
 
     /// Sets the number of ids that the actor may name from the beginning. An actor that changes its members itself may
@@ -147,6 +188,17 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// nodes restart together.
     pub fn allow_restart(mut self) -> Self {
         self.allows_restart = true;
+        self
+    }
+
+    /// Sets the size of the largest request, in bytes as [`size::of`](crate::size::of) estimates them, in place of
+    /// [`REQUEST_LIMIT`]. A larger request is refused with [`Error::TooLarge`] and has no effect.
+    ///
+    /// The limit must stay well below the largest message of the transport, which for TCP is
+    /// [1 GiB by default](crate::runtime::transport::tcp::Settings::message_limit). A message delays those behind it,
+    /// heartbeats included, so timeouts must be longer than the largest request takes on the slowest link.
+    pub fn request_limit(mut self, bytes: u64) -> Self {
+        self.request_limit = bytes;
         self
     }
 
@@ -239,8 +291,19 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
     /// start, the actor fails at once, or it is a [crash-stop](crate::crash_stop) algorithm that has run before.
     pub async fn start(self) -> Result<Handle<A::Request, A::Indication>, Error> {
         in_runtime()?;
-        let Builder { actor, config, transport, store, durations, scribe, watcher, early, expected, allows_restart } =
-            self;
+        let Builder {
+            actor,
+            config,
+            transport,
+            store,
+            durations,
+            scribe,
+            watcher,
+            early,
+            expected,
+            allows_restart,
+            request_limit,
+        } = self;
         config.consistent()?;
         can_record(&config, scribe.is_some())?;
         is_own(&config, store.owner())?;
@@ -290,6 +353,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             counters: counters.clone(),
             indications: indications.clone(),
             calls: Calls::new(),
+            requested: 0,
             acknowledgements: Vec::new(),
             progress: Progress::default(),
             told: told.clone(),
@@ -305,6 +369,8 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             id: config.id,
             incarnation,
             requests,
+            request_limit,
+            size_of: crate::size::of,
             indications,
             peers,
             stop,

@@ -1,30 +1,54 @@
 //! Calls: requests whose callers wait for the indication that answers them.
 
 use super::error::{Error, said};
-use std::collections::VecDeque;
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use tokio::sync::oneshot;
 
 /// Tells whether an indication answers a request.
-pub(super) type Answers<R, I> = Box<dyn Fn(&R, &I) -> bool + Send>;
+type Answers<R, I> = Box<dyn Fn(&R, &I) -> bool + Send>;
+
+/// Returns the number of the call that an indication answers.
+type NumberOf<I> = fn(&I) -> Option<u64>;
 
 /// The channel to the caller.
 pub(super) type Answer<I> = oneshot::Sender<Result<I, Error>>;
 
-struct Call<R, I> {
-    request: R,
-    answers: Answers<R, I>,
+/// How the answer to a call is recognised.
+pub(super) enum Matcher<R, I> {
+    Predicate(Answers<R, I>),
+    Number(u64, NumberOf<I>),
+}
+
+struct Caller<I> {
     answer: Answer<I>,
     /// The number of the first indication that may be the answer: earlier ones were made before the request.
     since: u64,
 }
 
-/// The calls that are not answered yet, in the order of their requests.
+struct Call<R, I> {
+    request: R,
+    answers: Answers<R, I>,
+    caller: Caller<I>,
+}
+
+/// The calls whose answers one function numbers.
+struct Numbered<I> {
+    number_of: NumberOf<I>,
+    /// The callers by number and age.
+    callers: BTreeMap<(u64, u64), Caller<I>>,
+}
+
+/// The calls that are not answered yet. The age of a call is its place in the order of their requests.
 ///
 /// A call whose caller has left is forgotten when it is met, or at the latest when as many again have been made: there
 /// are never more than twice as many as callers that wait, and [`FEW`].
 pub(super) struct Calls<R, I> {
-    pending: VecDeque<Call<R, I>>,
+    /// The calls with a predicate, by age.
+    pending: BTreeMap<u64, Call<R, I>>,
+    numbered: Vec<Numbered<I>>,
+    /// The age of the next call.
+    made: u64,
     /// The number of calls at which those whose callers have left are removed.
     limit: usize,
 }
@@ -32,55 +56,98 @@ pub(super) struct Calls<R, I> {
 /// The number of calls that are too few to be worth looking through.
 const FEW: usize = 64;
 
-impl<R, I> Calls<R, I> {
+impl<R: Clone, I> Calls<R, I> {
     pub fn new() -> Self {
-        Calls { pending: VecDeque::new(), limit: FEW }
+        Calls { pending: BTreeMap::new(), numbered: Vec::new(), made: 0, limit: FEW }
     }
 
     /// Adds a call, which indication number `since` or a later one may answer.
-    pub fn add(&mut self, request: R, answers: Answers<R, I>, answer: Answer<I>, since: u64) {
-        if self.pending.len() >= self.limit {
-            self.pending.retain(|call| !call.answer.is_closed());
-            self.limit = FEW.max(2 * self.pending.len());
+    pub fn add(&mut self, request: &R, matcher: Matcher<R, I>, answer: Answer<I>, since: u64) {
+        if self.len() >= self.limit {
+            self.pending.retain(|_, call| !call.caller.answer.is_closed());
+            self.numbered.iter_mut().for_each(|group| group.callers.retain(|_, caller| !caller.answer.is_closed()));
+            self.limit = FEW.max(2 * self.len());
         }
-        self.pending.push_back(Call { request, answers, answer, since });
+        let (age, caller) = (self.made, Caller { answer, since });
+        self.made += 1;
+        match matcher {
+            Matcher::Predicate(answers) => {
+                _ = self.pending.insert(age, Call { request: request.clone(), answers, caller })
+            }
+            Matcher::Number(number, number_of) => {
+                // A function with two addresses only makes two groups.
+                match self.numbered.iter_mut().find(|group| std::ptr::fn_addr_eq(group.number_of, number_of)) {
+                    Some(group) => _ = group.callers.insert((number, age), caller),
+                    None => self.numbered.push(Numbered { number_of, callers: [((number, age), caller)].into() }),
+                }
+            }
+        }
     }
 
-    /// Gives indication `number` to the first call that it answers; returns it when there is none.
-    pub fn offer(&mut self, number: u64, indication: I) -> Option<I> {
-        let mut place = 0;
-        while let Some(call) = self.pending.get(place) {
-            if call.answer.is_closed() {
-                self.pending.remove(place);
-                continue;
-            }
-            if call.since > number {
-                break;
-            }
-            match catch_unwind(AssertUnwindSafe(|| (call.answers)(&call.request, &indication))) {
-                Ok(false) => place += 1,
-                Ok(true) => {
-                    let call = self.pending.remove(place)?;
-                    // The caller has left in this very moment: the indication goes on as if the caller had left
-                    // earlier.
-                    match call.answer.send(Ok(indication)) {
-                        Ok(()) => return None,
-                        Err(Ok(back)) => return self.offer(number, back),
-                        Err(Err(_)) => unreachable!("what comes back is what was sent"),
-                    }
-                }
-                Err(panic) => {
-                    let call = self.pending.remove(place)?;
-                    let _ = call.answer.send(Err(Error::AnswersPanicked(said(&*panic))));
-                }
-            }
+    /// Gives indication `number` to the oldest call that it answers; returns it when there is none.
+    pub fn offer(&mut self, number: u64, mut indication: I) -> Option<I> {
+        while let Some(caller) = self.take(number, &indication) {
+            // If the caller has left, the indication goes on as if the call had not been made.
+            indication = caller.answer.send(Ok(indication)).err()?.ok()?;
         }
         Some(indication)
     }
 
+    /// Removes the oldest call that indication `number` answers.
+    fn take(&mut self, number: u64, indication: &I) -> Option<Caller<I>> {
+        let groups = self.numbered.iter_mut().filter_map(|group| Some((group.find(number, indication)?, group)));
+        let numbered = groups.min_by_key(|((_, age), _)| *age);
+        let older = ..numbered.as_ref().map_or(u64::MAX, |((_, age), _)| *age);
+        let (mut found, mut over) = (None, Vec::new());
+        for (&age, call) in self.pending.range(older).take_while(|(_, call)| call.caller.since <= number) {
+            if call.caller.answer.is_closed() {
+                over.push((age, None));
+                continue;
+            }
+            match catch_unwind(AssertUnwindSafe(|| (call.answers)(&call.request, indication))) {
+                Ok(false) => {}
+                Ok(true) => {
+                    found = Some(age);
+                    break;
+                }
+                Err(panic) => over.push((age, Some(said(&*panic)))),
+            }
+        }
+        for (age, panic) in over {
+            if let (Some(call), Some(said)) = (self.pending.remove(&age), panic) {
+                let _ = call.caller.answer.send(Err(Error::AnswersPanicked(said)));
+            }
+        }
+        match found {
+            Some(age) => self.pending.remove(&age).map(|call| call.caller),
+            None => numbered.and_then(|(key, group)| group.callers.remove(&key)),
+        }
+    }
+
     /// Returns the number of pending calls.
     pub fn len(&self) -> usize {
-        self.pending.len()
+        self.pending.len() + self.numbered.iter().map(|group| group.callers.len()).sum::<usize>()
+    }
+}
+
+impl<I> Numbered<I> {
+    /// Returns the key of the oldest call that indication `number` answers.
+    fn find(&mut self, number: u64, indication: &I) -> Option<(u64, u64)> {
+        if self.callers.is_empty() {
+            return None;
+        }
+        match catch_unwind(AssertUnwindSafe(|| (self.number_of)(indication))) {
+            Ok(called) => {
+                let (key, caller) = self.callers.range((called?, 0)..=(called?, u64::MAX)).next()?;
+                (caller.since <= number).then_some(*key)
+            }
+            Err(panic) => {
+                for caller in std::mem::take(&mut self.callers).into_values() {
+                    let _ = caller.answer.send(Err(Error::AnswersPanicked(said(&*panic))));
+                }
+                None
+            }
+        }
     }
 }
 
@@ -90,7 +157,7 @@ mod tests {
 
     fn call(calls: &mut Calls<u8, u8>, request: u8, since: u64) -> oneshot::Receiver<Result<u8, Error>> {
         let (answer, answered) = oneshot::channel();
-        calls.add(request, Box::new(|request, indication| request == indication), answer, since);
+        calls.add(&request, Matcher::Predicate(Box::new(|request, indication| request == indication)), answer, since);
         answered
     }
 
@@ -135,10 +202,46 @@ mod tests {
     fn a_panicking_caller_hurts_nobody_else() {
         let mut calls = Calls::new();
         let (answer, mut broken) = oneshot::channel();
-        calls.add(1, Box::new(|_: &u8, _: &u8| panic!("no idea")), answer, 0);
+        calls.add(&1, Matcher::Predicate(Box::new(|_: &u8, _: &u8| panic!("no idea"))), answer, 0);
         let mut sound = call(&mut calls, 1, 0);
         assert_eq!(calls.offer(0, 1), None);
         assert!(matches!(broken.try_recv(), Ok(Err(Error::AnswersPanicked(said))) if said == "no idea"));
         assert!(matches!(sound.try_recv(), Ok(Ok(1))));
+    }
+
+    fn numbered<I>(calls: &mut Calls<u8, I>, number: u64, of: NumberOf<I>) -> oneshot::Receiver<Result<I, Error>> {
+        let (answer, answered) = oneshot::channel();
+        calls.add(&0, Matcher::Number(number, of), answer, 1);
+        answered
+    }
+
+    #[test]
+    fn the_oldest_call_is_answered_whether_it_is_numbered_or_not() {
+        let (mut calls, of): (_, NumberOf<u8>) = (Calls::new(), |&number| Some(number.into()));
+        drop(numbered(&mut calls, 1, of));
+        let mut open = [numbered(&mut calls, 1, of), call(&mut calls, 1, 1), numbered(&mut calls, 1, of)];
+        assert_eq!((calls.offer(0, 1), calls.offer(1, 2)), (Some(1), Some(2)));
+        for answered in &mut open {
+            assert_eq!(calls.offer(2, 1), None);
+            assert!(matches!(answered.try_recv(), Ok(Ok(1))));
+        }
+        let mut broken = numbered(&mut calls, 1, |_| panic!("no idea"));
+        assert_eq!((calls.offer(3, 1), calls.len()), (Some(1), 0));
+        assert!(matches!(broken.try_recv(), Ok(Err(Error::AnswersPanicked(_)))));
+    }
+
+    #[test]
+    fn an_indication_is_examined_once_however_many_numbered_calls_are_open() {
+        thread_local!(static EXAMINED: std::cell::Cell<u64> = const { std::cell::Cell::new(0) });
+        let of: NumberOf<u64> = |&number| {
+            EXAMINED.set(EXAMINED.get() + 1);
+            Some(number)
+        };
+        let mut calls = Calls::new();
+        let open: Vec<_> = (0..10_000).map(|number| numbered(&mut calls, number, of)).collect();
+        assert!((0..10_000).rev().all(|number| calls.offer(1, number).is_none()));
+        assert_eq!((EXAMINED.get(), calls.len()), (open.len() as u64, 0));
+        (0..20_000).for_each(|number| drop(numbered(&mut calls, number, of)));
+        assert!(calls.len() <= FEW, "{} abandoned calls are kept", calls.len());
     }
 }

@@ -39,6 +39,14 @@ pub enum Error {
     /// The store cannot save at the moment, and until it can the node takes no requests. This request had no effect;
     /// the node goes on by itself.
     Suspended(Cause),
+    /// The request is larger than the node's [limit](super::Builder::request_limit). It had no effect, and the node
+    /// goes on.
+    TooLarge {
+        /// The size of the request in bytes, as [`size::of`](crate::size::of) estimates it.
+        size: u64,
+        /// The size of the largest request that the node accepts.
+        limit: u64,
+    },
     /// The record could not be begun.
     Record(Cause),
     /// The actor broke its contract.
@@ -72,6 +80,11 @@ impl fmt::Display for Error {
             Error::Suspended(error) => {
                 write!(f, "the node takes no requests until it can save again; nothing was done: {error}")
             }
+            Error::TooLarge { size, limit } => write!(
+                f,
+                "request of {size} bytes exceeds the limit of {limit} bytes and had no effect; split it, or raise \
+                 Builder::request_limit"
+            ),
             Error::Record(error) => write!(f, "the record could not be begun: {error}"),
             Error::Misuse(error) => write!(f, "the actor broke its contract: {error}"),
             Error::Panicked(said) => write!(f, "the node panicked: {said}"),

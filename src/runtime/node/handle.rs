@@ -1,5 +1,6 @@
 //! The handle by which an application uses a running node.
 
+use super::calls::Matcher;
 use super::error::Error;
 use super::indications::{Indications, Queue};
 use super::peers::Peers;
@@ -31,6 +32,8 @@ pub(super) struct Shared<R, I> {
     pub id: usize,
     pub incarnation: u64,
     pub requests: mpsc::Sender<Ask<R, I>>,
+    pub request_limit: u64,
+    pub size_of: fn(&R) -> u64,
     pub indications: Arc<Queue<I>>,
     pub peers: Peers,
     pub stop: watch::Sender<bool>,
@@ -55,11 +58,12 @@ impl<R, I> Handle<R, I> {
     ///
     /// # Errors
     ///
+    /// [`Error::TooLarge`] for a request above the [limit](super::Builder::request_limit), and
     /// [`Error::Suspended`] while the store cannot save: nothing was done. Otherwise the reason why the node has
     /// stopped; the request may or may not have become durable, and its messages may or may not have left.
     pub async fn request(&self, request: R) -> Result<(), Error> {
         let (reply, durable) = oneshot::channel();
-        self.ask(Ask { request, reply: Reply::Durable(reply) }).await?;
+        self.ask(request, Reply::Durable(reply)).await?;
         match durable.await {
             Ok(outcome) => outcome,
             Err(_) => Err(self.why().await),
@@ -76,15 +80,46 @@ impl<R, I> Handle<R, I> {
     /// it does not, the node stalls eventually, and calls are answered no more until it reads.
     ///
     /// `answers` is called by the node between its steps, for each indication and each older call that is pending: it should
-    /// be quick, and usually compares two numbers.
+    /// be quick, and usually compares two numbers. Where many calls are open and their answers come out of order, use
+    /// [`call_numbered`](Self::call_numbered).
     ///
     /// # Errors
     ///
+    /// [`Error::TooLarge`] for a request above the [limit](super::Builder::request_limit), and
     /// [`Error::Suspended`] while the store cannot save: nothing was done. [`Error::AnswersPanicked`] when `answers`
     /// has panicked. Otherwise the reason why the node has stopped; the outcome of the request is unknown then.
     pub async fn call(&self, request: R, answers: impl Fn(&R, &I) -> bool + Send + 'static) -> Result<I, Error> {
+        self.wait_for(request, Matcher::Predicate(Box::new(answers))).await
+    }
+
+    /// Makes a [call](Self::call) whose answer is the indication for which `number_of` returns `number`. The node finds
+    /// the call of an indication by a lookup, so this suits thousands of open calls that are answered out of order. Pass
+    /// the same function to all calls.
+    ///
+    /// ```
+    /// use synod::link::call::{Answer, Call};
+    /// use synod::runtime::{Handle, node::Error};
+    ///
+    /// fn number_of(answer: &Answer<u64>) -> Option<u64> {
+    ///     let (Answer::Returned { number, .. } | Answer::Unknown { number }) = answer;
+    ///     Some(*number)
+    /// }
+    ///
+    /// async fn add(node: &Handle<Call<u64>, Answer<u64>>, number: u64) -> Result<Answer<u64>, Error> {
+    ///     node.call_numbered(Call { to: 1.into(), number, command: 1 }, number, number_of).await
+    /// }
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// The same as for [`call`](Self::call). If `number_of` panics, all open calls that use it fail.
+    pub async fn call_numbered(&self, request: R, number: u64, number_of: fn(&I) -> Option<u64>) -> Result<I, Error> {
+        self.wait_for(request, Matcher::Number(number, number_of)).await
+    }
+
+    async fn wait_for(&self, request: R, matcher: Matcher<R, I>) -> Result<I, Error> {
         let (answer, answered) = oneshot::channel();
-        self.ask(Ask { request, reply: Reply::Answer(Box::new(answers), answer) }).await?;
+        self.ask(request, Reply::Answer(matcher, answer)).await?;
         match answered.await {
             Ok(outcome) => outcome,
             Err(_) => Err(self.why().await),
@@ -126,8 +161,12 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    async fn ask(&self, ask: Ask<R, I>) -> Result<(), Error> {
-        match self.shared.requests.send(ask).await {
+    async fn ask(&self, request: R, reply: Reply<R, I>) -> Result<(), Error> {
+        let (size, limit) = ((self.shared.size_of)(&request), self.shared.request_limit);
+        if size > limit {
+            return Err(Error::TooLarge { size, limit });
+        }
+        match self.shared.requests.send(Ask { request, size, reply }).await {
             Ok(()) => Ok(()),
             Err(_) => Err(self.why().await),
         }

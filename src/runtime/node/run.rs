@@ -3,7 +3,7 @@
 //! One task runs the loop, so it shares no state but [`Told`]. While the disk writes one batch, the loop takes no
 //! further steps: events that arrive meanwhile make the next batch, which is the larger the slower the disk is.
 
-use super::calls::{Answer, Answers, Calls};
+use super::calls::{Answer, Calls, Matcher};
 use super::committer::{Committer, Work};
 use super::error::Error;
 use super::inbox::Inbox;
@@ -32,9 +32,17 @@ const FAREWELL: Duration = Duration::from_secs(5);
 /// The time that messages may take to leave when the node shuts down.
 const LINGER: Duration = Duration::from_secs(1);
 
+/// The bytes of requests after which a batch takes no further one.
+const BATCH_BYTES: u64 = 4 << 20;
+
+/// The time after which a node looks again whether the transport has room for what requests send.
+const CONGESTED: Duration = Duration::from_millis(1);
+
 /// A request, and the reply for which its maker waits.
 pub(super) struct Ask<R, I> {
     pub request: R,
+    /// The estimated bytes of the request.
+    pub size: u64,
     pub reply: Reply<R, I>,
 }
 
@@ -43,7 +51,7 @@ pub(super) enum Reply<R, I> {
     /// The step of the request is durable.
     Durable(oneshot::Sender<Result<(), Error>>),
     /// An indication answers the request.
-    Answer(Answers<R, I>, Answer<I>),
+    Answer(Matcher<R, I>, Answer<I>),
 }
 
 impl<R, I> Reply<R, I> {
@@ -82,6 +90,8 @@ pub(super) struct Run<A: Module, O> {
     pub counters: Arc<Counters>,
     pub indications: Arc<Queue<A::Indication>>,
     pub calls: Calls<A::Request, A::Indication>,
+    /// The bytes of the requests in the present batch.
+    pub requested: u64,
     /// The requests whose makers are told once the batch is durable.
     pub acknowledgements: Vec<oneshot::Sender<Result<(), Error>>>,
     pub progress: Progress,
@@ -116,7 +126,7 @@ enum Woken<A: Module> {
     /// A message has arrived.
     Letter,
     Ask(Ask<A::Request, A::Indication>),
-    /// A timer or a choice is due.
+    /// A timer or a choice is due, or the transport may have room again.
     Due,
     Stop,
 }
@@ -163,11 +173,13 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             return Ok(if *self.stop.borrow() { Woken::Stop } else { Woken::Due });
         }
         let deadline = self.process.deadline();
+        let is_congested = self.counters.is_congested();
         tokio::select! {
             biased;
             () = stopped(&mut self.stop) => Ok(Woken::Stop),
             arrives = self.inbox.arrives(self.limit) => arrives.then_some(Woken::Letter).ok_or(Error::TransportEnded),
-            ask = self.requests.recv() => Ok(ask.map_or(Woken::Stop, Woken::Ask)),
+            ask = self.requests.recv(), if !is_congested => Ok(ask.map_or(Woken::Stop, Woken::Ask)),
+            () = async { sleep(CONGESTED).await }, if is_congested => Ok(Woken::Due),
             () = async { timers::passed(deadline.expect("polled only if there is one")).await }, if deadline.is_some() => {
                 Ok(Woken::Due)
             }
@@ -196,6 +208,8 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             self.present = self.members.borrow_and_update().clone();
             self.process.admit(self.present.named());
         }
+        self.requested = 0;
+        let takes_requests = !self.counters.is_congested();
         match woken {
             Woken::Letter => self.inbox.next().map_or(Ok(()), |letter| self.letter(letter))?,
             Woken::Ask(ask) => self.ask(ask)?,
@@ -205,7 +219,10 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         while !idle && self.process.batch.steps() < self.limit {
             self.process.choose(self.limit)?;
             idle = !self.process.fire(now)?;
-            if let Ok(ask) = self.requests.try_recv() {
+            if takes_requests
+                && self.requested < BATCH_BYTES
+                && let Ok(ask) = self.requests.try_recv()
+            {
                 self.process.choose(self.limit)?;
                 self.ask(ask)?;
                 idle = false;
@@ -235,16 +252,17 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 
     /// Makes a request, unless its maker has stopped waiting.
     fn ask(&mut self, ask: Ask<A::Request, A::Indication>) -> Result<(), Misuse> {
-        let Ask { request, reply } = ask;
+        let Ask { request, size, reply } = ask;
         if reply.is_closed() {
             return Ok(());
         }
         self.meters.requests.increment(1);
+        self.requested += size;
         match reply {
             Reply::Durable(reply) => self.acknowledgements.push(reply),
-            Reply::Answer(answers, answer) => {
+            Reply::Answer(matcher, answer) => {
                 let since = self.process.indications();
-                self.calls.add(request.clone(), answers, answer, since);
+                self.calls.add(&request, matcher, answer, since);
             }
         }
         self.process.react(Input::Request(request))

@@ -128,6 +128,13 @@ impl Counters {
         !self.lines().values().any(|line| line.connected.load(Relaxed) && is_busy(line))
     }
 
+    /// Returns whether the queues to more than half of the connected peers are more than half full.
+    pub(in crate::runtime) fn is_congested(&self) -> bool {
+        let lines = self.lines();
+        let connected = || lines.values().filter(|line| line.connected.load(Relaxed));
+        2 * connected().filter(|line| line.is_filling.load(Relaxed)).count() > connected().count()
+    }
+
     /// Counts what was refused; gives how often it was.
     pub(super) fn refuse(&self, why: Refusal) -> u64 {
         self.refused[why as usize].fetch_add(1, Relaxed) + 1
@@ -162,6 +169,8 @@ pub(super) fn worth_telling(times: u64) -> bool {
 pub(super) struct Line {
     pub(super) connected: AtomicBool,
     pub(super) heard: AtomicBool,
+    /// Whether the queue is more than half full.
+    pub(super) is_filling: AtomicBool,
     pub(super) connections: AtomicU64,
     pub(super) failed_dials: AtomicU64,
     pub(super) sent: Flow,

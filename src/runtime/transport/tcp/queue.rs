@@ -285,7 +285,9 @@ impl Queue {
     }
 
     fn count(&self, waiting: &Waiting) {
-        self.line.queued.set(waiting.messages + waiting.large.len(), waiting.bytes.len() + waiting.large_bytes);
+        let (messages, bytes) = (waiting.messages + waiting.large.len(), waiting.bytes.len() + waiting.large_bytes);
+        self.line.queued.set(messages, bytes);
+        self.line.is_filling.store(messages > self.messages / 2 || bytes > self.bytes / 2, Relaxed);
     }
 
     fn lock(&self) -> MutexGuard<'_, Waiting> {
