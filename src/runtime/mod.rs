@@ -7,6 +7,7 @@
 //! | [`node`] | a process as a task of an application: its loop, its configuration, its handle |
 //! | [`record`] | the record of a node's inputs and outputs |
 //! | [`replay`] | a record through the same actor, and the records of all nodes as one run |
+//! | [`replica`] | a replicated state machine behind one handle |
 //! | [`round_trip`] | a check that a value survives being written and read |
 //! | [`simulation`] | whole systems in virtual time, everything from a seed |
 //! | [`store`] | the storage that survives a crash |
@@ -20,6 +21,7 @@ pub mod node;
 mod one_line;
 pub mod record;
 pub mod replay;
+pub mod replica;
 pub mod round_trip;
 pub mod simulation;
 pub mod store;
@@ -28,6 +30,7 @@ pub mod transport;
 pub use batch::{Batch, Departure, DepartureOf};
 pub use core::Core;
 pub use node::{Config, Handle, Node};
+pub use replica::Replica;
 pub use store::Store;
 pub use transport::Transport;
 

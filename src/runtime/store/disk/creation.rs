@@ -123,7 +123,7 @@ impl Drop for Made {
 }
 
 /// Makes the names of the files in a folder durable. On systems other than Unix, the system does so itself.
-pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
+pub(in crate::runtime) fn sync_folder(folder: &Path) -> io::Result<()> {
     if cfg!(not(unix)) {
         return Ok(());
     }

@@ -61,6 +61,7 @@ mod saving;
 mod tests;
 mod writing;
 
+pub(in crate::runtime) use creation::sync_folder;
 pub use error::{Error, Fault};
 pub use form::{Changes, Form, Whole};
 

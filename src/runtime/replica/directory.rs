@@ -1,0 +1,239 @@
+//! What a replica knows of itself and its peers, in a file beside its log: addresses, and the identities of stores.
+//!
+//! An empty directory looks the same after a lost disk as at the first start. Only the peers can tell, and only if they
+//! have recorded the earlier store. So a new replica takes no part in consensus until it is *admitted*: a founder once
+//! all other founders have recorded its store, a later replica once a majority of the others have. A second store
+//! under the same id then cannot be admitted without meeting a peer that knows the first.
+
+use super::members::Roster;
+use super::{Error, Options};
+use crate::quorum::majority;
+use crate::runtime::store::Moment;
+use crate::runtime::transport::tcp::{Acquaintances, StoreNumber};
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::hash::{BuildHasher, RandomState};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
+use tokio::sync::Notify;
+
+pub(super) const FILE: &str = "replica.json";
+
+const FORMAT: u32 = 1;
+
+#[derive(Debug)]
+pub(super) struct Directory {
+    path: PathBuf,
+    id: usize,
+    content: Mutex<Content>,
+    /// What the file holds. Locked while it is written, and before `content`.
+    saved: Mutex<Option<Content>>,
+    refused_by: OnceLock<Id>,
+    /// Notified when a peer is seen in a new incarnation, or refuses this replica.
+    pub news: Notify,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Content {
+    format: u32,
+    pub store: StoreNumber,
+    pub founders: usize,
+    pub origin: u32,
+    pub is_admitted: bool,
+    /// The addresses in the options at the last start.
+    configured: Vec<String>,
+    /// The address of each replica; an empty string for one that is gone.
+    pub addresses: Vec<String>,
+    /// The version of the last roster that `addresses` follows.
+    roster: u64,
+    stores: BTreeMap<usize, StoreNumber>,
+    seen: BTreeMap<usize, Moment>,
+}
+
+impl Content {
+    pub fn new(options: &Options, origin: u32) -> Self {
+        // The smallest number is for replicas that only ask whether they are known.
+        let store = (RandomState::new().hash_one(origin) as u32).max(2);
+        Content {
+            format: FORMAT,
+            store: StoreNumber::new(store).expect("it is at least 2"),
+            founders: options.founders,
+            origin,
+            is_admitted: false,
+            configured: options.config.addresses.clone(),
+            addresses: options.config.addresses.clone(),
+            roster: 0,
+            stores: BTreeMap::new(),
+            seen: BTreeMap::new(),
+        }
+    }
+
+    /// Reads the file in this directory, if there is one.
+    pub fn read(directory: &Path) -> Result<Option<Self>, Error> {
+        let file = directory.join(FILE);
+        let unreadable = |reason: String| Error::store(format!("cannot read {}: {reason}", file.display()));
+        let text = match fs::read(&file) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+            text => text.map_err(|error| unreadable(error.to_string()))?,
+        };
+        match serde_json::from_slice::<Content>(&text) {
+            Ok(content) if content.format == FORMAT => Ok(Some(content)),
+            Ok(Content { format, .. }) => Err(unreadable(format!("run the version that wrote format {format}"))),
+            Err(error) => Err(unreadable(format!("{error}; replace this replica by one with a new id"))),
+        }
+    }
+
+    /// Returns the address of a replica, also if only this roster has it so far.
+    pub fn address_of<'a>(&'a self, id: usize, roster: &'a Roster) -> Option<&'a str> {
+        let newer = roster.changes.get(&id).filter(|(version, _)| *version > self.roster);
+        newer.and_then(|(_, role)| role.address()).or(self.addresses.get(id).map(String::as_str))
+    }
+
+    /// Takes the addresses that were edited since the last start. Editing them never changes who votes.
+    fn configure(&mut self, configured: &[String]) {
+        for (id, address) in configured.iter().enumerate() {
+            match self.addresses.get_mut(id) {
+                None => self.addresses.push(address.clone()),
+                Some(known) if known.is_empty() || address.is_empty() => {}
+                Some(known) if self.configured.get(id) != Some(address) => known.clone_from(address),
+                Some(_) => {}
+            }
+        }
+        self.configured = configured.to_vec();
+    }
+
+    /// Returns the peers that have yet to record the store of replica `id`; none once it may be admitted.
+    fn awaited(&self, id: usize) -> Vec<usize> {
+        let is_founder = id < self.founders;
+        let count = if is_founder { self.founders } else { self.addresses.len() };
+        let peers = (0..count).filter(|peer| *peer != id && (is_founder || !self.addresses[*peer].is_empty()));
+        let (met, awaited): (Vec<_>, Vec<_>) = peers.partition(|peer| self.seen.contains_key(peer));
+        let has_majority = met.len() >= majority(met.len() + awaited.len());
+        if self.is_admitted || !is_founder && has_majority { Vec::new() } else { awaited }
+    }
+}
+
+impl Directory {
+    /// Brings the file in line with the options. The caller must hold the lock of the log.
+    pub fn open(options: &Options, mut content: Content) -> Result<Self, Error> {
+        content.configure(&options.config.addresses);
+        let directory = Directory {
+            path: options.directory.clone(),
+            id: options.config.id,
+            content: Mutex::new(content),
+            saved: Mutex::new(None),
+            refused_by: OnceLock::new(),
+            news: Notify::new(),
+        };
+        directory.admit();
+        directory.save().map_err(Error::store)?;
+        Ok(directory)
+    }
+
+    pub fn content(&self) -> MutexGuard<'_, Content> {
+        lock(&self.content)
+    }
+
+    /// Returns the peers whose first contact the replica still waits for.
+    pub fn awaited(&self) -> Vec<usize> {
+        self.content().awaited(self.id)
+    }
+
+    /// Admits the replica if enough peers have recorded its store. Returns whether it is admitted.
+    pub fn admit(&self) -> bool {
+        let mut content = self.content();
+        content.is_admitted = content.awaited(self.id).is_empty();
+        content.is_admitted
+    }
+
+    /// Takes the addresses of a committed roster, if it is newer than the last. Returns whether it is.
+    pub fn learn(&self, roster: &Roster) -> bool {
+        let mut content = self.content();
+        let known = content.roster;
+        for (&id, (_, role)) in roster.changes.iter().filter(|(_, (version, _))| *version > known) {
+            let count = content.addresses.len().max(id + 1);
+            content.addresses.resize(count, String::new());
+            if let Some(address) = role.address() {
+                content.addresses[id] = address.to_string();
+            }
+        }
+        content.roster = known.max(roster.version);
+        roster.version > known
+    }
+
+    /// Returns the error with which the replica stops, if a peer has refused its store.
+    pub fn refusal(&self) -> Option<Error> {
+        let (peer, path) = (usize::from(*self.refused_by.get()?), self.path.display());
+        Some(Error::LostState(format!(
+            "replica {peer} has seen it with another or a newer store, so {path} was wiped or is an old copy"
+        )))
+    }
+
+    /// Makes the content durable, if it has changed.
+    pub fn save(&self) -> io::Result<()> {
+        let mut saved = lock(&self.saved);
+        let content = self.content().clone();
+        self.write(&mut saved, content)
+    }
+
+    /// Replaces the file atomically.
+    fn write(&self, saved: &mut Option<Content>, content: Content) -> io::Result<()> {
+        if saved.as_ref() == Some(&content) {
+            return Ok(());
+        }
+        let (file, new) = (self.path.join(FILE), self.path.join("replica.json.new"));
+        let write = || {
+            let mut written = File::create(&new)?;
+            written.write_all(&serde_json::to_vec_pretty(&content)?)?;
+            written.sync_all()?;
+            fs::rename(&new, &file)?;
+            crate::runtime::store::disk::sync_folder(&self.path)
+        };
+        write().map_err(|error| io::Error::new(error.kind(), format!("cannot write {}: {error}", file.display())))?;
+        *saved = Some(content);
+        Ok(())
+    }
+}
+
+impl Acquaintances for Directory {
+    fn store_of(&self, peer: Id) -> Option<StoreNumber> {
+        self.content().stores.get(&peer.into()).copied()
+    }
+
+    fn meet(&self, peer: Id, store: StoreNumber) -> bool {
+        let mut saved = lock(&self.saved);
+        let mut content = self.content().clone();
+        if *content.stores.entry(peer.into()).or_insert(store) != store {
+            return false;
+        }
+        if let Err(error) = self.write(&mut saved, content) {
+            tracing::error!("cannot record replica {}: {error}", usize::from(peer));
+            return false;
+        }
+        self.content().stores.insert(peer.into(), store);
+        true
+    }
+
+    fn last_seen(&self, peer: Id) -> Option<Moment> {
+        self.content().seen.get(&peer.into()).copied()
+    }
+
+    /// The transport calls this only after both sides have recorded each other's store.
+    fn see(&self, peer: Id, now: Moment) {
+        if self.content().seen.insert(peer.into(), now).is_none_or(|before| before.incarnation != now.incarnation) {
+            self.news.notify_one();
+        }
+    }
+
+    fn refused_by(&self, peer: Id) {
+        let _ = self.refused_by.set(peer);
+        self.news.notify_one();
+    }
+}
+
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

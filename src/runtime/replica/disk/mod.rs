@@ -1,0 +1,177 @@
+//! State machines that keep their state on disk.
+//!
+//! The engine replicates only the commands. They are indicated once they are committed, and a thread of its own applies
+//! them. Until the machine reports them as durable they stay in the engine's snapshots, so compaction never loses one.
+
+mod applier;
+mod receiver;
+mod sender;
+
+use super::call::Committed;
+use super::driver::{Backend, Input};
+use super::encoding::Blob;
+use super::handle::Shared;
+use super::{Error, MachineError};
+use crate::consensus::raft::StateMachine;
+use applier::{Applier, Work};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::PathBuf;
+use std::sync::{Arc, mpsc};
+use std::thread;
+use tokio::sync::{mpsc::UnboundedSender, oneshot};
+
+/// A deterministic state machine that keeps its state on disk, for
+/// [`Replica::open_on_disk`](super::Replica::open_on_disk). `examples/archive.rs` implements it on redb.
+///
+/// The machine runs on a thread of its own, so its methods may block. It must store the index of the last command
+/// atomically with that command's changes. After a crash it may be at any index since its last [`flush`](Self::flush);
+/// the replica applies the later commands again.
+///
+/// # Errors
+///
+/// An error or a panic of any method stops this replica with [`Error::Machine`], and the command is applied again at
+/// the next start. Return errors for local failures such as I/O errors. To reject a command, return an output that says
+/// so.
+pub trait DiskStateMachine: Send + 'static {
+    /// A command, or a query.
+    type Command: Serialize + DeserializeOwned;
+    /// The output of a command or a query.
+    type Output: Send + 'static;
+    /// A part of a snapshot, such as one row. Only a few parts are in memory at a time.
+    type Part: Serialize + DeserializeOwned + 'static;
+
+    /// Returns the index of the last command that was applied, or 0 if there was none.
+    fn applied(&self) -> Result<u64, MachineError>;
+
+    /// Applies the command with this index, which is one more than the last. The change need not be durable yet.
+    fn apply(&mut self, index: u64, command: Self::Command) -> Result<Self::Output, MachineError>;
+
+    /// Makes all changes durable. The replica may then discard the commands.
+    fn flush(&mut self) -> Result<(), MachineError>;
+
+    /// Answers a query from the state after the last applied command.
+    fn read(&self, query: Self::Command) -> Result<Self::Output, MachineError>;
+
+    /// Returns the current state as a lazy iterator, typically over a read transaction. Commands that are applied while
+    /// it is being consumed must not show in it. It is called only when another replica needs the state.
+    fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Self::Part, MachineError>>>, MachineError>;
+
+    /// Replaces the state by these parts of another replica's snapshot, and the applied index by `index`.
+    ///
+    /// The replacement must be atomic, also across a crash. If the transfer breaks, `parts` yields an error: the method
+    /// must then keep the previous state and return an error. That does not stop the replica, which tries again.
+    fn restore(
+        &mut self,
+        index: u64,
+        parts: impl Iterator<Item = Result<Self::Part, MachineError>>,
+    ) -> Result<(), MachineError>;
+}
+
+/// Takes the place of a machine on disk in the engine.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct StandIn;
+
+impl StateMachine for StandIn {
+    type Command = ();
+    type Output = ();
+    type Part = ();
+
+    fn apply(&mut self, (): &()) {}
+
+    fn snapshot(&self) -> Vec<()> {
+        Vec::new()
+    }
+
+    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
+}
+
+/// A message of a state transfer. The receiver of the state pulls one item after the other, and repeats lost requests.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Transfer {
+    Fetch(Cursor),
+    Item(Cursor, Item),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Cursor {
+    /// Identifies the transfer; drawn at random.
+    transfer: u64,
+    /// The number of the item, from 0.
+    item: u64,
+}
+
+/// An item of a transfer, in protocol order.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Item {
+    /// A snapshot begins, of the state after the command with this index.
+    Begin(u64),
+    Chunk(Blob),
+    EndOfSnapshot,
+    /// Commands that the sender has applied since. Without them, a transfer that outlasts the log would never suffice.
+    Commands(Vec<Blob>),
+    End,
+    /// The sender does not know this transfer.
+    Unknown,
+}
+
+/// The driver's end of the thread that owns the machine.
+pub(super) struct OnDisk<O> {
+    work: mpsc::Sender<Work<O>>,
+    ended: oneshot::Receiver<Result<(), Error>>,
+}
+
+impl<O: Send + 'static> OnDisk<O> {
+    pub fn start<M: DiskStateMachine<Output = O>>(
+        machine: M,
+        applied: u64,
+        directory: PathBuf,
+        shared: Arc<Shared>,
+        driver: UnboundedSender<Input<O>>,
+    ) -> Self {
+        let ((work, inbox), (end, ended)) = (mpsc::channel(), oneshot::channel());
+        let (thread, report) = (thread::Builder::new().name(format!("synod-machine-{}", shared.id)), driver.clone());
+        shared.subscribers.skip_to(applied);
+        let spawned = thread.spawn(move || {
+            let run = || Applier::new(machine, applied, directory, shared, inbox, driver.clone()).run();
+            let result = catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|panic| {
+                let text = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref().copied());
+                Err(failed(format!("it panicked: {}", text.unwrap_or("no message")).into()))
+            });
+            if let Err(error) = &result {
+                let _ = driver.send(Input::Stop(error.clone()));
+            }
+            let _ = end.send(result);
+        });
+        if let Err(error) = spawned {
+            let _ = report.send(Input::Stop(failed(format!("cannot start its thread: {error}").into())));
+        }
+        OnDisk { work, ended }
+    }
+}
+
+fn failed(error: MachineError) -> Error {
+    Error::Machine(error.into())
+}
+
+/// A send fails only after the thread has reported why it ended.
+impl<O: Send + 'static> Backend<(), O> for OnDisk<O> {
+    fn committed(&mut self, committed: Committed<(), O>) {
+        let _ = self.work.send(Work::Committed(committed));
+    }
+
+    fn behind(&mut self, peer: Id, index: u64) {
+        let _ = self.work.send(Work::Behind(peer, index));
+    }
+
+    fn received(&mut self, peer: Id, message: Transfer) {
+        let _ = self.work.send(Work::Received(peer, message));
+    }
+
+    async fn close(self) -> Result<(), Error> {
+        drop(self.work);
+        self.ended.await.unwrap_or(Ok(()))
+    }
+}

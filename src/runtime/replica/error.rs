@@ -1,0 +1,101 @@
+//! The errors of a replica, and what each means for a command.
+
+use crate::runtime::node::{self, Cause};
+use std::fmt::{self, Display, Formatter};
+
+/// An error of a [`DiskStateMachine`](super::DiskStateMachine).
+pub type MachineError = Box<dyn std::error::Error + Send + Sync>;
+
+/// The reason why a replica could not be opened, has stopped, or did not complete a call.
+///
+/// [`outcome`](Self::outcome) says whether the command of a failed call was applied.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Error {
+    /// The encoded command is larger than [`COMMAND_LIMIT`](super::COMMAND_LIMIT).
+    TooLarge {
+        /// The size of the encoded command, in bytes.
+        bytes: usize,
+    },
+    /// The request or the options are invalid, for this reason.
+    Invalid(String),
+    /// The call timed out, for this reason. It may succeed later, or on another replica.
+    Unavailable(String),
+    /// The command was handed to the consensus algorithm, and then the call failed with this error. The command may
+    /// have been applied, or may be applied later, at most once.
+    Unknown(Box<Error>),
+    /// The command was applied. Its output is not known here, because this replica caught up from a snapshot.
+    OutputLost,
+    /// This replica has lost data that it had acknowledged: its directory is empty, incomplete or an old copy.
+    LostState(String),
+    /// The state machine on disk failed, and the replica has stopped.
+    Machine(Cause),
+    /// The node below the replica could not start, or has stopped.
+    Node(node::Error),
+}
+
+/// What became of the command of a failed call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The command was not applied, and never will be. It is safe to propose it again.
+    NotApplied,
+    /// The command was applied, exactly once.
+    Applied,
+    /// The command is applied at most once, perhaps later. Proposing it again may apply it twice.
+    Unknown,
+}
+
+impl Error {
+    /// Returns what became of the command or the membership change.
+    pub fn outcome(&self) -> Outcome {
+        match self {
+            Error::Unknown(_) => Outcome::Unknown,
+            Error::OutputLost => Outcome::Applied,
+            _ => Outcome::NotApplied,
+        }
+    }
+
+    pub(super) fn store(error: impl Into<MachineError>) -> Self {
+        Error::Node(node::Error::Store(error.into().into()))
+    }
+}
+
+impl Display for Error {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Error::TooLarge { bytes } => {
+                write!(f, "the command has {bytes} bytes, and the limit is {}; split it", super::COMMAND_LIMIT)
+            }
+            Error::Invalid(reason) => f.write_str(reason),
+            Error::Unavailable(reason) => write!(f, "timed out: {reason}"),
+            Error::Unknown(cause) => write!(f, "the outcome is unknown: {cause}"),
+            Error::OutputLost => {
+                f.write_str("the command was applied, but its output is unknown: the replica caught up from a snapshot")
+            }
+            Error::LostState(evidence) => write!(
+                f,
+                "this replica has lost data: {evidence}; start it on its current directory if that still exists, \
+                 or else remove it from the cluster and add a replica with a new id"
+            ),
+            Error::Machine(error) => write!(f, "the state machine failed: {error}"),
+            Error::Node(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for Error {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        match self {
+            Error::Unknown(cause) => Some(&**cause),
+            Error::Machine(cause) => Some(&**cause),
+            Error::Node(error) => Some(error),
+            _ => None,
+        }
+    }
+}
+
+impl From<node::Error> for Error {
+    fn from(error: node::Error) -> Self {
+        Error::Node(error)
+    }
+}

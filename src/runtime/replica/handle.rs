@@ -1,0 +1,315 @@
+//! The handle by which an application uses a replica.
+
+use super::applied::{Applied, Subscribers};
+use super::call::{Call, Claim};
+use super::directory::{Directory, lock};
+use super::driver::Input;
+use super::encoding::Blob;
+use super::engine::View;
+use super::machine::Command;
+use super::members::{Member, Role};
+use super::options::{FIXED_MEMBERS, Limits};
+use super::{COMMAND_LIMIT, Engine, Error};
+use crate::runtime::node::{self, config::no_address};
+use serde::{Serialize, de::DeserializeOwned};
+use std::fmt;
+use std::marker::PhantomData;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::sync::{Semaphore, mpsc, oneshot, watch};
+use tokio::time::{Instant, sleep, timeout};
+
+/// A running replica of a state machine with commands `C` and outputs `O`. See [the module](super) for an example.
+///
+/// Clones are cheap, and share the replica. When the last is dropped, the replica shuts down in the background; use
+/// [`shutdown`](Self::shutdown) to wait for that.
+pub struct Replica<C, O> {
+    pub(super) inputs: Arc<Inputs<O>>,
+    pub(super) shared: Arc<Shared>,
+    pub(super) command: PhantomData<fn(C) -> C>,
+}
+
+/// The channel to the driver, which stops when this is dropped.
+pub(super) struct Inputs<O>(pub mpsc::UnboundedSender<Input<O>>);
+
+impl<O> Inputs<O> {
+    fn stop(&self) {
+        let _ = self.0.send(Input::Stop(node::Error::ShutDown.into()));
+    }
+}
+
+impl<O> Drop for Inputs<O> {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+/// What the handles, the driver and the backend share.
+pub(super) struct Shared {
+    pub id: usize,
+    pub engine: Engine,
+    pub timeout: Duration,
+    pub limits: Limits,
+    pub directory: Arc<Directory>,
+    pub subscribers: Subscribers,
+    /// A permit for each byte that may be in flight.
+    pub room: Arc<Semaphore>,
+    pub view: watch::Receiver<View>,
+    /// The reason why the replica has stopped, once it has.
+    pub end: watch::Receiver<Option<Error>>,
+    /// The last time at which a proposal or a read was answered.
+    pub progress: Mutex<Instant>,
+    /// The last noted obstacle, with the time of the note.
+    pub obstacle: Mutex<Option<(Instant, String)>>,
+}
+
+impl Shared {
+    /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
+    pub fn note(&self, obstacle: String) {
+        let mut noted = lock(&self.obstacle);
+        if noted.as_ref().is_none_or(|(_, before)| *before != obstacle) {
+            tracing::warn!(replica = self.id, "{obstacle}");
+        }
+        *noted = Some((Instant::now(), obstacle));
+    }
+
+    /// Returns the error of a call that has timed out.
+    fn unavailable(&self) -> Error {
+        let (awaited, view) = (self.directory.awaited(), self.view.borrow().clone());
+        let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
+        Error::Unavailable(if view.roster.is_removed(self.id) {
+            "this replica was removed from the cluster; use another".to_string()
+        } else if !awaited.is_empty() {
+            format!("this replica is new, and waits for its first contact with the replicas {awaited:?}; start them")
+        } else if let Some((_, obstacle)) = obstacle {
+            obstacle
+        } else if let Some(leader) = view.leader {
+            format!("no answer from replica {}, the leader; check that a majority is reachable", usize::from(leader))
+        } else {
+            "no leader is known; check that a majority of the replicas is running and reachable".to_string()
+        })
+    }
+
+    /// Waits until no call was answered for the length of the timeout.
+    async fn stalled(&self) {
+        let mut rest = self.timeout;
+        while !rest.is_zero() {
+            sleep(rest).await;
+            rest = self.timeout.saturating_sub(lock(&self.progress).elapsed());
+        }
+    }
+
+    async fn stopped(&self) -> Error {
+        let mut end = self.end.clone();
+        let reason = end.wait_for(Option::is_some).await.ok().and_then(|reason| reason.clone());
+        reason.unwrap_or(Error::Node(node::Error::RuntimeEnded))
+    }
+}
+
+impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
+    /// Replicates a command, and returns its output once this replica has applied it.
+    ///
+    /// Any replica takes proposals. On success the command is durable on a majority, and is applied exactly once on
+    /// every replica, whichever leaders fail and whichever other replicas restart meanwhile.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::outcome`] says whether the command was applied.
+    ///
+    /// - [`Error::TooLarge`], [`Error::Invalid`]: the command is too large, or cannot be encoded. It is not applied.
+    /// - [`Error::Unavailable`], or the reason why the replica has stopped: the command is not applied.
+    /// - [`Error::Unknown`]: one of those happened after the command was submitted. It is applied at most once.
+    /// - [`Error::OutputLost`]: the command is applied.
+    ///
+    /// # Timeouts
+    ///
+    /// The call fails when the replica has answered no call for the length of the [timeout](super::Options::timeout).
+    /// So a call that waits in a queue that moves does not time out. For a deadline, use `tokio::time::timeout`.
+    ///
+    /// # Backpressure
+    ///
+    /// At most 4,096 calls and [8 MiB](super::Options::log_bytes) of commands are in flight. Further calls wait, and
+    /// are served in order.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is not cancel safe. If the future is dropped after it was polled, the outcome is unknown: a command
+    /// that was submitted is applied at most once, and any other is discarded. The replica is not affected.
+    pub async fn propose(&self, command: C) -> Result<O, Error> {
+        let command = encode(command)?;
+        self.call(command, false).await?.ok_or(Error::OutputLost)
+    }
+
+    /// Answers a query with the state machine's `read`, without writing to the log.
+    ///
+    /// The read is linearizable on any replica: it sees every command that was acknowledged, anywhere, before the call.
+    /// Timeouts and backpressure are those of [`propose`](Self::propose).
+    ///
+    /// # Errors
+    ///
+    /// [`Error::TooLarge`], [`Error::Invalid`], [`Error::Unavailable`], or the reason why the replica has stopped.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe, because a read has no effect.
+    pub async fn read(&self, query: C) -> Result<O, Error> {
+        let query = encode(query)?;
+        self.call(query, true).await?.ok_or(Error::OutputLost)
+    }
+
+    /// Returns a stream of the commands that this replica applies from now on, whichever replica proposed them.
+    ///
+    /// A stream never holds up the replica. When 16 MiB wait in it, or the replica catches up from a snapshot, it skips
+    /// commands and yields [`Lagged`](super::Lagged), like a broadcast channel of tokio. After a restart a replica
+    /// applies recent commands again, with the same indices.
+    pub fn applied(&self) -> Applied<C> {
+        self.shared.subscribers.subscribe()
+    }
+}
+
+fn encode<C: Serialize + DeserializeOwned>(command: C) -> Result<Command, Error> {
+    let blob = Blob::encode(&command).map_err(|why| Error::Invalid(format!("cannot encode the command: {why}")))?;
+    match blob.bytes().len() {
+        bytes if bytes > COMMAND_LIMIT => Err(Error::TooLarge { bytes }),
+        _ => Ok(Command::Application(blob)),
+    }
+}
+
+impl<C, O> Replica<C, O> {
+    /// Returns the id of the leader as this replica knows it, which may be out of date.
+    pub fn leader(&self) -> Option<usize> {
+        self.shared.end.borrow().is_none().then(|| self.shared.view.borrow().leader.map(usize::from))?
+    }
+
+    /// Returns the members of the last committed configuration that this replica knows.
+    pub fn members(&self) -> Vec<Member> {
+        let View { configuration, roster, .. } = self.shared.view.borrow().clone();
+        let content = self.shared.directory.content();
+        let member = |id: usize| Member {
+            id,
+            address: content.address_of(id, &roster).unwrap_or_default().to_string(),
+            is_voter: configuration.voters().contains(id.into()),
+        };
+        configuration.members().iter().map(usize::from).map(member).collect()
+    }
+
+    /// Adds a voter at `address`, promotes a learner, or changes the address of a voter. Raft only.
+    ///
+    /// A new replica must have the lowest id that was never used, and is opened with
+    /// [`Options::join`](super::Options::join). It is a learner until it has caught up; the call returns when it votes.
+    /// Members and their addresses are replicated, and survive restarts.
+    ///
+    /// # Errors
+    ///
+    /// [`Error::Invalid`] if the change is impossible, and those of [`propose`](Self::propose). [`Error::Unknown`] if
+    /// the change is not complete within the [timeout](super::Options::timeout), as when a large snapshot is being
+    /// sent. It then goes on in the background. Membership changes are idempotent, so it is safe to call again.
+    ///
+    /// # Cancel safety
+    ///
+    /// If the future is dropped, the change may still be made.
+    pub async fn add_voter(&self, id: usize, address: impl Into<String>) -> Result<(), Error> {
+        self.change(id, Role::Voter(address.into())).await
+    }
+
+    /// Adds a learner, which receives the log and serves calls but does not vote, or demotes a voter. Raft only.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`add_voter`](Self::add_voter).
+    pub async fn add_learner(&self, id: usize, address: impl Into<String>) -> Result<(), Error> {
+        self.change(id, Role::Learner(address.into())).await
+    }
+
+    /// Removes another replica, which may be the leader. Its id can never be used again. Raft only.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
+    pub async fn remove(&self, id: usize) -> Result<(), Error> {
+        self.change(id, Role::Removed).await
+    }
+
+    /// Stops the replica, and returns once its directory and its port are free. Pending calls fail.
+    ///
+    /// # Errors
+    ///
+    /// The reason why the replica had stopped before, or could not stop cleanly.
+    pub async fn shutdown(&self) -> Result<(), Error> {
+        self.inputs.stop();
+        match self.stopped().await {
+            Error::Node(node::Error::ShutDown) => Ok(()),
+            error => Err(error),
+        }
+    }
+
+    /// Waits until the replica has stopped, and returns the reason.
+    pub async fn stopped(&self) -> Error {
+        self.shared.stopped().await
+    }
+
+    async fn change(&self, id: usize, role: Role) -> Result<(), Error> {
+        if let Some(reason) = self.objection(id, &role) {
+            return Err(Error::Invalid(reason));
+        }
+        match self.call(Command::Member(id, role.clone()), false).await {
+            Ok(_) | Err(Error::OutputLost) => {}
+            Err(error) => return Err(error),
+        }
+        let mut view = self.shared.view.clone();
+        let is_done = |view: &View| !view.configuration.is_joint() && role.is_in(view.configuration, id.into());
+        let cause = match timeout(self.shared.timeout, async { view.wait_for(is_done).await.is_ok() }).await {
+            Ok(true) => return Ok(()),
+            Ok(false) => self.stopped().await,
+            Err(_) => Error::Unavailable(format!(
+                "the change of replica {id} is recorded but not complete; it goes on once a majority and any new \
+                 voter are running and have caught up"
+            )),
+        };
+        Err(Error::Unknown(cause.into()))
+    }
+
+    fn objection(&self, id: usize, role: &Role) -> Option<String> {
+        if self.shared.engine == Engine::MultiPaxos {
+            return Some(FIXED_MEMBERS.to_string());
+        }
+        let Some(address) = role.address() else {
+            return (id == self.shared.id).then(|| format!("replica {id} cannot remove itself; call another replica"));
+        };
+        let other = self.members().into_iter().find(|member| member.id != id && member.address == address);
+        let taken = other.map(|other| format!("replica {} has the address {address}; remove it first", other.id));
+        // The longest name of a host, and a port.
+        let long = (address.len() > 260).then(|| "the address is longer than 260 bytes".to_string());
+        long.or_else(|| no_address(address)).or(taken)
+    }
+
+    async fn call(&self, command: Command, is_read: bool) -> Result<Option<O>, Error> {
+        let (shared, claim) = (&self.shared, Claim::default());
+        let answer = async {
+            let share = shared.limits.share(command.weight());
+            let _room = shared.room.clone().acquire_many_owned(share).await.ok()?;
+            let (reply, answer) = oneshot::channel();
+            self.inputs.0.send(Input::Call(Call { command, is_read, claim: claim.clone(), reply, _room })).ok()?;
+            answer.await.ok()
+        };
+        let cause = tokio::select! {
+            biased;
+            Some(answer) = answer => return answer,
+            reason = shared.stopped() => reason,
+            () = shared.stalled() => shared.unavailable(),
+        };
+        Err(if claim.take() || is_read { cause } else { Error::Unknown(cause.into()) })
+    }
+}
+
+impl<C, O> Clone for Replica<C, O> {
+    fn clone(&self) -> Self {
+        Replica { inputs: self.inputs.clone(), shared: self.shared.clone(), command: PhantomData }
+    }
+}
+
+impl<C, O> fmt::Debug for Replica<C, O> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Replica").field("id", &self.shared.id).field("leader", &self.leader()).finish_non_exhaustive()
+    }
+}

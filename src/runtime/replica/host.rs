@@ -1,0 +1,205 @@
+//! The actor of a replica: the engine, and the messages between replicas that are not the engine's.
+//!
+//! The host interferes with the engine in two ways: it drops messages, and it postpones the election timer. The models
+//! of both engines allow either at any time, so what is checked of their safety holds here. A message is dropped when
+//!
+//! - the replica is new, and its peers have not recorded its store yet;
+//! - it comes from a replica with another origin;
+//! - it begins a snapshot that the machine on disk has not reached. The application is told, and fetches the state. So
+//!   a replica never acknowledges a snapshot without having its data;
+//! - it carries commands, and too many wait for the machine on disk.
+
+use super::disk::Transfer;
+use super::encoding::Blob;
+use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
+use super::machine::{Application, Command, Output};
+use super::members::Roster;
+use crate::consensus::raft;
+use crate::event::{Emit, Event};
+use serde::{Deserialize, Serialize};
+use stateright::actor::{self, Actor, Id, Out};
+use std::borrow::Cow;
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+pub(super) struct Host<E, M> {
+    pub engine: E,
+    /// A checksum of the engine's name, the number of founders and the initial state.
+    pub origin: u32,
+    pub initial: Readiness,
+    /// The bytes of commands that may wait for the machine on disk.
+    pub backlog_limit: u64,
+    pub application: PhantomData<M>,
+}
+
+/// How far the parts of the replica outside the actor are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Readiness {
+    /// Whether the replica may take part in consensus.
+    pub is_admitted: bool,
+    /// The index up to which the machine on disk is durable; `u64::MAX` for a machine in memory.
+    pub stored: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct State<S> {
+    /// `None` only while the engine takes a step, which it does in place.
+    pub engine: Option<S>,
+    readiness: Readiness,
+    /// The index of the last command that was indicated.
+    indicated: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Request {
+    Engine(Vec<raft::Request<Command>>),
+    Ready(Readiness),
+    Send(Id, Note),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Indication<O> {
+    /// The results of a step: the newly committed commands, from index `first` on, and the engine's answers.
+    Step {
+        first: u64,
+        commands: Vec<Blob>,
+        answers: Vec<raft::Indication<Output<O>>>,
+    },
+    /// The machine on disk must reach this index, which that of the peer has.
+    Behind(Id, u64),
+    Received(Id, Note),
+    /// The peer has another origin.
+    Foreign(Id),
+}
+
+/// A message between replicas that is not the engine's. It may be lost.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Note {
+    /// A committed roster. A replica that has missed the addition of the current leader learns its address so.
+    Roster(Arc<Roster>),
+    Transfer(Transfer),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Wire<W> {
+    origin: u32,
+    pub body: Body<W>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Body<W> {
+    Engine(W),
+    Note(Note),
+}
+
+impl<E: Consensus<M>, M: Application> Actor for Host<E, M> {
+    type Msg = Event<Request, Indication<M::Output>, Wire<E::Wire>>;
+    type State = State<E::State>;
+    type Storage = E::Storage;
+    type Timer = E::Timer;
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<E::Storage>, out: &mut Out<Self>) -> Self::State {
+        let mut effects = Out::new();
+        let engine = Some(self.engine.on_start(id, storage, &mut effects));
+        let mut state = State { engine, readiness: self.initial, indicated: 0 };
+        self.pass_on(id, &mut state, effects, out);
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(Request::Engine(requests)) => self.step(id, state, out, |engine, effects| {
+                for request in requests {
+                    self.engine.on_msg(id, engine, id, Event::Request(request), effects);
+                }
+            }),
+            Event::Request(Request::Ready(readiness)) => {
+                state.readiness = readiness;
+                self.pass_on(id, state, Out::new(), out);
+            }
+            Event::Request(Request::Send(to, note)) => out.wire(to, self.wire(Body::Note(note))),
+            Event::Wire(Wire { origin, .. }) if origin != self.origin => out.indicate(id, Indication::Foreign(from)),
+            Event::Wire(Wire { body: Body::Note(note), .. }) => out.indicate(id, Indication::Received(from, note)),
+            Event::Wire(Wire { body: Body::Engine(message), .. }) => {
+                if from == id || self.admits(id, state, from, &message, out) {
+                    self.step(id, state, out, |engine, effects| {
+                        self.engine.on_msg(id, engine, from, Event::Wire(message), effects)
+                    });
+                }
+            }
+            Event::Indication(_) => {}
+        }
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &E::Timer, out: &mut Out<Self>) {
+        if *timer == E::ELECTION && !state.readiness.is_admitted {
+            return out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
+        }
+        self.step(id, state.to_mut(), out, |engine, effects| self.engine.on_timeout(id, engine, timer, effects));
+    }
+
+    fn name(&self) -> String {
+        format!("Replica on {}", self.engine.name())
+    }
+}
+
+impl<E: Consensus<M>, M: Application> Host<E, M> {
+    fn wire(&self, body: Body<E::Wire>) -> Wire<E::Wire> {
+        Wire { origin: self.origin, body }
+    }
+
+    /// Returns whether the engine gets this message.
+    fn admits(&self, id: Id, state: &mut State<E::State>, from: Id, message: &E::Wire, out: &mut Out<Self>) -> bool {
+        let Readiness { is_admitted: true, stored } = state.readiness else { return false };
+        let engine = state.engine.as_mut().expect("no step is in progress");
+        match E::load(message) {
+            Load::Snapshot(index) if index > stored => out.indicate(id, Indication::Behind(from, index)),
+            Load::Commands if E::machine(engine).backlog_bytes > self.backlog_limit => {}
+            _ => return true,
+        }
+        // The message was also a heartbeat.
+        if E::leader(engine) != Some(id) {
+            out.set_timer(E::ELECTION, ELECTION_TIMEOUT);
+        }
+        false
+    }
+
+    fn step(
+        &self,
+        id: Id,
+        state: &mut State<E::State>,
+        out: &mut Out<Self>,
+        handler: impl FnOnce(&mut Cow<E::State>, &mut Out<E>),
+    ) {
+        let (mut engine, mut effects) = (Cow::Owned(state.engine.take().expect("no step is in progress")), Out::new());
+        handler(&mut engine, &mut effects);
+        state.engine = Some(engine.into_owned());
+        self.pass_on(id, state, effects, out);
+    }
+
+    /// Passes on the effects of the engine's step, and indicates what it has committed.
+    fn pass_on(&self, id: Id, state: &mut State<E::State>, effects: Out<E>, out: &mut Out<Self>) {
+        let mut answers = Vec::new();
+        for effect in effects {
+            match effect {
+                actor::Command::Send(to, Event::Wire(message)) => out.wire(to, self.wire(Body::Engine(message))),
+                actor::Command::Send(_, Event::Indication(answer)) => answers.push(answer),
+                actor::Command::Send(_, Event::Request(_)) => unreachable!("an engine makes no requests"),
+                actor::Command::SetTimer(timer, range) => out.set_timer(timer, range),
+                actor::Command::CancelTimer(timer) => out.cancel_timer(timer),
+                actor::Command::ChooseRandom(key, values) => out.choose_random(key, values),
+                actor::Command::Save(storage) => out.save(storage),
+            }
+        }
+        let machine = E::machine(state.engine.as_mut().expect("no step is in progress"));
+        if machine.index > state.indicated || !answers.is_empty() {
+            let commands = machine.commands_after(state.indicated);
+            let first = machine.index + 1 - commands.len() as u64;
+            out.indicate(id, Indication::Step { first, commands, answers });
+            state.indicated = machine.index;
+        }
+        machine.release(state.readiness.stored);
+    }
+}

@@ -1,0 +1,144 @@
+//! The members that the cluster is to have. They are replicated data, so any replica can ask for a change, and
+//! whichever replica leads brings Raft's configuration in line with them.
+
+use crate::consensus::raft::Configuration;
+use crate::quorum::ProcessSet;
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+
+/// A member of a cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Member {
+    /// The id of the replica.
+    pub id: usize,
+    /// The address of the replica, `host:port`.
+    pub address: String,
+    /// Whether the replica votes. A learner only receives the log.
+    pub is_voter: bool,
+}
+
+/// What a replica is to be, and its address.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Role {
+    Voter(String),
+    Learner(String),
+    Removed,
+}
+
+impl Role {
+    pub fn address(&self) -> Option<&str> {
+        match self {
+            Role::Voter(address) | Role::Learner(address) => Some(address),
+            Role::Removed => None,
+        }
+    }
+
+    /// Returns whether replica `id` has this role in the configuration.
+    pub fn is_in(&self, configuration: Configuration, id: Id) -> bool {
+        match self {
+            Role::Voter(_) => configuration.voters().contains(id),
+            Role::Learner(_) => configuration.learners().contains(id),
+            Role::Removed => !configuration.members().contains(id),
+        }
+    }
+}
+
+/// The founders, which begin as voters, and the changes since.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Roster {
+    founders: usize,
+    /// The number of changes.
+    pub version: u64,
+    /// The last change of each replica, with the version that it made.
+    pub changes: BTreeMap<usize, (u64, Role)>,
+}
+
+impl Roster {
+    pub fn new(founders: usize) -> Self {
+        Roster { founders, version: 0, changes: BTreeMap::new() }
+    }
+
+    /// Gives a replica a role, or returns why that cannot be.
+    pub fn change(&mut self, id: usize, role: Role) -> Result<(), String> {
+        let next = self.changes.keys().map(|id| id + 1).fold(self.founders, usize::max);
+        let is_removal = role == Role::Removed;
+        if self.is_removed(id) && !is_removal {
+            return Err(format!("replica {id} was removed, and ids are never reused; the next id is {next}"));
+        }
+        if id > next || id == next && is_removal {
+            return Err(format!("there is no replica {id}; the next id is {next}"));
+        }
+        if id >= ProcessSet::LIMIT {
+            return Err(format!("all {} ids of the cluster are used; move the data to a new one", ProcessSet::LIMIT));
+        }
+        if !matches!(role, Role::Voter(_)) && self.voters().iter().eq([Id::from(id)]) {
+            return Err(format!("replica {id} is the last voter; add another first"));
+        }
+        self.version += 1;
+        self.changes.insert(id, (self.version, role));
+        Ok(())
+    }
+
+    pub fn is_removed(&self, id: usize) -> bool {
+        matches!(self.changes.get(&id), Some((_, Role::Removed)))
+    }
+
+    /// Returns the next configuration on the way to this roster. A future voter is a learner until it is `ready`, so
+    /// one that never starts does not hold up other changes.
+    pub fn next_configuration(&self, current: Configuration, ready: ProcessSet) -> Option<Configuration> {
+        let voters = self.voters().intersection(current.voters().union(ready));
+        let voters = if voters.is_empty() { current.voters() } else { voters };
+        let members = self.those(|role| *role != Role::Removed);
+        Configuration::with_learners(voters, members.difference(voters)).ok().filter(|next| *next != current)
+    }
+
+    fn voters(&self) -> ProcessSet {
+        self.those(|role| matches!(role, Role::Voter(_)))
+    }
+
+    /// Returns the unchanged founders, and the replicas whose role fits.
+    fn those(&self, fits: impl Fn(&Role) -> bool) -> ProcessSet {
+        let founders = (0..self.founders).filter(|id| !self.changes.contains_key(id));
+        let changed = self.changes.iter().filter(|(_, (_, role))| fits(role)).map(|(id, _)| *id);
+        founders.chain(changed).map(Id::from).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn configuration(voters: u64, learners: u64) -> Configuration {
+        Configuration::with_learners(ProcessSet::from_bits(voters), ProcessSet::from_bits(learners)).unwrap()
+    }
+
+    #[test]
+    fn a_future_voter_is_a_learner_until_it_is_ready() {
+        let mut roster = Roster::new(1);
+        roster.change(1, Role::Voter("b:1".into())).unwrap();
+        roster.change(0, Role::Removed).unwrap();
+        let (alone, learning) = (configuration(0b01, 0), configuration(0b01, 0b10));
+        assert_eq!(roster.next_configuration(alone, ProcessSet::new()), Some(learning));
+        assert_eq!(roster.next_configuration(learning, ProcessSet::new()), None);
+        assert_eq!(roster.next_configuration(learning, ProcessSet::all(2)), Some(configuration(0b10, 0)));
+    }
+
+    #[test]
+    fn an_invalid_change_has_no_effect() {
+        let mut roster = Roster::new(2);
+        roster.change(1, Role::Removed).unwrap();
+        let (before, voter) = (roster.clone(), Role::Voter("a:1".into()));
+        for (id, role, reason) in [
+            (1, voter.clone(), "never reused"),
+            (3, voter, "the next id is 2"),
+            (2, Role::Removed, "no replica 2"),
+            (0, Role::Removed, "last voter"),
+            (0, Role::Learner("a:1".into()), "last voter"),
+        ] {
+            assert!(roster.change(id, role).unwrap_err().contains(reason));
+            assert_eq!(roster, before);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! State machine replication in one call: a handle for [Raft](crate::consensus::raft) and
+//! [Multi-Paxos](crate::consensus::multi_paxos) on TCP and disks.
+//!
+//! [`Replica::open`] starts a replica of a [`StateMachine`](crate::consensus::raft::StateMachine) in memory, and
+//! [`Replica::open_on_disk`] one of a [`DiskStateMachine`]. Any replica takes [proposals](Replica::propose) and
+//! linearizable [reads](Replica::read). There is nothing to poll or drain.
+//!
+//! ```
+//! use synod::runtime::replica::{Options, Replica};
+//! # #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+//! # struct Counter(u64);
+//! # impl synod::consensus::raft::StateMachine for Counter {
+//! #     type Command = u64;
+//! #     type Output = u64;
+//! #     type Part = u64;
+//! #     fn apply(&mut self, by: &u64) -> u64 { self.0 += by; self.0 }
+//! #     fn snapshot(&self) -> Vec<u64> { vec![self.0] }
+//! #     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u64>) { self.0 = parts.sum() }
+//! # }
+//!
+//! # #[tokio::main(flavor = "current_thread")]
+//! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+//! # let (temporary, id, addresses) = (tempfile::tempdir()?, 0, ["127.0.0.1:0"]);
+//! # let directory = temporary.path();
+//! let counter = Replica::open(Counter(0), Options::new(directory, id, addresses)).await?;
+//! assert_eq!(counter.propose(5).await?, 5);
+//! assert_eq!(counter.read(0).await?, 5);
+//! counter.shutdown().await?;
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! # Guarantees
+//!
+//! A proposal that succeeds is applied exactly once, in the same order on all replicas. One that fails says
+//! [whether it was applied](Error::outcome). The outcome is unknown only if the replica that took the proposal stops,
+//! or loses the majority for longer than the timeout. To retry such a command safely, give it an id that the state
+//! machine remembers.
+//!
+//! A state machine must be deterministic, and must not panic on any command: every replica would stop at that command,
+//! at every start. Commands and snapshots are encoded as [`round_trip`](super::round_trip) describes.
+//!
+//! # Lost disks
+//!
+//! A replica that has lost its directory, or runs on an old copy, has forgotten its votes and must not take part again.
+//! Replicas record one another's stores, and such a replica fails with [`Error::LostState`]: in `open` if the directory
+//! is empty and a peer is reachable, and otherwise when it first reaches a peer that knows better.
+//!
+//! - An empty directory is noticed unless those of all other founders are lost too. For that, a new cluster starts only
+//!   once all of its founders have met. A replica that joins later must meet a majority of the others.
+//! - An old copy is noticed by any peer that has seen a later state. Peers record that about once a second. The copy
+//!   goes unnoticed while it reaches only peers that have been down since it was made, so never restore one replica
+//!   from a backup.
+//!
+//! To recover, [remove](Replica::remove) the replica and [add](Replica::add_voter) one with a new id.
+//!
+//! # What is checked
+//!
+//! The engines are the model-checked actors, unchanged. They provide the order, the deduplication of proposals, reads,
+//! compaction and joint consensus. The code of this module, which includes the transfer of a machine on disk, is tested
+//! on real nodes and is not model-checked.
+
+mod applied;
+mod call;
+mod directory;
+mod disk;
+mod driver;
+mod encoding;
+mod engine;
+mod error;
+mod handle;
+mod host;
+mod machine;
+mod members;
+mod open;
+mod options;
+
+pub use applied::{Applied, Entry, Lagged};
+pub use disk::DiskStateMachine;
+pub use error::{Error, MachineError, Outcome};
+pub use handle::Replica;
+pub use members::Member;
+pub use options::{Engine, Options};
+
+/// The largest size of an encoded command or query, in bytes: 1 MiB.
+pub const COMMAND_LIMIT: usize = 1 << 20;

@@ -1,0 +1,137 @@
+//! The settings of a replica.
+
+use super::{COMMAND_LIMIT, Error};
+use crate::consensus::raft::WINDOW;
+use crate::quorum::ProcessSet;
+use crate::runtime::Config;
+use crate::runtime::node::config::no_address;
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The consensus algorithm of a cluster. It is chosen once, and must be the same on all replicas.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Engine {
+    /// [Raft](crate::consensus::raft), with pre-vote and check-quorum.
+    #[default]
+    Raft,
+    /// [Multi-Paxos](crate::consensus::multi_paxos) on majorities. Its members are fixed.
+    MultiPaxos,
+}
+
+/// The settings of a [`Replica`](super::Replica).
+#[derive(Clone, Debug)]
+#[must_use]
+pub struct Options {
+    pub(super) directory: PathBuf,
+    pub(super) config: Config,
+    pub(super) engine: Engine,
+    pub(super) founders: usize,
+    pub(super) timeout: Duration,
+    pub(super) limits: Limits,
+}
+
+impl Options {
+    /// Creates the settings of replica `id`, which keeps its data in `directory` and listens at `addresses[id]`.
+    ///
+    /// `addresses` has the `host:port` of each replica, in the order of their ids.
+    pub fn new(
+        directory: impl Into<PathBuf>,
+        id: usize,
+        addresses: impl IntoIterator<Item = impl Into<String>>,
+    ) -> Self {
+        Self::from_config(directory, Config::new(id, addresses))
+    }
+
+    /// Creates the settings from a node's configuration, which also has the cluster's name, the certificates for TLS,
+    /// and the scale of timers. Its `data` is ignored, and it must not ask for a record.
+    pub fn from_config(directory: impl Into<PathBuf>, config: Config) -> Self {
+        Options {
+            directory: directory.into(),
+            founders: config.addresses.len(),
+            config,
+            engine: Engine::Raft,
+            timeout: Duration::from_secs(10),
+            limits: Limits { log: 16 << 20 },
+        }
+    }
+
+    /// Sets the consensus algorithm. The default is Raft.
+    pub fn engine(self, engine: Engine) -> Self {
+        Options { engine, ..self }
+    }
+
+    /// Makes a new replica join a running cluster, which was first started with `founders` replicas.
+    ///
+    /// The addresses must name all current members and this replica; removed members have an empty string. A member
+    /// must [add](super::Replica::add_voter) the replica, before or after it is opened. Once the directory exists,
+    /// this setting is ignored.
+    pub fn join(self, founders: usize) -> Self {
+        Options { founders, ..self }
+    }
+
+    /// Sets how long a call waits while the replica makes no progress. The default is 10 s.
+    pub fn timeout(self, timeout: Duration) -> Self {
+        Options { timeout, ..self }
+    }
+
+    /// Sets the bytes of commands between two snapshots. The default is 16 MiB, and the minimum 4 KiB.
+    ///
+    /// The log is also held in memory. It keeps as many bytes again for followers that lag; a follower that is further
+    /// behind needs a snapshot. Half as many bytes of proposals may be in flight, up to 8 MiB.
+    pub fn log_bytes(self, bytes: u64) -> Self {
+        Options { limits: Limits { log: bytes }, ..self }
+    }
+
+    pub(super) fn check(&self) -> Result<(), Error> {
+        let Config { id, addresses, transport, .. } = &self.config;
+        let (count, founders, frame) = (addresses.len(), self.founders, COMMAND_LIMIT * 2);
+        let reason = if addresses.get(*id).is_none_or(String::is_empty) {
+            format!("replica {id} has no address among the {count} addresses; ids count from 0")
+        } else if let Some(reason) = addresses.iter().filter(|it| !it.is_empty()).find_map(|it| no_address(it)) {
+            reason
+        } else if let Some((_, twice)) =
+            addresses.iter().enumerate().find(|(id, it)| !it.is_empty() && addresses[..*id].contains(it))
+        {
+            format!("two replicas have the address {twice}; give each its own")
+        } else if count > ProcessSet::LIMIT {
+            format!("there are {count} addresses, and a cluster has at most {} ids", ProcessSet::LIMIT)
+        } else if !(1..=count).contains(&founders) {
+            format!("the number of founders ({founders}) must be between 1 and the number of addresses ({count})")
+        } else if founders < count && self.engine == Engine::MultiPaxos {
+            FIXED_MEMBERS.to_string()
+        } else if self.limits.log < 4096 {
+            format!("log_bytes ({}) must be at least 4096", self.limits.log)
+        } else if transport.frame_limit < frame {
+            format!("transport.frame_limit ({}) must be at least {frame}", transport.frame_limit)
+        } else {
+            return Ok(());
+        };
+        Err(Error::Invalid(reason))
+    }
+}
+
+pub(super) const FIXED_MEMBERS: &str = "Multi-Paxos cannot change its members; use Raft for a cluster that must";
+
+/// The bounds on memory, all of which follow from [`Options::log_bytes`].
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Limits {
+    pub log: u64,
+}
+
+impl Limits {
+    /// Returns the bytes of commands that may be in flight, or wait for a machine on disk.
+    pub fn in_flight(self) -> u64 {
+        (self.log / 2).min(8 << 20)
+    }
+
+    /// Returns the share of [`in_flight`](Self::in_flight) that a call takes. No more calls fit than the engine admits.
+    pub fn share(self, weight: u64) -> u32 {
+        weight.clamp(self.in_flight().div_ceil(WINDOW as u64), self.in_flight()) as u32
+    }
+
+    /// Returns the bytes of commands in a message that has several.
+    pub fn batch(self) -> u64 {
+        self.in_flight() / 8
+    }
+}

@@ -1,0 +1,26 @@
+//! The replica handle, on real nodes: TCP on loopback, and temporary directories.
+
+/// Runs an `async fn(Engine)` once on each engine.
+macro_rules! on_both_engines {
+    ($($test:ident),* $(,)?) => {$(
+        mod $test {
+            use synod::runtime::replica::Engine;
+
+            #[tokio::test]
+            async fn raft() {
+                crate::cluster::bounded(super::$test(Engine::Raft)).await
+            }
+
+            #[tokio::test]
+            async fn multi_paxos() {
+                crate::cluster::bounded(super::$test(Engine::MultiPaxos)).await
+            }
+        }
+    )*};
+}
+
+mod calls;
+mod cluster;
+mod lost_disks;
+mod members;
+mod on_disk;

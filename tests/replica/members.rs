@@ -1,0 +1,96 @@
+//! Membership changes.
+
+use crate::cluster::{Cluster, bounded, free_address, push};
+use std::time::Duration;
+use synod::runtime::replica::{Engine, Error, Outcome};
+
+fn roles(cluster: &Cluster, id: usize) -> Vec<(usize, bool)> {
+    let members = cluster[id].members();
+    assert!(members.iter().all(|member| member.address == cluster.addresses[member.id]), "{members:?}");
+    members.iter().map(|member| (member.id, member.is_voter)).collect()
+}
+
+#[tokio::test]
+async fn members_and_their_addresses_survive_restarts() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft);
+        cluster.log_bytes = 16 << 10;
+        let mut cluster = cluster.started().await;
+        cluster.addresses.push(free_address());
+        cluster[0].add_learner(3, &cluster.addresses[3]).await.unwrap();
+        assert_eq!(roles(&cluster, 0), [(0, true), (1, true), (2, true), (3, false)]);
+        cluster.fill(0, 0..100, 1000).await;
+        cluster.start(3).await;
+        assert_eq!(cluster.list(3).await.len(), 100);
+        cluster[3].add_voter(3, &cluster.addresses[3]).await.unwrap();
+
+        let gone = Some(cluster.leader().await).filter(|leader| *leader < 3).unwrap_or(0);
+        cluster[3].remove(gone).await.unwrap();
+        let kept = (gone + 1) % 3;
+        cluster[kept].propose(push(100)).await.unwrap();
+
+        // The founder's options do not name the replica that it now needs for a majority.
+        cluster.stop_all().await;
+        cluster.start(kept).await;
+        cluster.start(3).await;
+        assert_eq!(cluster[kept].propose(push(101)).await.unwrap(), [102]);
+        assert_eq!(roles(&cluster, kept), Vec::from_iter((0..4).filter(|id| *id != gone).map(|id| (id, true))));
+        let error = cluster[kept].add_voter(gone, free_address()).await.unwrap_err();
+        assert!(matches!(&error, Error::Invalid(reason) if reason.contains("the next id is 4")), "{error}");
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_replica_that_was_down_finds_a_leader_that_joined_meanwhile() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        cluster.stop(2).await;
+        cluster.addresses.push(free_address());
+        cluster.start(3).await;
+        cluster[0].add_voter(3, &cluster.addresses[3]).await.unwrap();
+        for id in [2, 1, 0] {
+            cluster[3].add_learner(id, &cluster.addresses[id]).await.unwrap();
+        }
+        cluster[3].propose(push(1)).await.unwrap();
+        cluster.start(2).await;
+        assert_eq!((cluster.list(2).await, cluster[2].leader()), (vec![1], Some(3)));
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_voter_that_never_starts_holds_up_nothing() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        cluster.addresses.push(free_address());
+        cluster.stop(0).await;
+        cluster.timeout = Duration::from_millis(500);
+        cluster.start(0).await;
+        loop {
+            let error = cluster[0].add_voter(3, &cluster.addresses[3]).await.unwrap_err();
+            if error.outcome() == Outcome::Unknown && error.to_string().contains("recorded but not complete") {
+                break;
+            }
+        }
+        cluster[1].remove(2).await.unwrap();
+        assert_eq!(roles(&cluster, 1), [(0, true), (1, true), (3, false)]);
+        for refused in [
+            cluster[1].remove(1).await,
+            cluster[1].remove(7).await,
+            cluster[1].add_voter(4, "nowhere").await,
+            cluster[1].add_voter(4, &cluster.addresses[0]).await,
+        ] {
+            assert!(matches!(refused, Err(Error::Invalid(_))), "{refused:?}");
+        }
+    })
+    .await
+}
+
+#[tokio::test]
+async fn multi_paxos_keeps_its_members() {
+    let mut cluster = Cluster::new(Engine::MultiPaxos);
+    cluster.start(0).await;
+    assert!(matches!(cluster[0].remove(1).await, Err(Error::Invalid(_))));
+    assert_eq!(roles(&cluster, 0), [(0, true), (1, true), (2, true)]);
+}

@@ -1,0 +1,199 @@
+//! State machines on disk. The disk is simulated, so that it can fail, hang, and lose what was not flushed.
+
+use crate::cluster::{Cluster, Command, List, bounded, push, until};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use synod::consensus::raft::StateMachine;
+use synod::runtime::replica::{DiskStateMachine, Engine, Error, MachineError, Outcome, Replica};
+
+on_both_engines!(
+    a_follower_catches_up_while_commands_go_on,
+    unflushed_commands_survive_compaction_and_a_failure,
+    a_slow_machine_does_not_pile_up_commands,
+);
+
+#[derive(Default)]
+struct Disk {
+    durable: Mutex<List>,
+    is_broken: AtomicBool,
+    /// While this is set, `apply` and `restore` block.
+    hangs: AtomicBool,
+    restores: AtomicU64,
+}
+
+impl Disk {
+    fn work(&self) -> Result<(), MachineError> {
+        while self.hangs.load(SeqCst) && !self.is_broken.load(SeqCst) {
+            std::thread::sleep(Duration::from_millis(5));
+        }
+        if self.is_broken.load(SeqCst) { Err("the disk is broken".into()) } else { Ok(()) }
+    }
+}
+
+/// A list whose length is the applied index.
+struct Stored(List, Arc<Disk>);
+
+impl DiskStateMachine for Stored {
+    type Command = Command;
+    type Output = Vec<u64>;
+    type Part = (u64, String);
+
+    fn applied(&self) -> Result<u64, MachineError> {
+        Ok(self.0.0.len() as u64)
+    }
+
+    fn apply(&mut self, index: u64, command: Command) -> Result<Vec<u64>, MachineError> {
+        self.1.work()?;
+        assert_eq!(index, self.applied()? + 1);
+        Ok(self.0.apply(&command))
+    }
+
+    fn flush(&mut self) -> Result<(), MachineError> {
+        self.1.work()?;
+        self.1.durable.lock().unwrap().clone_from(&self.0);
+        Ok(())
+    }
+
+    fn read(&self, query: Command) -> Result<Vec<u64>, MachineError> {
+        Ok(self.0.read(&query))
+    }
+
+    fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Self::Part, MachineError>>>, MachineError> {
+        Ok(Box::new(self.0.snapshot().into_iter().map(|number| Ok((number, "x".repeat(100))))))
+    }
+
+    fn restore(
+        &mut self,
+        _: u64,
+        parts: impl Iterator<Item = Result<Self::Part, MachineError>>,
+    ) -> Result<(), MachineError> {
+        self.1.restores.fetch_add(1, SeqCst);
+        self.1.work()?;
+        self.0 = List(parts.map(|part| Ok(part?.0)).collect::<Result<_, MachineError>>()?);
+        Ok(())
+    }
+}
+
+async fn start(cluster: &mut Cluster, id: usize, disk: &Arc<Disk>) {
+    let machine = Stored(disk.durable.lock().unwrap().clone(), disk.clone());
+    let replica = Replica::open_on_disk(machine, cluster.options(id)).await.unwrap();
+    cluster.replicas.insert(id, replica);
+}
+
+async fn started(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
+    let (mut cluster, disks) = (Cluster::new(engine), <[Arc<Disk>; 3]>::default());
+    cluster.log_bytes = 16 << 10;
+    for (id, disk) in disks.iter().enumerate() {
+        start(&mut cluster, id, disk).await;
+    }
+    for id in 0..3 {
+        cluster.list(id).await;
+    }
+    (cluster, disks)
+}
+
+/// Returns a cluster whose replica 2 is behind the compacted log, and hangs at the beginning of a snapshot.
+async fn restoring(engine: Engine) -> (Cluster, [Arc<Disk>; 3]) {
+    let (mut cluster, disks) = started(engine).await;
+    cluster.stop(2).await;
+    cluster.fill(0, 0..200, 1000).await;
+    // What the transport has queued for the follower is lost too.
+    cluster.stop_all().await;
+    start(&mut cluster, 0, &disks[0]).await;
+    start(&mut cluster, 1, &disks[1]).await;
+    cluster.list(0).await;
+    start(&mut cluster, 2, &disks[2]).await;
+    disks[2].hangs.store(true, SeqCst);
+    until(|| (disks[2].restores.load(SeqCst) > 0).then_some(())).await;
+    (cluster, disks)
+}
+
+async fn a_follower_catches_up_while_commands_go_on(engine: Engine) {
+    let (cluster, disks) = restoring(engine).await;
+    // More than the log keeps. A candidate of Multi-Paxos that needs a snapshot would hold these up.
+    let proposals = cluster.propose(0, 200..300, 1000);
+    if engine == Engine::Raft {
+        until(|| (disks[0].durable.lock().unwrap().0.len() == 300).then_some(())).await;
+    }
+    disks[2].hangs.store(false, SeqCst);
+    proposals.join_all().await;
+    assert_eq!(cluster.list(2).await, Vec::from_iter(0..300));
+    assert_eq!(cluster[2].propose(push(300)).await.unwrap(), [301]);
+}
+
+#[tokio::test]
+async fn a_broken_transfer_begins_again() {
+    bounded(async {
+        let (mut cluster, disks) = restoring(Engine::Raft).await;
+        for id in [0, 1] {
+            cluster.stop(id).await;
+            start(&mut cluster, id, &disks[id]).await;
+        }
+        disks[2].hangs.store(false, SeqCst);
+        assert_eq!(cluster.list(2).await, Vec::from_iter(0..200));
+        assert!(disks[2].restores.load(SeqCst) > 1);
+    })
+    .await
+}
+
+/// All machines fail at once, so only the logs have the last commands.
+async fn unflushed_commands_survive_compaction_and_a_failure(engine: Engine) {
+    let (mut cluster, disks) = started(engine).await;
+    for round in 0..3 {
+        let end = (round + 1) * 100;
+        cluster.fill(0, end - 100..end - 1, 100).await;
+        disks.iter().for_each(|disk| disk.is_broken.store(true, SeqCst));
+        let error = cluster[0].propose(push(end - 1)).await.unwrap_err();
+        assert!(error.to_string().contains("the disk is broken"), "{error}");
+        for replica in std::mem::take(&mut cluster.replicas).into_values() {
+            assert!(matches!(replica.shutdown().await, Err(Error::Machine(_))));
+        }
+        for (id, disk) in disks.iter().enumerate() {
+            disk.is_broken.store(false, SeqCst);
+            start(&mut cluster, id, disk).await;
+        }
+        if !cluster.list(0).await.contains(&(end - 1)) {
+            cluster[0].propose(push(end - 1)).await.unwrap();
+        } else {
+            assert_eq!(error.outcome(), Outcome::Unknown);
+        }
+        for id in 0..3 {
+            assert_eq!(cluster.list(id).await, Vec::from_iter(0..end));
+        }
+    }
+}
+
+async fn a_slow_machine_does_not_pile_up_commands(engine: Engine) {
+    let (cluster, disks) = started(engine).await;
+    let leader = cluster.leader().await;
+    let slow = (leader + 1) % 3;
+    disks[slow].hangs.store(true, SeqCst);
+    let mut proposals = cluster.propose(leader, 0..300, 1000);
+    // The slow replica could win an election, and would then hold up the others.
+    until(|| {
+        while proposals.try_join_next().is_some() {}
+        (proposals.is_empty() || cluster[leader].leader() != Some(leader)).then_some(())
+    })
+    .await;
+    let was_left_behind = proposals.is_empty();
+    disks[slow].hangs.store(false, SeqCst);
+    proposals.join_all().await;
+    assert_eq!(cluster.list(slow).await, Vec::from_iter(0..300));
+    assert!(!was_left_behind || disks[slow].restores.load(SeqCst) > 0, "it kept all commands in memory");
+}
+
+#[tokio::test]
+async fn a_machine_and_its_log_belong_together() {
+    bounded(async {
+        let (mut cluster, disks) = started(Engine::Raft).await;
+        cluster.fill(0, 0..100, 1000).await;
+        cluster.stop_all().await;
+        start(&mut cluster, 0, &Arc::default()).await;
+        assert!(matches!(cluster[0].stopped().await, Error::LostState(_)));
+        std::fs::remove_dir_all(cluster.path(0)).unwrap();
+        let machine = Stored(disks[0].durable.lock().unwrap().clone(), disks[0].clone());
+        assert!(matches!(Replica::open_on_disk(machine, cluster.options(0)).await, Err(Error::LostState(_))));
+    })
+    .await
+}
