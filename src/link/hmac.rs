@@ -1,11 +1,15 @@
 //! The codes of [authenticated links](super::sealed) on nodes: HMAC with SHA-256.
 
 use super::sealed::Keys;
+use crate::signature::canonical;
 use ring::hmac::{HMAC_SHA256, Key, sign, verify};
 use serde::Serialize;
 use stateright::actor::Id;
 
 /// The keys of one process: one for each process, itself included.
+///
+/// Equal messages must serialize equally, except for the order within a `HashSet` or `HashMap`. Wrappers of these, such
+/// as stateright's `HashableHashSet` and `HashableHashMap`, are covered too.
 ///
 /// ```
 /// use synod::link::hmac::SharedKeys;
@@ -44,8 +48,8 @@ impl SharedKeys {
 }
 
 /// What is authenticated: the message and its way, so that nobody can send it back, or on to another.
-fn content<M: Serialize>(from: Id, to: Id, message: &M) -> Vec<u8> {
-    postcard::to_stdvec(&(usize::from(from), usize::from(to), message)).expect("what nodes send can be written down")
+fn content<M: Serialize>(from: Id, to: Id, message: &M) -> impl Serialize {
+    (usize::from(from), usize::from(to), message)
 }
 
 impl<M: Serialize> Keys<M> for SharedKeys {
@@ -56,10 +60,12 @@ impl<M: Serialize> Keys<M> for SharedKeys {
     /// When `to` is no process of the group.
     fn authenticate(&self, from: Id, to: Id, message: &M) -> [u8; 32] {
         let key = self.key(from, to).expect("a process of the group");
-        sign(key, &content(from, to, message)).as_ref().try_into().expect("a code of SHA-256 has 32 bytes")
+        let code = sign(key, &canonical::encode(&content(from, to, message)));
+        code.as_ref().try_into().expect("a code of SHA-256 has 32 bytes")
     }
 
     fn is_authentic(&self, from: Id, to: Id, message: &M, code: &[u8; 32]) -> bool {
-        self.key(from, to).is_some_and(|key| verify(key, &content(from, to, message), code).is_ok())
+        let Some(key) = self.key(from, to) else { return false };
+        canonical::verify(&content(from, to, message), |bytes| verify(key, bytes, code).is_ok())
     }
 }

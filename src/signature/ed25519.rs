@@ -1,12 +1,15 @@
 //! The signatures of nodes. Ed25519 draws no random numbers, so handlers stay pure and records can be replayed.
 
-use super::Signatures;
+use super::{Signatures, canonical};
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 use serde::Serialize;
 use stateright::actor::Id;
 use std::sync::Arc;
 
 /// The secret key of one process, and the public keys of all.
+///
+/// Equal messages must serialize equally, except for the order within a `HashSet` or `HashMap`. Wrappers of these, such
+/// as stateright's `HashableHashSet` and `HashableHashMap`, are covered too.
 ///
 /// ```
 /// use synod::signature::{Ed25519, Signatures};
@@ -47,10 +50,6 @@ impl Ed25519 {
     pub fn public_key(secret: &[u8; 32]) -> [u8; 32] {
         pair(secret).public_key().as_ref().try_into().expect("a public key has 32 bytes")
     }
-
-    fn content(&self, message: &impl Serialize) -> Vec<u8> {
-        postcard::to_stdvec(&(&self.context, message)).expect("what nodes send can be written down")
-    }
 }
 
 fn pair(secret: &[u8; 32]) -> Ed25519KeyPair {
@@ -61,11 +60,12 @@ impl<M: Serialize> Signatures<M> for Ed25519 {
     type Signature = Vec<u8>;
 
     fn sign(&self, message: &M) -> Vec<u8> {
-        self.own.sign(&self.content(message)).as_ref().to_vec()
+        self.own.sign(&canonical::encode(&(&self.context, message))).as_ref().to_vec()
     }
 
     fn verify(&self, signer: Id, message: &M, signature: &Vec<u8>) -> bool {
-        let key = self.public.get(usize::from(signer));
-        key.is_some_and(|key| UnparsedPublicKey::new(&ED25519, key).verify(&self.content(message), signature).is_ok())
+        let Some(key) = self.public.get(usize::from(signer)) else { return false };
+        let key = UnparsedPublicKey::new(&ED25519, key);
+        canonical::verify(&(&self.context, message), |bytes| key.verify(bytes, signature).is_ok())
     }
 }

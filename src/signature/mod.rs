@@ -8,6 +8,8 @@ use crate::event::Data;
 use stateright::actor::Id;
 
 #[cfg(feature = "tls")]
+pub(crate) mod canonical;
+#[cfg(feature = "tls")]
 mod ed25519;
 
 #[cfg(feature = "tls")]

@@ -1,0 +1,13 @@
+//! Replicated and authenticated data as nodes encode it: its size, and what earlier releases wrote.
+//!
+//! The files in `earlier/` were written by commit 8e0ae24.
+
+mod authenticated;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// Returns a value as another node receives it.
+fn transmitted<T: Serialize + DeserializeOwned>(value: &T) -> T {
+    postcard::from_bytes(&postcard::to_stdvec(value).unwrap()).unwrap()
+}
