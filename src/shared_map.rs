@@ -2,6 +2,7 @@
 
 use crate::patch::{MapChange, Patch};
 use imbl::OrdMap;
+use imbl::ordmap::DiffItem;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -15,6 +16,16 @@ pub struct SharedMap<K: Ord, V>(OrdMap<K, V>);
 impl<K: Ord, V> Default for SharedMap<K, V> {
     fn default() -> Self {
         SharedMap(OrdMap::new())
+    }
+}
+
+impl<K: Ord, V: PartialEq> SharedMap<K, V> {
+    /// Returns the entries whose keys `before` lacks, without visiting what the two maps share.
+    pub fn added_since<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = (&'a K, &'a V)> {
+        before.0.diff(&self.0).filter_map(|difference| match difference {
+            DiffItem::Add(key, value) => Some((key, value)),
+            _ => None,
+        })
     }
 }
 

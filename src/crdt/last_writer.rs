@@ -16,11 +16,13 @@
 //! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
 //! `docs/runs/last_writer.md` shows what it does not guarantee.
 
-use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;
+use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
 use crate::time::lamport::Timestamp;
 use crate::time::vector::VectorClock;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 /// A map from keys `K` to values `V`. A clone costs nothing.
@@ -87,11 +89,28 @@ impl<K: Data, V: Data> Mergeable for LastWriter<K, V> {
     }
 
     fn parts(&self) -> Vec<Self::Part> {
-        in_parts(self.0.iter().map(|(key, write)| (key.clone(), write.clone())))
+        in_bounded_parts(self.0.iter().map(|(key, write)| (key.clone(), write.clone())))
     }
 
     fn from_parts(parts: &[Self::Part]) -> Self {
         LastWriter(parts.iter().flatten().cloned().collect())
+    }
+}
+
+/// A save writes the keys that have changed.
+impl<K: Data + Serialize + DeserializeOwned, V: Data + Serialize + DeserializeOwned> Patch for LastWriter<K, V> {
+    type Change = MapChange<K, Write<V>>;
+
+    fn change_since(&self, before: &Self) -> Option<MapChange<K, Write<V>>> {
+        self.0.change_since(&before.0)
+    }
+
+    fn apply(&mut self, change: MapChange<K, Write<V>>) {
+        self.0.apply(change);
+    }
+
+    fn follow(&mut self, now: &Self, _: MapChange<K, Write<V>>) {
+        *self = now.clone();
     }
 }
 

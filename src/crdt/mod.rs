@@ -33,7 +33,7 @@ mod value;
 
 pub use replica::{OnBroadcast, OnLog, Replica, State};
 pub use sequence::Sequence;
-pub use value::{Crdt, Dot, Mergeable, Versioned, in_parts};
+pub use value::{Crdt, Dot, Mergeable, Versioned, in_bounded_parts, in_parts};
 
 use crate::broadcast::logged;
 use crate::time::vector::VectorClock;

@@ -15,10 +15,12 @@
 //! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
 //! `docs/runs/multi_value.md` shows what it does not guarantee.
 
-use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;
+use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
 use crate::time::vector::VectorClock;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -82,7 +84,8 @@ impl<K: Data, V: Data> Mergeable for MultiValue<K, V> {
 
     /// A copy that has had a write, and does not have its value, has replaced it.
     fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Self::Change> {
-        let keys: BTreeSet<K> = self.keys().chain(other.value.keys()).cloned().collect();
+        let differs = |key: &&K| self.0.get(*key) != other.value.0.get(*key);
+        let keys: BTreeSet<K> = self.keys().chain(other.value.keys()).filter(differs).cloned().collect();
         let merged = |key| {
             let (mut own, theirs) = (self.siblings(key), other.value.siblings(key));
             own.retain(|sibling| theirs.contains(sibling) || !sibling.0.is_in(&other.version));
@@ -93,11 +96,28 @@ impl<K: Data, V: Data> Mergeable for MultiValue<K, V> {
     }
 
     fn parts(&self) -> Vec<Self::Part> {
-        in_parts(self.0.iter().map(|(key, siblings)| (key.clone(), siblings.clone())))
+        in_bounded_parts(self.0.iter().map(|(key, siblings)| (key.clone(), siblings.clone())))
     }
 
     fn from_parts(parts: &[Self::Part]) -> Self {
         MultiValue(parts.iter().flatten().cloned().collect())
+    }
+}
+
+/// A save writes the keys that have changed.
+impl<K: Data + Serialize + DeserializeOwned, V: Data + Serialize + DeserializeOwned> Patch for MultiValue<K, V> {
+    type Change = MapChange<K, Siblings<V>>;
+
+    fn change_since(&self, before: &Self) -> Option<MapChange<K, Siblings<V>>> {
+        self.0.change_since(&before.0)
+    }
+
+    fn apply(&mut self, change: MapChange<K, Siblings<V>>) {
+        self.0.apply(change);
+    }
+
+    fn follow(&mut self, now: &Self, _: MapChange<K, Siblings<V>>) {
+        *self = now.clone();
     }
 }
 

@@ -178,10 +178,13 @@ impl<T: Mergeable> Layer for Replica<T, OnLog> {
             }
             logged::Indication::Lacking(updates) => out.indicate(Indication::Lacking(updates)),
             // The log answers a broadcast within the step, so an error meanwhile is about that.
-            logged::Indication::Error(error) => out.indicate(match state.editing.take() {
-                Some(number) => Indication::Refused(number, Refusal::Log(error)),
-                None => Indication::Error(error),
-            }),
+            logged::Indication::Error(error) => {
+                out.indicate(match state.editing.take() {
+                    Some(number) => Indication::Refused(number, Refusal::Log(error)),
+                    None => Indication::Error(error),
+                });
+                state.serve(me, out);
+            }
         }
     }
 }

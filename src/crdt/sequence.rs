@@ -1,50 +1,151 @@
-//! A long sequence that is changed anywhere: items in chunks, which clones share. Where the chunks end makes no difference to equality.
+//! A long sequence that is changed anywhere: a B-tree that counts its items, and whose nodes clones share.
+//!
+//! The shape of the tree makes no difference to equality.
 
+use serde::ser::SerializeSeq;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The number of items in a new chunk. One that has grown to twice as many is split.
-const CHUNK: usize = 128;
+/// The number of items in a new leaf. One that has grown to twice as many is split.
+const CHUNK: usize = 64;
+/// The number of children of a new branch. One that has grown to twice as many is split.
+const FANOUT: usize = 16;
 
-/// A sequence. To find an item takes logarithmic time; a change moves part of a chunk, and a number for each later chunk.
+/// A sequence. Finding, inserting and removing an item take logarithmic time, and a clone takes constant time.
 #[derive(Clone)]
 pub struct Sequence<T> {
-    /// The items. No chunk is empty.
-    chunks: Vec<Arc<Vec<T>>>,
-    /// The index of the first item of each chunk, and the length.
-    starts: Vec<usize>,
+    len: usize,
+    node: Arc<Node<T>>,
+}
+
+/// All leaves have the same depth, and only the root may be empty. Nodes that have shrunk are not joined.
+#[derive(Clone)]
+enum Node<T> {
+    Leaf(Vec<T>),
+    Branch(Vec<Sequence<T>>),
 }
 
 impl<T> Sequence<T> {
     /// Returns the number of items.
     pub fn len(&self) -> usize {
-        self.starts[self.chunks.len()]
+        self.len
     }
 
     /// Returns whether there are none.
     pub fn is_empty(&self) -> bool {
-        self.chunks.is_empty()
+        self.len == 0
     }
 
     /// Returns the items from this index on.
-    pub fn iter_from(&self, index: usize) -> impl Iterator<Item = &T> {
-        let chunk = self.chunk_of(index);
-        self.chunks[chunk..].iter().flat_map(|chunk| chunk.iter()).skip(index - self.starts[chunk])
+    pub fn iter_from(&self, mut index: usize) -> impl Iterator<Item = &T> {
+        let next_leaf = move || {
+            let items = (index < self.len).then(|| self.rest_of_leaf(index))?;
+            index += items.len();
+            Some(items)
+        };
+        std::iter::from_fn(next_leaf).flatten()
     }
 
     /// Returns the number of items before the first one for which a test fails. It has to fail for all later ones too.
     pub fn partition_point(&self, is_before: impl Fn(&T) -> bool) -> usize {
-        let chunk = self.chunks.partition_point(|chunk| chunk.last().is_some_and(&is_before));
-        self.starts[chunk] + self.chunks.get(chunk).map_or(0, |chunk| chunk.partition_point(is_before))
+        match &*self.node {
+            Node::Leaf(items) => items.partition_point(is_before),
+            Node::Branch(children) => {
+                let (before, rest) = children.split_at(children.partition_point(|child| is_before(child.last())));
+                total(before) + rest.first().map_or(0, |child| child.partition_point(is_before))
+            }
+        }
     }
 
-    /// Returns the chunk that has an index; for the end, the last one.
-    fn chunk_of(&self, index: usize) -> usize {
-        self.starts[..self.chunks.len()].partition_point(|start| *start <= index).saturating_sub(1)
+    /// Returns the items of this sequence and those of `other`, in order, without the leaves that the two share.
+    ///
+    /// If one is a changed clone of the other, the cost is proportional to the changes.
+    pub fn unshared<'a>(&'a self, other: &'a Self) -> [Vec<&'a T>; 2] {
+        let address = |tree: &&Self| Arc::as_ptr(&tree.node);
+        let mut sides = [vec![self], vec![other]];
+        for height in (0..=self.height().max(other.height())).rev() {
+            let addresses = sides.each_ref().map(|side| BTreeSet::from_iter(side.iter().map(address)));
+            for (side, others) in sides.iter_mut().zip(addresses.iter().rev()) {
+                side.retain(|tree| !others.contains(&address(tree)));
+                let below = side.iter().flat_map(|tree| match &*tree.node {
+                    Node::Branch(children) if tree.height() == height => children,
+                    _ => std::slice::from_ref(*tree),
+                });
+                *side = below.collect();
+            }
+        }
+        sides.map(|leaves| leaves.into_iter().flat_map(|leaf| leaf.rest_of_leaf(0)).collect())
     }
+
+    fn rest_of_leaf(&self, index: usize) -> &[T] {
+        match &*self.node {
+            Node::Leaf(items) => &items[index..],
+            Node::Branch(children) => {
+                let (child, index) = locate(children, index);
+                children[child].rest_of_leaf(index)
+            }
+        }
+    }
+
+    fn last(&self) -> &T {
+        match &*self.node {
+            Node::Leaf(items) => &items[items.len() - 1],
+            Node::Branch(children) => children[children.len() - 1].last(),
+        }
+    }
+
+    fn height(&self) -> usize {
+        match &*self.node {
+            Node::Leaf(_) => 0,
+            Node::Branch(children) => 1 + children[0].height(),
+        }
+    }
+
+    fn leaf(items: Vec<T>) -> Self {
+        Sequence { len: items.len(), node: Arc::new(Node::Leaf(items)) }
+    }
+
+    fn branch(children: Vec<Self>) -> Self {
+        Sequence { len: total(&children), node: Arc::new(Node::Branch(children)) }
+    }
+
+    /// Builds a tree on subtrees of equal height.
+    fn joining(mut trees: Vec<Self>) -> Self {
+        while trees.len() > 1 {
+            trees = groups(trees, FANOUT).map(Self::branch).collect();
+        }
+        trees.pop().unwrap_or_default()
+    }
+}
+
+fn total<T>(trees: &[Sequence<T>]) -> usize {
+    trees.iter().map(Sequence::len).sum()
+}
+
+/// Returns the child that holds an index, and the index within it. The end belongs to the last child.
+fn locate<T>(children: &[Sequence<T>], mut index: usize) -> (usize, usize) {
+    let mut child = 0;
+    while child + 1 < children.len() && index >= children[child].len {
+        index -= children[child].len;
+        child += 1;
+    }
+    (child, index)
+}
+
+fn groups<T>(items: impl IntoIterator<Item = T>, size: usize) -> impl Iterator<Item = Vec<T>> {
+    let mut items = items.into_iter().peekable();
+    std::iter::from_fn(move || {
+        items.peek()?;
+        let mut group = Vec::with_capacity(size);
+        items.by_ref().take(size).for_each(|item| group.push(item));
+        group.shrink_to_fit();
+        Some(group)
+    })
 }
 
 impl<T: Clone> Sequence<T> {
@@ -54,54 +155,77 @@ impl<T: Clone> Sequence<T> {
     ///
     /// When the index is beyond the end.
     pub fn insert(&mut self, index: usize, items: impl Iterator<Item = T>) {
-        if self.chunks.is_empty() {
-            self.chunks.push(Arc::default());
-            self.starts.push(0);
+        if let Some(pieces) = self.insert_or_split(index, Vec::from_iter(items)) {
+            *self = Self::joining(pieces);
         }
-        self.change(index, |chunk, at| drop(chunk.splice(at..at, Vec::from_iter(items))));
+    }
+
+    /// Inserts items. Returns the nodes that must replace this one, if it has become too large.
+    fn insert_or_split(&mut self, index: usize, new: Vec<T>) -> Option<Vec<Self>> {
+        self.len += new.len();
+        match Arc::make_mut(&mut self.node) {
+            Node::Leaf(items) => {
+                items.splice(index..index, new);
+                (items.len() >= 2 * CHUNK).then(|| groups(items.drain(..), CHUNK).map(Self::leaf).collect())
+            }
+            Node::Branch(children) => {
+                let (child, index) = locate(children, index);
+                let pieces = children[child].insert_or_split(index, new)?;
+                children.splice(child..=child, pieces);
+                (children.len() >= 2 * FANOUT).then(|| groups(children.drain(..), FANOUT).map(Self::branch).collect())
+            }
+        }
     }
 
     /// Removes the items with these indices, as far as there are any.
     pub fn remove(&mut self, range: Range<usize>) {
-        let rest = self.len() - (range.start..range.end.min(self.len())).len();
-        while let count @ 1.. = self.len() - rest {
-            self.change(range.start, |chunk, at| drop(chunk.drain(at..chunk.len().min(at + count))));
+        let range = range.start..range.end.min(self.len);
+        if range.is_empty() {
+            return;
         }
-    }
-
-    /// Changes the chunk that has an index, given the place within it.
-    fn change(&mut self, index: usize, change: impl FnOnce(&mut Vec<T>, usize)) {
-        let place = self.chunk_of(index);
-        let (chunk, start) = (Arc::make_mut(&mut self.chunks[place]), self.starts[place]);
-        let before = chunk.len();
-        change(chunk, index - start);
-        let growth = chunk.len().wrapping_sub(before);
-        self.starts[place + 1..].iter_mut().for_each(|later| *later = later.wrapping_add(growth));
-        if chunk.is_empty() || chunk.len() >= 2 * CHUNK {
-            let Sequence { chunks, starts } = std::mem::take(chunk).into_iter().collect();
-            self.starts.splice(place..=place + 1, starts.iter().map(|within| start + within));
-            self.chunks.splice(place..=place, chunks);
+        if range.len() == self.len {
+            return *self = Self::default();
+        }
+        self.len -= range.len();
+        match Arc::make_mut(&mut self.node) {
+            Node::Leaf(items) => drop(items.drain(range)),
+            Node::Branch(children) => {
+                let mut start = 0;
+                children.retain_mut(|child| {
+                    let within = range.start.saturating_sub(start)..range.end.saturating_sub(start);
+                    start += child.len;
+                    child.remove(within);
+                    !child.is_empty()
+                });
+            }
         }
     }
 }
 
 impl<T> FromIterator<T> for Sequence<T> {
     fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
-        let (mut sequence, mut items) = (Sequence::default(), items.into_iter().peekable());
-        while items.peek().is_some() {
-            let mut chunk = Vec::with_capacity(CHUNK);
-            items.by_ref().take(CHUNK).for_each(|item| chunk.push(item));
-            chunk.shrink_to_fit();
-            sequence.starts.push(sequence.len() + chunk.len());
-            sequence.chunks.push(Arc::new(chunk));
-        }
-        sequence
+        Self::joining(groups(items, CHUNK).map(Self::leaf).collect())
     }
 }
 
 impl<T> Default for Sequence<T> {
     fn default() -> Self {
-        Sequence { chunks: Vec::new(), starts: vec![0] }
+        Self::leaf(Vec::new())
+    }
+}
+
+/// It has the encoding of a `Vec`.
+impl<T: Serialize> Serialize for Sequence<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut items = serializer.serialize_seq(Some(self.len))?;
+        self.iter_from(0).try_for_each(|item| items.serialize_element(item))?;
+        items.end()
+    }
+}
+
+impl<'d, T: Deserialize<'d>> Deserialize<'d> for Sequence<T> {
+    fn deserialize<D: Deserializer<'d>>(deserializer: D) -> Result<Self, D::Error> {
+        Vec::deserialize(deserializer).map(Self::from_iter)
     }
 }
 
@@ -141,21 +265,47 @@ impl<T: fmt::Debug> fmt::Debug for Sequence<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proptest::prelude::*;
+    use crate::random::Random;
 
-    proptest! {
-        #[test]
-        fn it_behaves_as_a_vector(edits in proptest::collection::vec((any::<usize>(), 0..3 * CHUNK, 0..3 * CHUNK), 0..20)) {
-            let (mut sequence, mut plain) = (Sequence::default(), Vec::new());
-            for (edit, (index, removed, added)) in edits.into_iter().enumerate() {
-                let (index, items) = (index % (plain.len() + 1), (0..added).map(|item| (edit, item)));
-                sequence.remove(index..index + removed);
-                sequence.insert(index, items.clone());
-                plain.splice(index..plain.len().min(index + removed), items);
-                prop_assert!(sequence.len() == plain.len() && sequence.iter_from(index).eq(&plain[index..]));
-                prop_assert_eq!(sequence.partition_point(|item| plain[..index].contains(item)), index);
-            }
-            prop_assert_eq!(sequence, Sequence::from_iter(plain));
+    #[test]
+    fn it_behaves_as_a_vector() {
+        let (mut sequence, mut plain, mut random, mut next) = (Sequence::default(), Vec::new(), Random::new(1), 0);
+        let mut heights = BTreeSet::new();
+        for _ in 0..300 {
+            let [removed, added] = [12, 13].map(|bits| random.below(1 << bits) >> random.below(bits));
+            let index = random.below(plain.len() + 1);
+            sequence.remove(index..index + removed);
+            sequence.insert(index, next..next + added);
+            plain.splice(index..plain.len().min(index + removed), next..next + added);
+            next += added;
+            assert!(
+                sequence.len() == plain.len()
+                    && sequence.iter_from(index).take(200).eq(plain[index..].iter().take(200))
+            );
+            heights.insert(sequence.height());
         }
+        assert!(heights.contains(&2) && sequence.iter_from(0).eq(&plain));
+        assert_eq!(sequence, Sequence::from_iter(plain.clone()));
+        assert_eq!(serde_json::to_string(&sequence).unwrap(), serde_json::to_string(&plain).unwrap());
+        sequence.remove(0..usize::MAX);
+        assert!(sequence.is_empty() && sequence.iter_from(1).next().is_none());
+    }
+
+    #[test]
+    fn a_search_finds_every_index() {
+        let sequence = Sequence::from_iter(0..3_000);
+        assert!((0..=3_000).all(|index| sequence.partition_point(|item| *item < index) == index));
+    }
+
+    #[test]
+    fn a_change_copies_one_leaf_of_a_clone() {
+        let mut sequence = Sequence::default();
+        for item in 0..5_000 {
+            let before = sequence.clone();
+            sequence.insert(item / 2, [item].into_iter());
+            let [new, old] = sequence.unshared(&before);
+            assert!(new.contains(&&item) && new.len() == old.len() + 1 && new.len() <= 2 * CHUNK);
+        }
+        assert_eq!(sequence.height(), 2);
     }
 }

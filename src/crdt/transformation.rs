@@ -19,7 +19,7 @@
 //! `proofs/crdt.rs`; random runs; errors put into its source, each of which must be noticed. `docs/runs/transformation.md` shows what
 //! it does not guarantee.
 
-use crate::crdt::{Crdt, Dot, Refusal, Splice};
+use crate::crdt::{Crdt, Dot, Refusal, Sequence, Splice};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::VecDeque;
@@ -39,12 +39,15 @@ pub enum Operation {
 impl Operation {
     /// Makes the operation in a text; returns the change, if there is one.
     pub fn apply_to(self, text: &mut Vec<char>) -> Option<Splice> {
-        let splice = match self {
-            Operation::Insert(index, _, character) => Splice::insert(index, character),
-            Operation::Delete(index) => Splice::delete(index, 1),
-            Operation::Nothing => return None,
-        };
-        splice.apply_to(text).ok().map(|()| splice)
+        self.splice().filter(|splice| splice.apply_to(text).is_ok())
+    }
+
+    fn splice(self) -> Option<Splice> {
+        match self {
+            Operation::Insert(index, _, character) => Some(Splice::insert(index, character)),
+            Operation::Delete(index) => Some(Splice::delete(index, 1)),
+            Operation::Nothing => None,
+        }
     }
 }
 
@@ -86,7 +89,7 @@ fn cross(operations: &mut [Operation], concurrent: &mut VecDeque<Update>) {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transformed {
     me: Id,
-    text: Vec<char>,
+    text: Sequence<char>,
     delivered: u64,
     /// The own updates that are in the text, and not yet delivered.
     pending: VecDeque<Update>,
@@ -102,7 +105,13 @@ impl Transformed {
     }
 
     fn perform(&mut self, operations: &[Operation]) -> Vec<Splice> {
-        operations.iter().filter_map(|operation| operation.apply_to(&mut self.text)).collect()
+        let perform = |operation: &Operation| {
+            let splice = operation.splice()?;
+            self.text.remove(splice.within(self.text.len()).ok()?);
+            self.text.insert(splice.index, splice.insert.chars());
+            Some(splice)
+        };
+        operations.iter().filter_map(perform).collect()
     }
 }
 
@@ -141,7 +150,7 @@ impl Crdt for Transformed {
 
 impl fmt::Display for Transformed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&String::from_iter(&self.text))
+        f.write_str(&String::from_iter(self.text.iter_from(0)))
     }
 }
 

@@ -1,10 +1,14 @@
 //! What a type has to offer so that it can be replicated.
 
 use super::{Indication, Refusal};
+use crate::broadcast::logged::{BATCH, BYTES};
 use crate::event::Data;
+use crate::patch::Patch;
+use crate::size;
 use crate::time::vector::VectorClock;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
+use std::hash::Hash;
 
 /// The name of an edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
@@ -62,9 +66,30 @@ pub trait Mergeable: Crdt {
     fn from_parts(parts: &[Self::Part]) -> Self;
 }
 
-/// Returns items in parts, with as many in each as a message has updates.
+/// Returns items in parts of up to [`BYTES`], as [`size::of`] estimates them. A larger item is a part of its own.
+pub fn in_bounded_parts<T: Hash>(items: impl Iterator<Item = T>) -> Vec<Vec<T>> {
+    let (mut parts, mut bytes) = (Vec::<Vec<T>>::new(), 0);
+    for item in items {
+        let size = size::of(&item);
+        bytes += size;
+        match parts.last_mut() {
+            Some(part) if bytes <= BYTES as u64 && part.len() < PART_ITEMS => part.push(item),
+            _ => {
+                parts.push(vec![item]);
+                bytes = size;
+            }
+        }
+    }
+    parts
+}
+
+/// The largest number of items in a part. The log spaces snapshots by their number of parts, so this bounds the number of
+/// items that are copied for each update.
+const PART_ITEMS: usize = 4_096;
+
+/// Returns items in parts of [`BATCH`], whatever their size. Prefer [`in_bounded_parts`].
 pub fn in_parts<T>(mut items: impl Iterator<Item = T>) -> Vec<Vec<T>> {
-    let part = || Vec::from_iter(items.by_ref().take(crate::broadcast::logged::BATCH as usize));
+    let part = || Vec::from_iter(items.by_ref().take(BATCH as usize));
     std::iter::repeat_with(part).take_while(|part| !part.is_empty()).collect()
 }
 
@@ -128,5 +153,24 @@ impl<T: Mergeable> Versioned<T> {
         let changes = self.value.merge(&self.version, other);
         self.version.merge(&other.version);
         changes
+    }
+}
+
+/// A save writes the version, and the change of the value.
+impl<T: Patch> Patch for Versioned<T> {
+    type Change = (VectorClock, T::Change);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        Some((self.version.clone(), self.value.change_since(&before.value)?))
+    }
+
+    fn apply(&mut self, (version, change): Self::Change) {
+        self.version = version;
+        self.value.apply(change);
+    }
+
+    fn follow(&mut self, now: &Self, (version, change): Self::Change) {
+        self.version = version;
+        self.value.follow(&now.value, change);
     }
 }

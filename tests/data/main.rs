@@ -3,6 +3,7 @@
 //! The files in `earlier/` were written by commit 8e0ae24.
 
 mod authenticated;
+mod text;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

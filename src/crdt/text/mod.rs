@@ -8,8 +8,11 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 151 to 153.
 //!
-//! **Cost**: 56 bytes for each character, and none for a deleted one. A position grows by a step where an edit goes into the middle of another,
-//! and with every 25th character that is typed backwards. `docs/data.md` compares it with other libraries.
+//! **Cost**: 56 bytes for each character. A position grows by a step where an edit goes into the middle of another, and
+//! when a gap has been halved 24 times. From 32 steps on, it is written relative to an earlier edit, and a tombstone of
+//! its edit is kept; other deleted characters cost nothing. So a text is linear in its edits wherever they are made, an
+//! update does not grow with the history, and an edit takes polylogarithmic time. `docs/data.md` compares it with other
+//! libraries, and says what earlier releases can read.
 //!
 //! **Deviations.** The source's positions are a fraction and a process. Such a position is used again after a deletion, and there is none between
 //! two equal fractions. Here they are paths, whose steps name their edit.
@@ -20,15 +23,20 @@
 //! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; errors put into its source, each of which must be noticed.
 //! `docs/runs/text.md` shows what it does not guarantee.
 
+mod anchors;
+mod encoding;
 mod position;
 #[cfg(test)]
 mod tests;
 
 pub use position::{Position, Step, between};
 
-use crate::crdt::{Crdt, Dot, Mergeable, Refusal, Sequence, Splice, Versioned, in_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, Refusal, Sequence, Splice, Versioned, in_bounded_parts};
+use crate::patch::Patch;
 use crate::time::vector::VectorClock;
+use anchors::Anchors;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// The largest distance between the digits of characters that are typed one after the other.
@@ -39,12 +47,15 @@ const RUN: usize = 1024;
 type Character = (Position, char);
 
 /// A text. Clones share its characters.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 #[serde(from = "Vec<Run>", into = "Vec<Run>")]
-pub struct Text(Sequence<Character>);
+pub struct Text {
+    characters: Sequence<Character>,
+    anchors: Anchors,
+}
 
-/// Successive characters of one edit.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+/// Successive characters of one edit. In the state of a text, a run without characters is the tombstone of an edit.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Run {
     /// The position of the first.
     pub first: Position,
@@ -82,20 +93,20 @@ pub struct Update {
 impl Text {
     /// Returns the number of characters.
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.characters.len()
     }
 
     /// Returns whether there are none.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.characters.is_empty()
     }
 
     fn position(&self, index: usize) -> Option<&Position> {
-        self.0.iter_from(index).next().map(|(position, _)| position)
+        self.characters.iter_from(index).next().map(|(position, _)| position)
     }
 
     fn index_of(&self, position: &Position) -> usize {
-        self.0.partition_point(|(other, _)| other < position)
+        self.characters.partition_point(|(other, _)| self.anchors.compare(other, position).is_lt())
     }
 
     /// Deletes what is left of a run, into which others may have typed.
@@ -103,10 +114,10 @@ impl Text {
         let mut gone = run.characters().peekable();
         while let Some((position, _)) = gone.peek() {
             let index = self.index_of(position);
-            match self.0.iter_from(index).map_while(|character| gone.next_if_eq(character)).count() {
+            match self.characters.iter_from(index).map_while(|character| gone.next_if_eq(character)).count() {
                 0 => drop(gone.next()),
                 count => {
-                    self.0.remove(index..index + count);
+                    self.characters.remove(index..index + count);
                     changes.push(Splice::delete(index, count));
                 }
             }
@@ -115,8 +126,9 @@ impl Text {
 
     /// Inserts a run that is new here, so that nothing stands between its characters.
     fn insert(&mut self, run: Run) -> Splice {
+        self.anchors.extend([&run.first].into_iter());
         let index = self.index_of(&run.first);
-        self.0.insert(index, run.characters());
+        self.characters.insert(index, run.characters());
         Splice::insert(index, run.text)
     }
 
@@ -125,6 +137,15 @@ impl Text {
         deleted.iter().for_each(|run| self.delete(run, &mut changes));
         changes.extend(inserted.into_iter().map(|run| self.insert(run)));
         changes
+    }
+
+    /// Adds a tombstone for each edit that has no run among these, unless `known` has the edit.
+    fn with_tombstones(&self, mut runs: Vec<Run>, known: &Anchors) -> Vec<Run> {
+        let marked = runs.iter().filter(|run| anchors::level(&run.first) > 0);
+        let alive = BTreeSet::from_iter(marked.map(|run| anchors::edit(run.first.last)));
+        let deleted = self.anchors.beyond(known).filter(|first| !alive.contains(&first.last));
+        runs.extend(deleted.map(|first| Run { first, text: String::new() }));
+        runs
     }
 }
 
@@ -137,9 +158,9 @@ impl Crdt for Text {
         let range = splice.within(self.len())?;
         let inserted = (!splice.insert.is_empty()).then(|| {
             let left = range.start.checked_sub(1).and_then(|index| self.position(index));
-            Run { first: between(left, self.position(range.end), dot, u64::MAX, STRIDE), text: splice.insert }
+            Run { first: self.anchors.between(left, self.position(range.end), dot), text: splice.insert }
         });
-        Ok(Update { deleted: runs(self.0.iter_from(range.start).take(range.len())), inserted })
+        Ok(Update { deleted: runs(self.characters.iter_from(range.start).take(range.len())), inserted })
     }
 
     fn apply(&mut self, _dot: Dot, Update { deleted, inserted }: Update) -> Vec<Splice> {
@@ -152,23 +173,63 @@ impl Mergeable for Text {
 
     /// A copy that has had an edit, and does not have one of its characters, has deleted it.
     fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Splice> {
-        let mut theirs = other.value.0.iter_from(0).peekable();
-        let deleted = runs(self.0.iter_from(0).filter(|own| {
-            while theirs.next_if(|their| their < own).is_some() {}
+        let new_edits = Vec::from_iter(other.value.anchors.beyond(&self.anchors));
+        self.anchors.extend(new_edits.iter());
+        let mut theirs = other.value.characters.iter_from(0).peekable();
+        let deleted = runs(self.characters.iter_from(0).filter(|own| {
+            while theirs
+                .next_if(|their| self.anchors.compare(&their.0, &own.0).then(their.1.cmp(&own.1)).is_lt())
+                .is_some()
+            {}
             theirs.next_if_eq(own).is_none() && own.0.last.dot.is_in(&other.version)
         }));
         self.replace(
             &deleted,
-            runs(other.value.0.iter_from(0).filter(|(position, _)| !position.last.dot.is_in(version))),
+            runs(other.value.characters.iter_from(0).filter(|(position, _)| !position.last.dot.is_in(version))),
         )
     }
 
     fn parts(&self) -> Vec<Vec<Run>> {
-        in_parts(Vec::from(self.clone()).into_iter())
+        in_bounded_parts(Vec::from(self.clone()).into_iter())
     }
 
     fn from_parts(parts: &[Vec<Run>]) -> Self {
-        Text(parts.iter().flatten().flat_map(Run::characters).collect())
+        let mut anchors = Anchors::default();
+        anchors.extend(parts.iter().flatten().map(|run| &run.first));
+        Text { characters: parts.iter().flatten().flat_map(Run::characters).collect(), anchors }
+    }
+}
+
+/// A save writes the characters that have come and gone.
+impl Patch for Text {
+    /// The deleted runs, and the inserted ones.
+    type Change = (Vec<Run>, Vec<Run>);
+
+    fn change_since(&self, before: &Self) -> Option<(Vec<Run>, Vec<Run>)> {
+        if before.anchors.beyond(&self.anchors).next().is_some() {
+            return None;
+        }
+        let [now, then] = self.characters.unshared(&before.characters);
+        let only_in = |these: &[&Character], others: &[&Character]| {
+            let mut others = others.iter().peekable();
+            runs(these.iter().copied().filter(|own| {
+                while others.next_if(|other| self.anchors.compare(&other.0, &own.0).is_lt()).is_some() {}
+                others.next_if_eq(&own).is_none()
+            }))
+        };
+        Some((only_in(&then, &now), self.with_tombstones(only_in(&now, &then), &before.anchors)))
+    }
+
+    fn apply(&mut self, (deleted, inserted): (Vec<Run>, Vec<Run>)) {
+        self.anchors.extend(inserted.iter().map(|run| &run.first));
+        self.replace(&deleted, None);
+        for character in inserted.iter().flat_map(Run::characters) {
+            self.characters.insert(self.index_of(&character.0), [character].into_iter());
+        }
+    }
+
+    fn follow(&mut self, now: &Self, _: (Vec<Run>, Vec<Run>)) {
+        *self = now.clone();
     }
 }
 
@@ -180,7 +241,7 @@ impl From<Vec<Run>> for Text {
 
 impl From<Text> for Vec<Run> {
     fn from(text: Text) -> Self {
-        runs(text.0.iter_from(0))
+        text.with_tombstones(runs(text.characters.iter_from(0)), &Anchors::default())
     }
 }
 
@@ -191,8 +252,14 @@ impl From<&str> for Text {
     }
 }
 
+impl fmt::Debug for Text {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Text").field(&self.characters).finish()
+    }
+}
+
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0.iter_from(0).map(|(_, character)| character).collect::<String>())
+        f.write_str(&self.characters.iter_from(0).map(|(_, character)| character).collect::<String>())
     }
 }

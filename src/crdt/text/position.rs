@@ -17,6 +17,9 @@ pub struct Step {
 }
 
 /// The position of a character. No other character ever has the same.
+///
+/// A [`Text`](super::Text) abbreviates long paths. The first step of such a stem has the digit 0 and a positive offset.
+/// [`Ord`] and [`between`] apply to paths that are not abbreviated.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Position {
     /// All steps but the last, which the characters of an edit share.
@@ -26,7 +29,7 @@ pub struct Position {
 }
 
 impl Position {
-    fn steps(&self) -> impl Iterator<Item = &Step> {
+    pub(super) fn steps(&self) -> impl Iterator<Item = &Step> {
         self.stem.iter().chain([&self.last])
     }
 
@@ -56,7 +59,7 @@ impl Ord for Position {
 /// the text ends on that side.
 ///
 /// Digits are less than `base`, which is at least 2. The new one halves the gap, but leaves no more than `stride` behind it, because people
-/// type forwards.
+/// type forwards. Before the first step of a level it leaves the room in front instead, for those who type backwards.
 pub fn between(left: Option<&Position>, right: Option<&Position>, dot: Dot, base: u64, stride: u64) -> Position {
     let (mut left, mut right) = (left.into_iter().flat_map(Position::steps), right.map(Position::steps));
     let mut stem = Vec::new();
@@ -65,10 +68,12 @@ pub fn between(left: Option<&Position>, right: Option<&Position>, dot: Dot, base
         let half = high.map_or(base, |high| high.digit).saturating_sub(low.digit) / 2;
         // Without this: mutant no_room_between_equals.
         if half > 0 {
-            return Position {
-                stem: stem.into(),
-                last: Step { digit: low.digit + half.min(stride), dot, ..Step::default() },
+            let digit = match (low.digit, high) {
+                (0, Some(high)) => high.digit - half.min(stride),
+                (0, None) if stem.last() == Some(&Step::default()) => half,
+                _ => low.digit + half.min(stride),
             };
+            return Position { stem: stem.into(), last: Step { digit, dot, ..Step::default() } };
         }
         stem.push(low);
         // Once the paths have parted, whatever follows is before the right neighbour.

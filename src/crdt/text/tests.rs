@@ -1,6 +1,8 @@
 //! The source's example, and what edits cost.
 
+use super::anchors::{DEPTH, level};
 use super::*;
+use crate::random::Random;
 
 /// Slide 151, in eighths.
 #[test]
@@ -16,18 +18,79 @@ fn positions_halve_the_gaps() {
 }
 
 #[test]
-fn positions_grow_only_when_one_types_backwards() {
-    let longest_stem = |index: fn(usize) -> usize| {
-        let mut copy = Versioned::new(Text::default());
-        assert!(copy.value.is_empty());
-        for typed in 0..1_000 {
+fn typing_in_one_direction_keeps_positions_short() {
+    let longest_stem = |first: &str, index: fn(usize) -> usize| {
+        let mut copy = Versioned::new(Text::from(first));
+        assert_eq!(copy.value.is_empty(), first.is_empty());
+        for typed in 0..300 {
             let (_, changes) = copy.edit(0.into(), Splice::insert(index(typed), "ü")).unwrap();
             assert!(changes == [Splice::insert(index(typed), "ü")] && !copy.value.is_empty());
         }
-        copy.value.0.iter_from(0).map(|(position, _)| position.stem.len()).max()
+        copy.value.characters.iter_from(0).map(|(position, _)| position.stem.len()).max().unwrap()
     };
-    assert_eq!([longest_stem(|typed| typed), longest_stem(|_| 0)], [Some(0), Some(999 / 25)]);
+    assert_eq!([longest_stem("", |typed| typed), longest_stem("", |_| 0), longest_stem("()", |_| 1)], [0, 1, 2]);
     assert!(size_of::<Character>() <= 56);
+}
+
+/// Returns the path for which a position stands.
+fn path(position: &Position, edits: &[Position]) -> Vec<Step> {
+    let mut steps = Vec::from_iter(position.steps().copied().skip(usize::from(level(position) > 0)));
+    if level(position) > 1 {
+        let first = edits.iter().find(|first| first.last.dot == steps[0].dot).unwrap();
+        steps.splice(..1, path(&first.after(steps[0].offset), edits));
+    }
+    steps
+}
+
+/// Three authors nest edits, delete what the others are typing into, and seldom merge.
+#[test]
+fn abbreviated_positions_keep_the_order_of_their_paths() {
+    for seed in 0..4 {
+        let mut first = Versioned::new(Text::default());
+        (0..DEPTH - 2).for_each(|index| drop(first.edit(0.into(), Splice::insert(index, "()")).unwrap()));
+        let (mut copies, mut cursors, mut random) = (vec![first.clone(); 3], [DEPTH - 2; 3], Random::new(seed));
+        let (mut applied, mut saved, mut edits) = (first.clone(), first, Vec::new());
+        for _ in 0..400 {
+            let (id, other) = (random.below(3), copies[random.below(3)].clone());
+            let (copy, cursor) = (&mut copies[id], &mut cursors[id]);
+            let mut plain = Vec::from_iter(copy.value.to_string().chars());
+            if random.below(10) == 0 {
+                copy.merge(&other).iter().for_each(|change| change.apply_to(&mut plain).unwrap());
+            }
+            let insert = ["", "a", "bc", "def"][random.below(4)].to_string();
+            let splice = Splice { index: *cursor, delete: random.below(6) / 5 * 2, insert };
+            *cursor = *cursor + random.below(splice.insert.len() + 1) - usize::from(random.below(20) == 0);
+            let Ok((update, _)) = copy.edit(id.into(), splice.clone()) else { continue };
+            splice.apply_to(&mut plain).unwrap();
+            assert_eq!(copy.value.to_string(), String::from_iter(plain), "seed {seed}");
+            edits.extend(update.inserted.as_ref().map(|run| run.first.clone()));
+            applied.apply(id.into(), update);
+            let change = applied.change_since(&saved).unwrap();
+            Patch::apply(&mut saved, change);
+        }
+        let mut merged = copies.pop().unwrap();
+        copies.iter().for_each(|copy| drop(merged.merge(copy)));
+        assert!(merged == applied && saved == applied, "seed {seed}");
+        assert_eq!(Text::default().change_since(&merged.value), None, "a change removes no tombstone");
+        let text = &merged.value;
+        assert_eq!(serde_json::from_str::<Text>(&serde_json::to_string(text).unwrap()).unwrap(), *text);
+        assert!(text.characters.iter_from(0).map(|(position, _)| path(position, &edits)).is_sorted(), "seed {seed}");
+        assert!(edits.iter().any(|first| level(first) > 8), "seed {seed}");
+        for _ in 0..1_000 {
+            let [one, other] = [(); 2].map(|()| edits[random.below(edits.len())].after(random.below(2) as u64));
+            assert_eq!(text.anchors.compare(&one, &other), path(&one, &edits).cmp(&path(&other, &edits)));
+        }
+    }
+}
+
+#[test]
+fn a_position_with_an_unknown_anchor_is_still_inserted() {
+    let mut copy = Versioned::new(Text::default());
+    let mut nested = (0..DEPTH + 4).map(|index| copy.edit(0.into(), Splice::insert(index, "()")).unwrap().0);
+    let mut unaware = Versioned::new(Text::from("a"));
+    unaware.apply(0.into(), nested.by_ref().fold(None, |_, update| Some(update)).unwrap());
+    unaware.edit(1.into(), Splice::insert(1, "b")).unwrap();
+    assert_eq!(unaware.value.len(), 4);
 }
 
 #[test]
