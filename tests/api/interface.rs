@@ -1,0 +1,86 @@
+//! The public interface of a crate, and the changes to it that break programs.
+//!
+//! The comparison is strict: a changed signature counts as a break even where every caller would still compile.
+
+use crate::Result;
+use rustdoc_types::{Attribute, Crate, Id, Item, ItemEnum, StructKind, VariantKind};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+/// The names of the members of an item that cannot grow, because programs match, construct or implement all of them.
+type Members = BTreeSet<String>;
+
+/// The public items, by their signatures.
+pub struct Interface(BTreeMap<String, Option<Members>>);
+
+impl Interface {
+    /// Reads the JSON output of rustdoc.
+    pub fn read(json: &Path) -> Result<Self> {
+        let unreadable = |error: &dyn std::fmt::Display| {
+            format!("cannot read {}: {error}; a newer compiler may need a newer public-api", json.display())
+        };
+        let items = public_api::Builder::from_rustdoc_json(json).omit_blanket_impls(true).build();
+        let items = items.map_err(|error| unreadable(&error))?;
+        let whole: Crate = serde_json::from_slice(&fs::read(json)?).map_err(|error| unreadable(&error))?;
+        let described = items
+            .items()
+            .map(|item| (item.to_string(), whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item))));
+        Ok(Interface(described.filter(|(signature, _)| is_promise(signature)).collect()))
+    }
+
+    /// Returns the number of items.
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Returns a line for each change that breaks a program written against `before`.
+    pub fn breaks_of(&self, before: &Interface) -> Vec<String> {
+        let broken = |(signature, old): (&String, &Option<Members>)| match (old, self.0.get(signature)) {
+            (_, None) => Some(format!("removed or changed: {signature}")),
+            (Some(_), Some(None)) => Some(format!("has gained a private member: {signature}")),
+            (Some(old), Some(Some(new))) if !new.is_subset(old) => {
+                Some(format!("has gained {:?}: {signature}", Vec::from_iter(new.difference(old))))
+            }
+            _ => None,
+        };
+        before.0.iter().filter_map(broken).collect()
+    }
+}
+
+/// Returns `false` for what no program can rely on: the absence of an auto trait, and unstable auto traits.
+fn is_promise(signature: &str) -> bool {
+    let unreliable = [" !core::", " core::marker::Freeze for ", " core::marker::UnsafeUnpin for "];
+    !(signature.starts_with("impl") && unreliable.iter().any(|part| signature.contains(part)))
+}
+
+fn closed_members(whole: &Crate, item: &Item) -> Option<Members> {
+    if item.attrs.contains(&Attribute::NonExhaustive) {
+        return None;
+    }
+    let all_public = |fields: &[Option<Id>]| fields.iter().copied().collect::<Option<Vec<Id>>>();
+    let members = match &item.inner {
+        ItemEnum::Enum(it) => it.variants.clone(),
+        ItemEnum::Struct(it) => match &it.kind {
+            StructKind::Unit => Vec::new(),
+            StructKind::Tuple(fields) => all_public(fields)?,
+            StructKind::Plain { fields, has_stripped_fields } => (!has_stripped_fields).then(|| fields.clone())?,
+        },
+        ItemEnum::Variant(it) => match &it.kind {
+            VariantKind::Plain => Vec::new(),
+            VariantKind::Tuple(fields) => all_public(fields)?,
+            VariantKind::Struct { fields, .. } => fields.clone(),
+        },
+        ItemEnum::Trait(it) => it.items.iter().copied().filter(|id| is_required(&whole.index[id])).collect(),
+        _ => return None,
+    };
+    members.iter().map(|id| whole.index[id].name.clone()).collect()
+}
+
+fn is_required(item: &Item) -> bool {
+    match &item.inner {
+        ItemEnum::Function(function) => !function.has_body,
+        ItemEnum::AssocConst { value, .. } => value.is_none(),
+        _ => true,
+    }
+}
