@@ -3,6 +3,7 @@
 pub mod active;
 pub mod chain;
 pub mod primary_backup;
+pub mod restarts;
 pub mod views;
 
 /// The algorithms of the family.

@@ -1,12 +1,13 @@
 //! The systems of [`synod::replication::primary_backup`].
 
+use super::restarts::restarting;
 use super::views::{READERS, THREE, TWO, changing, group, stopping};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use crate::register::journal::Journal;
 use crate::register::spec::{ATOMIC, held, recording};
 use stateright::actor::Actor;
-use synod::link::plain::PlainLinks;
+use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
 use synod::replication::primary_backup::{MessageOf, PrimaryBackup};
 use synod::replication::view::View;
 use synod::stack::Stack;
@@ -34,6 +35,8 @@ systems! {
     regrouped: verified(93_531, changing(process, &[&[1, 0, 2]], TWO));
     /// a member that answers no reads is left out while it is up, and comes back
     returns: verified(10_111, changing(process, &[&[0], &[0, 1]], READERS));
+    /// the next primary restarts and is left out, and joins an older view from a retransmission
+    restarts: verified(191_654, restarting(over_links(), &[&[0, 1], &[1, 0]]));
     /// the primary is left out while it is up: expects that it answers with an old value
     live_primary: violated(446, "atomicity", 6, changing(process, &[&[1]], READERS));
 }
@@ -55,4 +58,9 @@ fn process(processes: usize, view: View) -> Process {
         PrimaryBackup::new(processes, view, Journal::default()).expect("the members are processes"),
         PlainLinks::new(),
     )
+}
+
+fn over_links() -> Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>> {
+    let layer = PrimaryBackup::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
+    Stack::new(layer, PerfectLinks::new().window(1).in_order())
 }

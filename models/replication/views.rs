@@ -68,10 +68,7 @@ impl Layer for User {
     }
 
     fn on_request(&self, _me: Id, (asked, _): &mut Self::State, request: Request<Value>, out: &mut Outputs<Self>) {
-        out.request(Either::Second(match *asked.insert(request) {
-            Request::Read { number } => view::Request::Read { number, query: None },
-            Request::Write { number, value } => view::Request::Apply { number, command: Some(value) },
-        }));
+        out.request(Either::Second(as_command(asked.insert(request))));
     }
 
     fn on_indication(
@@ -98,6 +95,14 @@ impl Layer for User {
         *view = View::new(view.number + 1, self.planned[view.number as usize].iter().copied());
         out.request(Either::Second(view::Request::View(view.clone())));
         self.plan(view, out);
+    }
+}
+
+/// Translates an operation of the register to a request for the journal.
+pub(super) fn as_command(request: &Request<Value>) -> view::Request<Option<Value>> {
+    match *request {
+        Request::Read { number } => view::Request::Read { number, query: None },
+        Request::Write { number, value } => view::Request::Apply { number, command: Some(value) },
     }
 }
 

@@ -5,10 +5,13 @@
 //!
 //! **Model**: that of [primary and backups](super::primary_backup), whose clients and changes of view it shares.
 //!
+//! **Faults**: crash, restart.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.2, definition 2.6.
 //!
-//! **Cost** with k members: a command takes k+1 messages in as many delays, and a read two. A view takes a write at each process, and the
-//! whole state for each member but the head.
+//! **Cost** with k members: a command takes k+1 messages in as many delays, and a read two. A tail that has
+//! restarted confirms its view for each read, with k more messages. A view takes a write at each process, and the whole
+//! state for each member but the head.
 //!
 //! **Deviations.** The source links the neighbours of a member that has stopped, and loses what was on its way through it. Here each view
 //! begins with the state of the head, which goes down the chain. So nothing has to be acknowledged.

@@ -5,7 +5,7 @@
 //! 1. No two views have the same number.
 //! 2. The first member of a view is one of all earlier views, or of all since it has [joined](Indication::Joined).
 //! 3. A member that has answered reads is left out only when it has stopped, or has joined a view in which another one does. Otherwise it
-//!    may go on answering, with old values.
+//!    may go on answering, with old values. A member that has stopped may restart at any time.
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;

@@ -2,11 +2,12 @@
 
 pub mod spec;
 
+use super::restarts::restarting;
 use super::views::{READERS, THREE, TWO, changing, stopping};
 use crate::Algorithm;
 use crate::register::journal::Journal;
 use stateright::actor::Actor;
-use synod::link::plain::PlainLinks;
+use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
 use synod::replication::chain::Chain;
 use synod::replication::primary_backup::MessageOf;
 use synod::replication::view::View;
@@ -34,6 +35,8 @@ systems! {
     regrouped: verified(18_682, changing(process, &[&[1, 0, 2]], TWO));
     /// a member that answers no reads is left out while it is up, and comes back
     returns: verified(6_904, changing(process, &[&[1], &[1, 0]], READERS));
+    /// the tail restarts and is left out, and joins an older view from a retransmission
+    restarts: verified(17_580, restarting(over_links(), &[&[0, 1]]));
     /// the tail is left out while it is up: expects that it answers with an old value
     live_tail: violated(423, "atomicity", 6, changing(process, &[&[0]], READERS));
 }
@@ -46,4 +49,9 @@ fn copy(state: &<Process as Actor>::State) -> Option<&Journal> {
 
 fn process(processes: usize, view: View) -> Process {
     Stack::new(Chain::new(processes, view, Journal::default()).expect("the members are processes"), PlainLinks::new())
+}
+
+fn over_links() -> Stack<Chain<Journal>, OrderedLinks<MessageOf<Journal>>> {
+    let layer = Chain::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
+    Stack::new(layer, PerfectLinks::new().window(1).in_order())
 }

@@ -12,10 +12,24 @@ pub struct Call<C> {
     pub client: Id,
     /// The number of the call among those of the client.
     pub turn: Turn,
-    /// The client waits for no call before this one.
+    /// The client waits for no call before this one. A query has no use for that, so a member that relays one sets this
+    /// field to the largest value.
     pub oldest: Turn,
     /// The command.
     pub command: C,
+}
+
+const RELAYED: Turn = Turn { incarnation: u64::MAX, serial: u64::MAX };
+
+impl<C> Call<C> {
+    /// Marks a query as one that comes from a member, and not from its client.
+    pub(super) fn relayed(self) -> Self {
+        Call { oldest: RELAYED, ..self }
+    }
+
+    pub(super) fn is_relayed(&self) -> bool {
+        self.oldest == RELAYED
+    }
 }
 
 /// A message of a process in this view.

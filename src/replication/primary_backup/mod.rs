@@ -6,10 +6,13 @@
 //! in memory. A process that restarts has none, and holds up its view until the next one gives it one or leaves it out. It knows of the
 //! restart from its store, so a node needs one on disk. `examples/failover.rs` runs two.
 //!
+//! **Faults**: crash, restart.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.2, definitions 2.4 and 2.5.
 //!
-//! **Cost** with k backups: a command takes 2k+2 messages in four delays, and a read two. A view takes a write at each process, and the whole
-//! state for each backup, in fewer than [`EVENTS_MAX`](crate::stack::EVENTS_MAX) parts in all.
+//! **Cost** with k backups: a command takes 2k+2 messages in four delays, and a read two. A primary that has
+//! restarted confirms its view for each read, with k+1 more messages. A view takes a write at each process, and the
+//! whole state for each backup, a message for each [part](StateMachine::Part).
 //!
 //! **Deviations.** The source replaces the primary by a flag that is set once, and does not say what becomes of a command that only some
 //! backups have. Here views have numbers, and each begins with the state of its primary.

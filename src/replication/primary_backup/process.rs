@@ -143,8 +143,7 @@ impl<M: StateMachine, S: Scheme<M>> Layer for InViews<M, S> {
                 state.replica = Some(Replica { machine, outputs: outputs.into_iter().collect() });
                 state.join(me, out);
             }
-            (Body::Read(call), Phase::Joining(_, reads)) => reads.push(call),
-            (Body::Read(call), _) => state.serve(me, out, |scheme, member| scheme.on_read(call, member)),
+            (Body::Read(call), _) => state.read(me, call, out),
             (Body::Apply(call), _) => state.serve(me, out, |scheme, member| scheme.on_command(call, member)),
             (Body::Has(commands), _) => state.serve(me, out, |scheme, member| scheme.on_has(from, commands, member)),
             (Body::News | Body::Part(_) | Body::Install(..), _) => {}
@@ -188,7 +187,26 @@ impl<M: StateMachine, S: Scheme<M>> State<M, S> {
         out.indicate(Indication::Joined(self.view.number));
         self.serve(me, out, S::on_joined);
         if let Phase::Joining(_, reads) = before {
-            self.serve(me, out, |scheme, member| reads.into_iter().for_each(|call| scheme.on_read(call, member)));
+            reads.into_iter().for_each(|call| self.read(me, call, out));
+        }
+    }
+
+    /// Answers a query, or relays it.
+    ///
+    /// A reader that has restarted may have been left out of a later view while it was down, and may have joined this
+    /// one from a retransmission. So it first sends each query through all other members, which drop it if they have
+    /// left the view. No later view can begin without one of them.
+    fn read(&mut self, me: Id, call: Call<M::Command>, out: &mut Outputs<InViews<M, S>>) {
+        let has_restarted = self.next.incarnation > 0;
+        // Without this: mutant restarted_reader_trusts_its_view.
+        let must_relay = if call.is_relayed() { me != S::reader(&self.view) } else { has_restarted };
+        if must_relay {
+            let to = member_after(&self.view, me);
+            out.request(Send { to, message: Message(self.view.clone(), Body::Read(call.relayed())) });
+        } else if let Phase::Joining(_, reads) = &mut self.phase {
+            reads.push(call);
+        } else {
+            self.serve(me, out, |scheme, member| scheme.on_read(call, member));
         }
     }
 
@@ -197,4 +215,9 @@ impl<M: StateMachine, S: Scheme<M>> State<M, S> {
             handler(scheme, &mut Member { me, view: &self.view, replica, out });
         }
     }
+}
+
+/// Returns the member that follows `me` in the view; after the last comes the first.
+fn member_after(view: &View, me: Id) -> Id {
+    view.members.iter().copied().skip_while(|member| *member != me).nth(1).unwrap_or(view.members[0])
 }
