@@ -32,6 +32,8 @@ systems! {
     replies: verified(463, four_messages(happens::replies(super::ordered_system(group(2)).network(Network::fifo()))));
     /// two processes over links that keep the order, on a network that loses a message and duplicates one
     linked: verified(66_477, over_lossy_links(guarantees(vec![over_links(2); 2])));
+    /// any one of three processes stops: what is delivered is in total order
+    order_survives: verified(17_928, two_senders(super::totally_ordered_system(group(3)).network(Network::fifo()).crash_stop(1)));
     /// links that reorder: expects that a message comes that nobody has waited for
     not_fifo: violated(132, "total order", 4, four_messages(guarantees(group(2)).network(Network::unordered())));
     /// a process stops: expects that nothing is delivered any more

@@ -31,6 +31,8 @@ systems! {
     three: verified(88, three_proposals(terminating(group(3))));
     /// the same, where any two stop
     stops: verified(337, three_proposals(system(group(3)).crash_stop(2)));
+    /// three proposals on a network that duplicates and reorders
+    any_order: verified(183, three_proposals(terminating(group(3))).network(Network::unordered().duplication(1)));
     /// the arbiter stops: expects that nobody decides
     arbiter_stops: violated(22, "a decision", 2, two_proposals(deciding(system(group(2))).crash_stop(Faults::at_most(1).among([0]))));
 }

@@ -31,6 +31,8 @@ systems! {
     anywhere: verified(9_337, editing("BC", 3, &["-a", "x-"]).without_property("one order"));
     /// three processes: one deletes "x", and the others type before or after it
     three: verified(2_404, editing("x", 2, &["-", "b", "a"]).without_property("one order"));
+    /// as `insertions`, and either process stops: copies with the same edits are equal
+    stops: verified(4_983, editing("BC", 3, &["x", "ab"]).without_property("all have seen the same").crash_stop(1));
     /// the same: expects "ax", "xb", and then "ba"
     swapped: violated(836, "one order", 5, editing("x", 2, &["-", "b", "a"]));
 }

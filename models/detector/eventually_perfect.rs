@@ -4,7 +4,7 @@ use super::{DELAY, Suspicions, accurate_in_the_end, spec, system};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::detector::eventually_perfect::EventuallyPerfect;
-use synod::system::{Network, System, Timing};
+use synod::system::{Limit, Network, System, Timing};
 
 /// The eventually perfect failure detector in all its places.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,8 @@ systems! {
     two: verified(10_672, accurate_in_the_end(system(group(2, 3)).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()));
     /// the same, and messages take any time up to some moment
     partially: verified(37_900, accurate_in_the_end(partially_synchronous(group(2, 3)).crash_stop(1)));
+    /// a process may restart, and any message may be lost: a process that stays down is suspected
+    restarts: verified(55_220, system(group(2, 2)).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1));
     /// rounds may not grow longer than a question and its answer take: expects that mistakes never end
     impatient: violated(3_721, "accuracy in the end", 14, accurate_in_the_end(system(group(2, 1))));
 }

@@ -51,6 +51,7 @@ impl Suspicions {
                 self.stopped.insert(*process);
                 self.suspected[usize::from(*process)] = ProcessSet::new();
             }
+            Observation::Recovery { process } => _ = self.stopped.remove(*process),
             _ => {}
         }
     }

@@ -4,7 +4,7 @@ use super::{Payload, Traffic, delivery, happens, sending};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::link::plain::PlainLinks;
-use synod::system::{Network, System};
+use synod::system::{Limit, Network, System};
 
 /// Plain links in all their places.
 pub fn algorithm() -> Algorithm {
@@ -31,6 +31,8 @@ systems! {
     reliable: verified(RELIABLE, three_messages(guarantees()));
     /// channels that keep the order: counted by hand
     in_order: verified(IN_ORDER, three_messages(super::in_order(guarantees()).network(Network::fifo())));
+    /// any network, and a process restarts: no message is created
+    any_faults: verified(527, three_messages(any_faults()));
     /// expects that a message which the network loses is not delivered
     loses: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
     /// expects that a message which the network duplicates is delivered twice
@@ -69,4 +71,11 @@ fn three_messages(system: System<PlainLinks<Payload>, Traffic>) -> System<PlainL
 
 fn one_message(system: System<PlainLinks<Payload>, Traffic>) -> System<PlainLinks<Payload>, Traffic> {
     sending(system, 0, [(1, 1)])
+}
+
+fn any_faults() -> System<PlainLinks<Payload>, Traffic> {
+    super::system(pair())
+        .without_property("no duplication")
+        .network(Network::unordered().loss(Limit::Unlimited).duplication(1))
+        .crash_recovery(1)
 }

@@ -33,6 +33,8 @@ systems! {
     any_network: verified(TWO_MESSAGES, two_messages(pair().network(any_links())));
     /// the same, and either process may stop: when the sender has, the network goes on as before
     stops: verified(2 * TWO_MESSAGES + RECEIVER_STOPPED, two_messages(live::over_fair_links(pair()).crash_stop(1)));
+    /// two messages, and either process restarts: no message is created
+    restarts: verified(85, happens::everything_arrives(sending(counting(1).network(any_links()).crash_recovery(1), 0, [(1, 1), (1, 2)]), 2));
     /// links that may lose all of what is sent again and again: expects that a message never arrives
     unfair_loss: violated(TWO_MESSAGES, "1 arrives", 6, two_messages(live::over_unfair_links(pair())));
     /// expects that a message is delivered twice

@@ -27,6 +27,8 @@ const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];
 systems! {
     /// three processes, all of which read, and two write
     three: verified(999, caching([2; 3], ALL));
+    /// any one of three processes stops: the operations that end are atomic
+    stops: verified(2_662, doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1));
     /// links reorder: expects that an old copy comes after its invalidation
     any_links: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
     /// a process stops with a copy: expects that a write waits for ever

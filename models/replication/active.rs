@@ -3,14 +3,16 @@
 use crate::Algorithm;
 use crate::broadcast::{Broadcasting, Payload, sequencer};
 use crate::conformance::Suite;
+use synod::broadcast::agreed::Agreed;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::Causal;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::{Broadcast, Deliver};
+use synod::consensus::raft::Role;
 use synod::replication::active::Active;
 use synod::stack::Stack;
-use synod::system::{Faults, Processes, Script, System};
+use synod::system::{Faults, Limit, Network, Processes, Script, System};
 
 /// Active replication in all its places.
 pub fn algorithm() -> Algorithm {
@@ -32,6 +34,8 @@ systems! {
     replies_in_causal_order: verified(84, conversation(copies(reply, Stack::new(Causal::new(), BestEffort::new(3)))));
     /// sums over a broadcast with agreement, in any order
     sums_in_agreement: verified(1_828, two_commands(copies(sum, Eager::new(3))));
+    /// lists over Raft, and a process restarts: its copy is rebuilt in the same order
+    restarts: verified(1_271, restarts());
     /// lists in causal order, and so in any weaker one: expects that two have the same members in another order
     appends_in_causal_order: violated(101, "copies are equal eventually", 9, conversation(copies(append, Stack::new(Causal::new(), BestEffort::new(3)))));
     /// replies in no order: expects that one comes before what it replies to, and is dropped
@@ -104,6 +108,26 @@ fn conversation<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B
     system
         .script(1, Script::at_any_time([Broadcast(QUESTION)]))
         .script(2, Script::in_turn([Broadcast(4), Broadcast(REPLY)], hears))
+}
+
+/// Process 0 gives two commands, and process 1 restarts.
+fn restarts() -> System<Replica<Agreed<Payload>>> {
+    System::new(vec![Stack::new(Active::new(List::new(), append), Agreed::new(2)); 2])
+        .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
+        .firings(1)
+        .crash_recovery(Faults::at_most(1).among([1]))
+        .script(0, Script::at_any_time([Broadcast(1), Broadcast(2)]))
+        .explore_while("process 0 alone stands for election")
+        .processes(|processes| {
+            let mut others = processes.states().filter(|(id, _)| usize::from(*id) != 0);
+            others.all(|(_, state)| !matches!(state.below.role, Role::PreCandidate { .. }))
+        })
+        .always("each copy is a prefix of the commands")
+        .processes(|processes| processes.states().all(|(_, state)| [1, 2].starts_with(&state.layer)))
+        .sometimes("the restarted copy has both commands")
+        .everything(|view| {
+            view.spent.crashes > 0 && view.processes.states().filter(|(_, state)| state.layer.len() == 2).count() == 2
+        })
 }
 
 /// The table of [`synod::replication`], cell by cell.

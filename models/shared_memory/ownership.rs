@@ -34,6 +34,8 @@ systems! {
     three: verified(2_325, doing(atomic(group([0; 3])), ALL).firings(0));
     /// one writes it and two read it, and each writes the other variable of the page at any time
     false_sharing: verified(21_015, doing(atomic(group([2; 3])), TWO_READERS));
+    /// any one of three processes stops: the operations that end are atomic
+    stops: verified(5_833, doing(atomic(group([0; 3])), ALL).firings(0).without_property("operations end").crash_stop(1));
     /// the writer stops with the page: expects that a read does not end
     owner_stops: violated(33, "operations end", 4, doing(atomic(group([1; 2])), PAIR).firings(0).crash_stop(Faults::at_most(1).among([0])));
     /// a process has taken the place of a manager that is up: expects that a read misses a write

@@ -1,6 +1,9 @@
 //! Compares the algorithms' sources with their checks: a guard names the mutants that alter it, and a header says what checks the
 //! algorithm.
 
+#[path = "sources/faults.rs"]
+mod faults;
+
 use diffy::{Hunk, Line, Patch};
 use std::fs;
 use std::ops::Range;

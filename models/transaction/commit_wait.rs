@@ -36,6 +36,8 @@ systems! {
     two_writes: verified(14_619, timed(0, vec![vec![read()], vec![write(0, 1), write(1, 2)]]));
     /// both write a key if it is empty, and one reads afterwards
     lost_update: verified(8_683, timed(0, lost_update()));
+    /// as `two_writes`, and either shard stops: the transactions that end are strictly serializable
+    stops: verified(21_197, ticking(serializable(group(0), vec![vec![read()], vec![write(0, 1), write(1, 2)]])).crash_stop(1));
     /// a clock is further behind than it says: expects that a read misses a write that has ended
     wrong_clock: violated(2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]));
 }

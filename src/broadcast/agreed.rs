@@ -9,6 +9,8 @@
 //! **Model**: processes that crash and recover with what they saved; a network that loses, duplicates and reorders messages. Order depends
 //! on no time. Progress does, as in [Raft](crate::consensus::raft). Of 2f+1 processes f may be down.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, slides 105 and 106: consensus and total order broadcast are
 //! equivalent. This is the direction from consensus to the broadcast.
 //!

@@ -3,8 +3,10 @@
 //! **Guarantees** validity, no duplication and no creation. Not agreement: a sender that crashes while it sends reaches
 //! some and not others.
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links (they lose nothing that a correct process sends
+//! **Model**: asynchronous processes that crash, and may restart; perfect links (they lose nothing that a correct process sends
 //! to a correct one, and duplicate nothing). Any number of processes may crash.
+//!
+//! **Faults**: crash, restart, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §7.2.

@@ -12,6 +12,8 @@
 //! message may wait for one that never comes ([`best_effort`](crate::broadcast::best_effort) is enough where no process
 //! crashes). Processes crash for good.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 85; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §§7.7 and 8.2.
 //!

@@ -6,6 +6,8 @@
 //! **Model**: asynchronous processes that crash for good; perfect links (they lose nothing that a correct process sends
 //! to a correct one, and duplicate nothing; duplicates would do no harm). Any number of processes may crash.
 //!
+//! **Faults**: crash, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §7.5.
 //!

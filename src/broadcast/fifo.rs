@@ -10,6 +10,8 @@
 //! of its own sender alone, and those of a correct sender arrive. Where the broadcast below keeps FIFO order already,
 //! as every broadcast of this library does on FIFO links, the layer changes nothing.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 84; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §7.7.1.
 //!

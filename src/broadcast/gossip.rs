@@ -8,6 +8,8 @@
 //! **Model**: asynchronous processes that crash for good; perfect links (they lose nothing that a correct process sends
 //! to a correct one, and duplicate nothing; duplicates would do no harm).
 //!
+//! **Faults**: crash, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3.
 //!
 //! **Cost** of a broadcast among n processes that tell k others each: nk messages at most, and n-1 message delays at most. Nothing is

@@ -6,6 +6,8 @@
 //! **Model**: that of the modules below; processes crash for good. The broadcast needs agreement where the consensus waits for the
 //! proposals of several processes, or where the news of a decision can end with its sender, as in Paxos.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.5.
 //!
 //! **Cost** of a message: a broadcast, and a consensus, which it shares with all messages that have arrived during the round before.

@@ -13,6 +13,8 @@
 //! get the smaller number, which breaks FIFO order and not total order. All processes name the same sequencer, for
 //! ever: two sequencers would give one number to different messages, and break total order.
 //!
+//! **Faults**: crash.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 86; for total order also lecture notes
 //! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.3.
 //!

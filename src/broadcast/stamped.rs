@@ -9,6 +9,8 @@
 //! `linked(Stamped::new(n), PerfectLinks::new().in_order())`. Total order survives crashes. It does not survive links that reorder: a
 //! process takes the last time that it has heard of another for a promise that nothing earlier will come.
 //!
+//! **Faults**: crash.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3 and exercise 16.
 //!
 //! **Cost** of a broadcast among n processes: n(n-1) messages and two message delays. Nothing is saved. A process buffers a message

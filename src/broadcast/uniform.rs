@@ -11,6 +11,8 @@
 //! system, the correct processes have to hold a read quorum, which shares a process with the acknowledging write
 //! quorum, and a write quorum, without which nothing is delivered.
 //!
+//! **Faults**: crash, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §7.6.
 //!

@@ -6,6 +6,8 @@
 //!
 //! **Model**: processes that crash for good; a broadcast in FIFO-total order; a detector that suspects all who have stopped.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, slides 126 and 127.
 //!
 //! **Cost** with k participants: k+1 broadcasts, two of them one after the other. A transaction is forgotten when its votes decide it.

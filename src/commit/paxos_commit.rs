@@ -7,6 +7,8 @@
 //! **Model**: that of the consensus. On [Paxos](crate::consensus::paxos), processes crash and recover, and the network may lose, duplicate
 //! and reorder. The request to prepare is sent once, so on plain links its loss aborts the transaction.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, which cites Gray and Lamport.
 //!
 //! **Cost** with k participants: k messages, and then k instances of consensus at once. Up to five saves at each participant.

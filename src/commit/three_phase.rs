@@ -9,6 +9,8 @@
 //! **Model**: fail-stop: processes that crash for good, perfect links, and a perfect detector. One false suspicion, as in a partition, breaks
 //! atomicity; so on real networks take [`paxos_commit`](super::paxos_commit).
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.3.
 //!
 //! **Cost** with k participants: 5k messages, in five message delays. Nothing is saved, and no transaction is forgotten.

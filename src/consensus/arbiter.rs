@@ -5,6 +5,8 @@
 //!
 //! **Model**: asynchronous processes that crash for good; links that lose nothing, and may duplicate and reorder.
 //!
+//! **Faults**: crash, duplication, reordering.
+//!
 //! **Source** of the problem: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.4.
 //!
 //! **Cost** among n processes: a message for each proposal and n-1 for the decision, in two message delays. Nothing is saved.

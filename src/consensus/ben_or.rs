@@ -9,6 +9,8 @@
 //!
 //! **Model**: asynchronous processes that crash for good; perfect links; a scheduler that does not know coins before they are tossed.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: named in Lynch, MIT 6.852 (2009), class 23, as a way around the impossibility of Fischer, Lynch and Paterson.
 //!
 //! **Cost** among n processes: 2n(n-1) messages in each round, and n(n-1) for the decision. Equal proposals take one round; otherwise the

@@ -6,6 +6,8 @@
 //!
 //! **Model**: that of the broadcast below, which needs total order; processes crash for good.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1: consensus and total order broadcast are equivalent.
 //! This is the direction from the broadcast to consensus.
 //!

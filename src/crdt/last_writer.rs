@@ -4,6 +4,8 @@
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::merged).
 //!
+//! **Faults**: crash, restart; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 92 to 95 and 144 to 146.
 //!
 //! **Cost** of an edit: a timestamp, and a logarithm of the number of keys. A removed key keeps a *tombstone* for ever, or an earlier write that

@@ -6,6 +6,8 @@
 //! **Model**: asynchronous processes that crash and recover with what they saved; fair-loss links. A process that has lost its store must not
 //! return under its id.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 94, 146 and 147.
 //!
 //! **Cost** among n processes: n-1 messages from each in each interval, and a write for each change, all with the whole copy. It has to fit into

@@ -4,6 +4,8 @@
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::merged).
 //!
+//! **Faults**: crash, restart; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 95 and exercise 22.
 //!
 //! **Cost** of an edit: the names of the values that it replaces. A key has at most one value of each process.

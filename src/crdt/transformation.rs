@@ -5,6 +5,8 @@
 //!
 //! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); processes that crash for good.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 148 to 150.
 //!
 //! **Cost** of a character: a transformation for each concurrent one. An operation is kept until every other process has made an edit

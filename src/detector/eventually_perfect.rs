@@ -3,8 +3,10 @@
 //!
 //! **Guarantees** completeness, and accuracy from some moment on.
 //!
-//! **Model**: processes that crash for good; links that lose nothing; from some unknown moment on, a question and its answer take less than
+//! **Model**: processes that crash, and may restart; links that lose nothing; from some unknown moment on, a question and its answer take less than
 //! the longest round that is allowed. Before that, suspicions may be wrong, again and again.
+//!
+//! **Faults**: crash, restart, reordering.
 //!
 //! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm 2.7, "increasing
 //! timeout". Deviation: a round has a largest length, since a stop is noticed no sooner than its end.

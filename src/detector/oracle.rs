@@ -6,6 +6,8 @@
 //!
 //! **Model**: processes that crash for good, in a system with [obituaries](crate::system::System::obituaries); links that lose nothing.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §3.4, which states the guarantees. There is no algorithm: the
 //! oracle says what the system tells it.
 //!

@@ -6,6 +6,8 @@
 //! same speed. A process that is suspended for longer than a delay is suspected, and stays so: where that can happen, take the
 //! [eventually perfect](super::eventually_perfect) one.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm 2.5, "exclude on
 //! timeout". Deviation: who is suspected is not asked again.
 //!

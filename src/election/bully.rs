@@ -5,6 +5,8 @@
 //! **Model**: processes that start together and crash for good; links that lose nothing; a message takes at most the stated delay, and clocks
 //! run at the same speed. Where a message takes longer, two may lead.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: the source does not say what a process does that
 //! was answered and hears of no leader, because the one that answered has crashed; here it begins anew. The leader says again and again that
 //! it leads, which is how the others notice that it has stopped. Processes do not recover.

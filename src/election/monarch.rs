@@ -5,6 +5,8 @@
 //!
 //! **Model**: that of the detector below; processes crash for good.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm 2.6, "monarchical
 //! leader election".
 //!

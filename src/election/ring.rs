@@ -6,6 +6,8 @@
 //! **Model**: that of the [detector](crate::detector::ping); processes crash for good; links that lose nothing. The ring is that of the ids:
 //! the next process is the next higher one that is not suspected, and after the highest the lowest.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: there, who notices that the leader has crashed
 //! begins an election, and each receiver of a message acknowledges it. Here a process begins when the one after it has stopped, whether
 //! that one led or not: so whatever was lost there is made up for without acknowledgements. The source does not say how the others hear of

@@ -3,6 +3,8 @@
 //!
 //! **Guarantees** agreement, validity and termination among more than 3f generals, in the [model of the family](super).
 //!
+//! **Faults**: crash, Byzantine, reordering.
+//!
 //! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2.
 //!
 //! **Cost** among n generals: (n-1) + (n-1)(n-2) + … messages, with f+1 terms: 9 for four generals, 156 for seven.

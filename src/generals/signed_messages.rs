@@ -3,6 +3,8 @@
 //!
 //! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [model of the family](super).
 //!
+//! **Faults**: crash, Byzantine, reordering.
+//!
 //! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2.
 //!
 //! **Cost** among n generals: (n-1)² messages under a loyal commander; a loyal general never passes on more than two orders.

@@ -14,6 +14,8 @@
 //! **Model**: asynchronous processes that crash and recover; fair-loss links: they may lose, duplicate and reorder, but of a message
 //! that is sent again and again some copy arrives.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, exercise 3, and section 5.1, slides 88 to 90.
 //!
 //! **Cost** of a call where nothing is lost: two messages, two message delays, and one write of the machine. One write of a number

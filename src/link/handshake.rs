@@ -9,6 +9,8 @@
 //! **Why three.** Whoever is asked can't tell a request from a copy of an old one. If it opened a connection at once, which takes two
 //! messages, it would be alone in it. So it answers with a number of its own, and waits until that comes back.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §1.2.1, definition 2.7, on TCP.
 //!
 //! **Cost** of a connection where nothing is lost: three messages and three message delays, and each process writes a number.

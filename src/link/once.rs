@@ -6,6 +6,8 @@
 //! **Model**: that of the links below; processes crash for good. A process that recovers counts its messages from the beginning, and the
 //! others take them for those that they have: for that there are [perfect links](super::perfect), which also come to rest.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.3.
 //!
 //! **Cost** of a message: that of the links below, whose messages carry a number. Nothing is saved.

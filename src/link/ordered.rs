@@ -10,6 +10,8 @@
 //! network has kept a copy. So messages that were delivered may come once more, after later ones that the incarnation
 //! before has delivered. To deliver each once in all, a receiver would have to save the number of each.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.4, exercises 4 and 5.
 //!
 //! **Cost** of a message: that of perfect links, and nothing more. A receiver keeps messages that came early, at most a

@@ -8,6 +8,8 @@
 //!
 //! **Model**: any processes, any network. Between a loss and a copy that is sent again stands whoever uses the links.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33.
 //!
 //! **Cost** of a message: itself, and one message delay. No state, nothing saved.

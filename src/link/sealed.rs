@@ -8,6 +8,8 @@
 //! **Model**: that of the links below, on which others hear every message, and insert messages in anybody's name. Any two processes have a key
 //! that nobody else has, and without it nobody makes a code.
 //!
+//! **Faults**: none; others as the module below.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2, which names the functions and no algorithm.
 //!
 //! **Cost** of a message: that of the links below, with a code, which is computed by both. Nothing is saved. Nobody is kept from reading: where

@@ -2,12 +2,14 @@
 //!
 //! **Guarantees** stubborn delivery: a message from a correct process to a correct process is delivered infinitely often. No creation.
 //!
-//! **Model**: processes that crash for good; fair-loss links: they may lose, duplicate and reorder, but of a message that is sent again
+//! **Model**: processes that crash, and may restart, which ends their retransmissions; fair-loss links: they may lose, duplicate and reorder, but of a message that is sent again
 //! and again some copy arrives.
 //!
 //! **When to use which.** For applications there are [perfect links](super::perfect): they stop when a message is acknowledged, and bear
 //! recoveries. Stubborn links are for what may arrive any number of times and has no end, such as the present state of a sensor, and for
 //! whoever wants to see how little reliable delivery takes: with [`once`](super::once) on them, each message is delivered once.
+//!
+//! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.1, which states the guarantees and no algorithm.
 //!

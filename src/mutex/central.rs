@@ -7,6 +7,8 @@
 //! `linked(Central::new(), PerfectLinks::new())`. If a process stops that is inside, or that the server has let in, nobody enters any
 //! more; if the server stops, neither.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("central server OK, but bottleneck and single point of
 //! failure").
 //!

@@ -7,6 +7,8 @@
 //!
 //! **Model**: that of the broadcast below, which needs total order, and of the failure detector beside it; processes crash for good.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high number of
 //! messages and problems with failures"). The detector is what is added here.
 //!

@@ -8,6 +8,8 @@
 //! `linked(Lamport::new(n), PerfectLinks::new().in_order())`. On links that reorder, an acknowledgement may overtake an earlier
 //! request of its sender, and then two are inside. If any process stops, soon nobody enters any more.
 //!
+//! **Faults**: crash.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("variant scheme, due to Lamport").
 //!
 //! **Cost** of an entry among n processes: 3(n-1) messages, and two message delays. A process keeps one request of each. Nothing is

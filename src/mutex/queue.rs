@@ -7,6 +7,8 @@
 //! **Model**: that of the broadcast below, which needs total order; processes crash for good. If a process stops that is inside or
 //! waits, nobody enters after it.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high number of
 //! messages and problems with failures").
 //!

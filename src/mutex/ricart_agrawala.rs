@@ -7,6 +7,8 @@
 //! **Model**: asynchronous processes; links that lose and duplicate nothing, in any order, on any network
 //! `linked(RicartAgrawala::new(n), PerfectLinks::new())`. If any process stops, soon nobody enters any more.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication.
 //!
 //! **Cost** of an entry among n processes: n-1 requests and n-1 answers, and two message delays. A process keeps who waits for its

@@ -7,6 +7,8 @@
 //! `linked(Token::new(n), PerfectLinks::new())`. The token is lost with a process that stops while it has it, or to which it is under
 //! way. It must not be replaced while it may merely be late: two tokens let in two processes.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("token passing OK, but traffic, repair, token loss").
 //!
 //! **Cost** of an entry: among n processes at most n messages, and none if the token is there. Besides, the token goes round while

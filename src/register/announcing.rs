@@ -3,6 +3,8 @@
 //!
 //! **Guarantees** and **model**: those of the atomic ABD. An announcement that is lost, or forgotten in a crash, costs a round trip.
 //!
+//! **Faults**: crash, restart, duplication, reordering.
+//!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, the optimisation of ABD's reads.
 //!
 //! **Cost** among n processes: n-1 more messages for each write and each write-back. A read of an announced version takes one round trip,

@@ -4,6 +4,8 @@
 //!
 //! **Model**: asynchronous processes that crash for good; FIFO links. All name the same primary, for ever.
 //!
+//! **Faults**: crash.
+//!
 //! **Source**: Cambridge lecture slides on elections, commit and replication.
 //!
 //! **Cost**: a read takes no message with a copy, and two without. A write takes two, and two for each copy. Nothing is saved.

@@ -5,6 +5,8 @@
 //!
 //! **Model**: asynchronous processes that crash for good; perfect links. A process that stops with a lock blocks the others.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23: the multi-copy schemes, read-one write-all and majority voting.
 //!
 //! **Cost**: three messages and a round trip for each other replica that is locked. A read locks a read quorum; a write a set that is both a

@@ -7,6 +7,8 @@
 //!
 //! **Model**: processes that crash for good; atomic [cells](crate::shared_memory), whose key is their writer and their reader.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.5.
 //!
 //! **Cost** among n processes: n-1 writes for a write; n-1 reads and then as many writes for a read.

@@ -6,6 +6,8 @@
 //!
 //! **Model**: processes that crash for good; atomic [cells](crate::shared_memory), whose key is their writer.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.6.
 //!
 //! **Cost** with w writers: w reads at once for each operation, and then one write for a write.

@@ -6,6 +6,8 @@
 //!
 //! **Model**: that of ABD, on links that tell the true sender. Of n > 4f processes, f may be Byzantine, but not the writer.
 //!
+//! **Faults**: crash, restart, Byzantine, duplication, reordering.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1.2.
 //!
 //! **Cost**: that of the regular ABD, with quorums of more than (n + 2f) / 2.

@@ -5,6 +5,8 @@
 //! **Model**: fail-stop: processes that crash for good, perfect links, and a perfect detector. No write waits again for a process that was
 //! suspected once, so after a false suspicion its reads may be out of date.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.1.
 //!
 //! **Cost** among n processes: 2(n-1) messages in one round trip for a write, and none for a read. Nothing is saved.

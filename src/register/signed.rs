@@ -7,6 +7,8 @@
 //!
 //! **Model**: that of ABD, on links that tell the true sender. Of n > 3f processes, f may be Byzantine, but not the writer.
 //!
+//! **Faults**: crash, restart, Byzantine, duplication, reordering.
+//!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1.
 //!
 //! **Cost**: that of the regular ABD; a signature for each write, and a verification for each message with a version.

@@ -4,7 +4,10 @@
 //! total order, of the commands that any two copies have applied one sequence begins with the other. With less, it depends on the
 //! machine whether the copies are equal in the end: [the family's table](super) compares some.
 //!
-//! **Model**: that of the broadcast below; processes crash for good.
+//! **Model**: that of the broadcast below. A restarted process rebuilds its copy if the broadcast delivers everything
+//! again, as [`agreed`](crate::broadcast::agreed) does.
+//!
+//! **Faults**: crash, restart; others as the module below.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §8.8.

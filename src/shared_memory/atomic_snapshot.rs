@@ -8,6 +8,8 @@
 //!
 //! **Model**: processes that crash for good; an atomic register for each writer, whose id is the key.
 //!
+//! **Faults**: crash; others as the module below.
+//!
 //! **Source**: named in Lynch, MIT 6.852 (2009), class 23; the algorithm is due to Afek, Attiya, Dolev, Gafni, Merritt and Shavit.
 //!
 //! **Cost** with w writers: a scan takes 2 to w+2 collects of w reads each; an update takes a scan and a write of w+1 values.

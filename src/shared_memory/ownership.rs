@@ -5,6 +5,8 @@
 //!
 //! **Model**: asynchronous processes that crash for good; perfect links. All name the same manager, for ever.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.8, definitions 8.2 and 8.3.
 //!
 //! **Cost**: no message where the process has the right. A fault takes four, and that of a write two more for each other reader. Processes

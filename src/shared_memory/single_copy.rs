@@ -5,6 +5,8 @@
 //!
 //! **Model**: asynchronous processes that crash for good; perfect links. Where they recover, or links lose, see [`call`](crate::link::call).
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, the single-copy simulation of shared memory.
 //!
 //! **Cost** of a request: two messages in one round trip, and none at the owner. Nothing is saved.

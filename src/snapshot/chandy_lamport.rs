@@ -6,6 +6,8 @@
 //! **Model**: links that lose and duplicate nothing, and keep the order: `PlainLinks` where the network does, and else `PerfectLinks::new().in_order()`.
 //! Processes that do not crash: a snapshot waits for whoever has stopped, for ever.
 //!
+//! **Faults**: none.
+//!
 //! **Source**: Chandy, Lamport, *Distributed Snapshots: Determining Global States of Distributed Systems* (1985). Deviation: snapshots have
 //! names, so that any process may begin one at any time, and several may be under way.
 //!

@@ -7,6 +7,8 @@
 //! **Model**: processes that crash for good, and perfect links. [Readings](crate::time::clock) contain the true time. The application gives a
 //! new one just before each transaction, and others often: answers wait for them. Nothing is saved.
 //!
+//! **Faults**: crash, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2; Rudder, *Distributed Systems* (BU CS351, 2025), §2.13.
 //!
 //! **Cost**: a round trip to each shard, all at once. A write, and a read of it, wait for about the width of a reading. A key drops its old

@@ -5,6 +5,8 @@
 //!
 //! **Model**: that of [locking](super::locking), whose layer [`Sharded`](super::locking::Sharded) it shares.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.1.
 //!
 //! **Cost** with k shards: a two-phase commit, and 3k more messages in one round trip.

@@ -9,7 +9,7 @@ use crate::Algorithm;
 use synod::broadcast::best_effort::BestEffort;
 use synod::event::Data;
 use synod::stack::Linked;
-use synod::system::{Network, System};
+use synod::system::{Limit, Network, System};
 
 /// Best-effort broadcast in all its places.
 pub fn algorithm() -> Algorithm {
@@ -64,6 +64,8 @@ systems! {
     eventually: verified(307, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
     /// over perfect links that lose, but not all of what is sent again: a message arrives eventually
     fair_links: verified(FAIR_LINKS, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
+    /// a process restarts, and misses what was sent meanwhile: no message is created or duplicated
+    restarts: verified(69, restarts(super::system(group(2))));
     /// the sender stops: expects that correct processes differ
     agreement: violated(48, "agreement", 2, no_agreement(among(3)));
     /// over links that may lose all of what is sent again: expects that it is sent for ever
@@ -127,4 +129,9 @@ fn lossy<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries
 /// Outside the model: a link that duplicates a message.
 fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(system.network(Network::unordered().duplication(1)), 0, [1])
+}
+
+fn restarts<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    let system = system.network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1);
+    broadcasting(system, 0, [1, 2])
 }

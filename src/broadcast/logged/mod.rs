@@ -9,6 +9,8 @@
 //! **Model**: a fixed set of asynchronous processes that crash and recover with what they saved; fair-loss links. A process that has lost its
 //! store must not return under its id: it would use its numbers again.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3 for causal order, and 5.1 for anti-entropy.
 //!
 //! **Cost** of a broadcast among n processes: n-1 messages with a number for each process, one message delay, and a write at each. Besides,

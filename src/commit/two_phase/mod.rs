@@ -9,6 +9,8 @@
 //! messages, but does not forge them. Any number of processes may be down. Nothing depends on time but the decision: where
 //! votes come too late it is abort.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU CS351,
 //! 2025), §2.6.2, with its table of time-outs; Cambridge lecture slides on elections, commit and replication.
 //!

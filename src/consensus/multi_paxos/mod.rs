@@ -10,6 +10,8 @@
 //! **Model**: asynchronous processes that crash and recover with what they saved; a network that loses, duplicates and reorders. Progress
 //! needs links that work both ways: a leader that is heard, and hears nobody, is not replaced.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23: an instance of Paxos for each operation of a replicated state machine.
 //!
 //! **Cost** of a command at the leader, among n servers: 2(n-1) messages, one round trip, and a write at each. Commands that come while a

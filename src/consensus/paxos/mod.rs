@@ -7,6 +7,8 @@
 //! reorders messages, but does not forge them. Any number of processes may be down; ballots succeed while a read quorum
 //! and a write quorum are up.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, "safe algorithm, distributed version"; Lamport, *The Part-Time
 //! Parliament* (1998). Every process is proposer, acceptor and learner.
 //!

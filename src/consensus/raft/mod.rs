@@ -20,6 +20,8 @@
 //! election time-out, and an election time-out much less than the time between two failures. Of 2f+1 voters f may be
 //! down.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.2; Rudder, *Distributed Systems* (BU
 //! CS351, 2025), §2.3; Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (2014); pre-vote:
 //! Ongaro's dissertation (2014), §9.6.

@@ -6,6 +6,8 @@
 //! **Model**: a broadcast in causal order, or [whole states](super::merged). An index means the copy as it is when the edit gets there. So an
 //! editor keeps a [`Versioned`] text in its own thread, and gives the updates to the broadcast.
 //!
+//! **Faults**: crash, restart; others as the module below.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 151 to 153.
 //!
 //! **Cost**: 56 bytes for each character. A position grows by a step where an edit goes into the middle of another, and

@@ -12,6 +12,8 @@
 //! receiver crashed may have been acknowledged though the application was not told of it. (A layer on the links handles
 //! the delivery within the same step: what it saves is durable before the acknowledgement leaves.)
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §2.3.
 //!

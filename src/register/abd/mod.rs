@@ -10,6 +10,8 @@
 //! links it runs as [`Linked`](crate::stack::Linked) or [`Stubborn`]. With majorities, fewer than half of the processes may be down; no register
 //! survives more.
 //!
+//! **Faults**: crash, restart, duplication, reordering.
+//!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; lecture notes after Cachin, Guerraoui and
 //! Rodrigues (Bern 2020), §§5.2, 5.4, 5.6; Lynch, MIT 6.852 (2009), class 23, for quorum configurations and the bound; Attiya,
 //! Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems* (1995). Every process is replica and client.

@@ -7,6 +7,8 @@
 //! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may lose, duplicate and
 //! reorder. On plain links a loss aborts the transaction; so does waiting for locks beyond the patience of the commit.
 //!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), definition 6.9.
 //!
 //! **Cost** with k shards: a two-phase commit, 3k more messages, and a round trip for each shard. The data is saved in the writes of the

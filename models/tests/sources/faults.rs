@@ -1,0 +1,60 @@
+//! Compares the faults that an algorithm's header allows with the faults of its verified systems.
+
+use super::{first_file, read};
+use synod_models::{Algorithm, Expectation, algorithms};
+
+/// Ends the list of a layer that tolerates whatever the module below it hides.
+const AS_BELOW: &str = "; others as the module below";
+
+/// Returns the faults that the header lists, and whether it leaves further ones to the module below.
+fn allowed(source: &str) -> Option<(Vec<&str>, bool)> {
+    let line = source.lines().find_map(|line| line.strip_prefix("//! **Faults**: ")?.strip_suffix('.'))?;
+    let own = line.strip_suffix(AS_BELOW);
+    Some((own.unwrap_or(line).split(", ").filter(|fault| *fault != "none").collect(), own.is_some()))
+}
+
+/// Returns whether a line of a system's assumptions lets this fault occur.
+fn has(assumption: &str, fault: &str) -> bool {
+    let is_network = assumption.contains(" network, ");
+    match fault {
+        // A process that may recover may also stay down, and a Byzantine process may stay silent.
+        "crash" => ["crash-stop:", "crash-recovery:", "Byzantine:"].iter().any(|kind| assumption.starts_with(kind)),
+        "restart" => assumption.starts_with("crash-recovery:"),
+        "Byzantine" => assumption.starts_with("Byzantine:"),
+        "loss" => is_network && !assumption.contains("loss none"),
+        "duplication" => is_network && !assumption.contains("duplication none"),
+        "reordering" => is_network && assumption.starts_with("unordered"),
+        _ => panic!("{fault:?} is not a fault: write crash, restart, Byzantine, loss, duplication or reordering"),
+    }
+}
+
+fn is_verified_with(algorithm: &Algorithm, fault: &str) -> bool {
+    let mut verified = algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified && !case.endless);
+    verified.any(|case| case.system.assumptions().iter().any(|assumption| has(assumption, fault)))
+}
+
+#[test]
+fn every_fault_that_a_header_allows_occurs_in_a_verified_system() {
+    let mut missing = Vec::new();
+    for algorithm in algorithms() {
+        let source = read(&first_file(&algorithm));
+        let (faults, _) = allowed(&source).unwrap_or_else(|| panic!("{} has no line **Faults**", algorithm.name));
+        let unchecked = faults.into_iter().filter(|fault| !is_verified_with(&algorithm, fault));
+        missing.extend(unchecked.map(|fault| format!("{}: {fault}", algorithm.name)));
+    }
+    assert!(missing.is_empty(), "no verified system has these faults: {missing:#?}");
+}
+
+#[test]
+fn an_algorithm_allows_restarts_or_makes_nodes_refuse_them() {
+    for algorithm in algorithms() {
+        let (name, source) = (algorithm.name, read(&first_file(&algorithm)));
+        let (faults, is_as_below) = allowed(&source).expect("a header lists its faults");
+        let declarations = [format!("crash_stop::assume({name:?}"), format!("assume_crash_stop({name:?}")];
+        let is_refused = declarations.iter().any(|declaration| source.contains(declaration));
+        match faults.contains(&"restart") {
+            true => assert!(!is_refused, "{name} allows restarts, but declares crash-stop"),
+            false => assert!(is_refused || is_as_below, "{name} allows no restarts, so it must declare crash-stop"),
+        }
+    }
+}
