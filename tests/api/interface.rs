@@ -23,9 +23,11 @@ impl Interface {
         let items = public_api::Builder::from_rustdoc_json(json).omit_blanket_impls(true).build();
         let items = items.map_err(|error| unreadable(&error))?;
         let whole: Crate = serde_json::from_slice(&fs::read(json)?).map_err(|error| unreadable(&error))?;
-        let described = items
-            .items()
-            .map(|item| (item.to_string(), whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item))));
+        let implied = methods_of_trait_impls(&whole);
+        let described = items.items().filter(|item| !implied.contains(&item.id())).map(|item| {
+            let members = whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item));
+            (without_details(item.to_string()), members)
+        });
         Ok(Interface(described.filter(|(signature, _)| is_promise(signature)).collect()))
     }
 
@@ -46,6 +48,25 @@ impl Interface {
         };
         before.0.iter().filter_map(broken).collect()
     }
+}
+
+/// Returns the methods whose signatures their traits fix.
+fn methods_of_trait_impls(whole: &Crate) -> BTreeSet<Id> {
+    let items = whole.index.values().flat_map(|item| match &item.inner {
+        ItemEnum::Impl(it) if it.trait_.is_some() => &it.items[..],
+        _ => &[],
+    });
+    let is_method = |id: &Id| whole.index.get(id).is_some_and(|item| matches!(item.inner, ItemEnum::Function(_)));
+    items.copied().filter(is_method).collect()
+}
+
+/// Removes what programs cannot see: the private fields of a tuple struct, and the name of serde's lifetime.
+fn without_details(signature: String) -> String {
+    let private = signature.split_once("(_").and_then(|(head, rest)| {
+        let rest = rest.trim_start_matches(", _").strip_prefix(')')?;
+        head.contains("pub struct ").then(|| [head, rest].concat())
+    });
+    private.unwrap_or(signature).replace("'de", "'d")
 }
 
 /// Returns `false` for what no program can rely on: the absence of an auto trait, and unstable auto traits.

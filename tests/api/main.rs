@@ -36,7 +36,8 @@ fn main() -> ExitCode {
 fn count_breaks(commit: &str) -> Result<usize> {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let target = env::var_os("CARGO_TARGET_DIR").map_or(project.join("target"), PathBuf::from);
-    let target = std::path::absolute(target)?;
+    // A directory of its own: build scripts watch `RUSTC_BOOTSTRAP`, so sharing one would rebuild the whole workspace.
+    let target = std::path::absolute(target)?.join("api");
     let released = check_out(&project, commit, &target.join("released"))?;
     let mut count = 0;
     for features in FEATURES {

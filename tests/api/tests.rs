@@ -50,6 +50,12 @@ fn compatible_changes_pass() {
         ("Provided", "pub trait Provided { fn a(); }", "pub trait Provided { fn a() {} fn b() {} }"),
         ("Sendable", "pub struct Sendable(*const u8);", "pub struct Sendable(u8);"),
         ("argument", "pub fn argument(_a: u8) {}", "#[deprecated] pub fn argument(_b: u8) {}"),
+        ("Opaque", "pub struct Opaque(u8);", "pub struct Opaque { a: u8, b: u8 }"),
+        (
+            "Hashed",
+            "#[derive(Hash)] pub struct Hashed;",
+            "pub struct Hashed; impl std::hash::Hash for Hashed { fn hash<H>(&self, _: &mut H) {} }",
+        ),
         ("added", "", "pub fn added() {}"),
     ];
     assert_eq!(breaks(&changes), [""; 0]);
