@@ -85,7 +85,7 @@ pub mod check;
 pub mod commit;
 pub mod consensus;
 pub mod consistency;
-mod copies;
+pub mod copies;
 pub mod crash_stop;
 pub mod crdt;
 pub mod detector;

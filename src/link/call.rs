@@ -21,10 +21,10 @@
 //! **Cost** of a call where nothing is lost: two messages, two message delays, and one write of the machine. One write of a number
 //! whenever a process starts.
 //!
-//! **Bounds.** A called process keeps the answers to a caller from that caller's oldest open call to it: each call says which
-//! that is. Calls to other processes do not matter. Of calls that are repeated, a [window](Calls::window) is in flight to
-//! each process and the others wait at the caller, so neither a step nor a save grows with the number of open calls.
-//! [`Saved`] is a [`Patch`] if the machine is one: a store can then write only what a call has changed.
+//! **Bounds.** A called process keeps the answers to a caller from that caller's oldest open call to it: each call says
+//! which that is. Calls to other processes do not matter. Of calls that are repeated, a [window](Calls::window) is in
+//! flight to each process and the others wait at the caller, so neither a step nor a save grows with the number of open
+//! calls. [`Saved`] is a [`Patch`] if the machine is one: a store can then write only what a call has changed.
 //!
 //! **Deviations.** The source leaves to the reader how calls are told apart. Here each carries the number of times that its caller had
 //! been restarted, and a number: so no call of one incarnation is taken for one of another.
@@ -51,8 +51,7 @@ pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from
 /// The number of calls that may be in flight to one process, unless [`Calls::window`] sets another.
 pub const WINDOW: usize = 32;
 
-/// The low bits of a call's number, which count the calls. The id of the called process is above them, so that the open
-/// calls to one process are adjacent.
+/// The low bits of a key of [`State::open`], which hold the number of the call.
 const COUNT_BITS: u32 = 44;
 
 /// A process with a machine of state `S`, which calls the machines of others and has its own called: commands `C`, outputs `O`.
@@ -114,9 +113,9 @@ impl<S, C, O> Calls<S, C, O> {
         Calls { interval, ..self }
     }
 
-    /// Sets the number of calls that may be in flight to one process; later ones wait for their answers. That many calls
-    /// complete per round trip, and the called process keeps about as many answers. Calls that are made
-    /// [at most once](Calls::at_most_once) have no window unless one is set; their timeout starts when they are sent.
+    /// Sets the number of calls that may be in flight to one process; later ones wait for their answers. That many
+    /// calls complete per round trip, and the called process keeps about as many answers. Calls that are made [at most
+    /// once](Calls::at_most_once) have no window unless one is set; their timeout starts when they are sent.
     ///
     /// # Panics
     ///
@@ -177,7 +176,7 @@ pub enum Message<C, O> {
     Call {
         /// How often the caller had been restarted.
         incarnation: u64,
-        /// The number below which the incarnation has no open call.
+        /// The number below which the incarnation has no open call to this process.
         #[serde(serialize_with = "crate::copies::varying")]
         base: u64,
         /// The number of the call among those of the incarnation.
@@ -216,7 +215,7 @@ pub struct Saved<S, O> {
 pub struct Caller<O> {
     /// The latest known incarnation.
     pub incarnation: u64,
-    /// The number below which the incarnation has no open call.
+    /// The number below which the incarnation has no open call to this process.
     pub base: u64,
     /// The outputs of its calls from there on.
     pub answers: BTreeMap<u64, O>,
@@ -227,7 +226,8 @@ pub struct Caller<O> {
 pub struct State<S, C, O> {
     /// How many calls this incarnation has made.
     pub calls: u64,
-    /// The open calls, by their numbers, which order them by called process and then by age.
+    /// The open calls, by their numbers. The id of the called process is in the upper 20 bits of a key, so that the
+    /// calls to one process are adjacent.
     pub open: BTreeMap<u64, Call<C>>,
     /// What is saved.
     pub saved: Saved<S, O>,
@@ -254,12 +254,12 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
         let state = state.to_mut();
         match event {
             Event::Request(call) => {
-                let (to, sequence) = (call.to, numbers(call.to).start + state.calls);
+                let (to, sequence) = (call.to, state.calls);
                 state.calls += 1;
                 let has_room = self.last_in_window(state, to).is_none();
-                state.open.insert(sequence, call);
+                state.open.insert(key(to, sequence), call);
                 if has_room {
-                    self.call(state, sequence, out);
+                    self.call(state, key(to, sequence), out);
                 }
             }
             Event::Wire(Message::Call { incarnation, base, sequence, command }) => {
@@ -285,7 +285,7 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
             Event::Wire(Message::Return { incarnation, sequence, output }) => {
                 // Without this: mutant answers_of_any_incarnation.
                 if incarnation == state.saved.incarnation
-                    && let Some(Call { number, .. }) = state.open.remove(&sequence)
+                    && let Some(Call { number, .. }) = state.open.remove(&key(from, sequence))
                 {
                     out.cancel_timer(Unanswered(sequence));
                     out.indicate(id, Answer::Returned { number, output });
@@ -298,9 +298,10 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Unanswered, out: &mut Out<Self>) {
         let (state, Unanswered(sequence)) = (state.to_mut(), *timer);
+        let Some(key) = state.key_of(sequence) else { return };
         if self.retries {
-            self.call(state, sequence, out);
-        } else if let Some(Call { to, number, .. }) = state.open.remove(&sequence) {
+            self.call(state, key, out);
+        } else if let Some(Call { to, number, .. }) = state.open.remove(&key) {
             out.indicate(id, Answer::Unknown { number });
             self.call_next(state, to, out);
         }
@@ -313,9 +314,10 @@ impl<S: Data, C: Data, O: Data> Actor for Calls<S, C, O> {
 
 impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
     /// Makes an open call, for the first time or again.
-    fn call(&self, state: &State<S, C, O>, sequence: u64, out: &mut Out<Self>) {
-        if let Some(Call { to, command, .. }) = state.open.get(&sequence) {
-            let base = state.open.range(numbers(*to)).next().map_or(sequence, |(oldest, _)| *oldest);
+    fn call(&self, state: &State<S, C, O>, key: u64, out: &mut Out<Self>) {
+        if let Some(Call { to, command, .. }) = state.open.get(&key) {
+            let oldest = state.open.range(keys(*to)).next().map_or(key, |(oldest, _)| *oldest);
+            let (base, sequence) = (oldest - keys(*to).start, key - keys(*to).start);
             let incarnation = state.saved.incarnation;
             out.set_timer(Unanswered(sequence), self.interval.clone());
             out.wire(*to, Message::Call { incarnation, base, sequence, command: command.clone() });
@@ -324,22 +326,35 @@ impl<S: Data, C: Data, O: Data> Calls<S, C, O> {
 
     /// Makes the call that has moved into the window, now that an earlier one to this process is over.
     fn call_next(&self, state: &State<S, C, O>, to: Id, out: &mut Out<Self>) {
-        if let Some(sequence) = self.last_in_window(state, to) {
-            self.call(state, sequence, out);
+        if let Some(key) = self.last_in_window(state, to) {
+            self.call(state, key, out);
         }
     }
 
-    /// Returns the last call in the window to a process, if that is full.
+    /// Returns the key of the last call in the window to a process, if that is full.
     fn last_in_window(&self, state: &State<S, C, O>, to: Id) -> Option<u64> {
         if state.open.len() < self.window {
             return None;
         }
-        state.open.range(numbers(to)).nth(self.window - 1).map(|(sequence, _)| *sequence)
+        state.open.range(keys(to)).nth(self.window - 1).map(|(key, _)| *key)
     }
 }
 
-/// Returns the numbers that calls to a process can have.
-fn numbers(to: Id) -> Range<u64> {
+impl<S, C, O> State<S, C, O> {
+    /// Returns the key of an open call, with one lookup for each process that has open calls.
+    fn key_of(&self, sequence: u64) -> Option<u64> {
+        let called_from = |key| self.open.range(key..).next().map(|(_, call)| call.to);
+        let called = std::iter::successors(called_from(0), |to| called_from(keys(*to).end));
+        called.map(|to| key(to, sequence)).find(|key| self.open.contains_key(key))
+    }
+}
+
+fn key(to: Id, sequence: u64) -> u64 {
+    keys(to).start | sequence & ((1 << COUNT_BITS) - 1)
+}
+
+/// Returns the keys that calls to a process can have.
+fn keys(to: Id) -> Range<u64> {
     let first = (usize::from(to) as u64) << COUNT_BITS;
     first..first.saturating_add(1 << COUNT_BITS)
 }
@@ -435,6 +450,9 @@ mod tests {
             assert!(callers.values().all(|caller| caller.answers.len() <= WINDOW));
         }
         assert_eq!((cluster.processes[2].state.saved.machine, cluster.in_flight.len()), (1_000, WINDOW));
+        cluster.in_flight.clear();
+        cluster.request(0, Call { to: Id::from(0), number: 0, command: 1 });
+        (0..WINDOW as u64).for_each(|place| cluster.timeout(0, Unanswered(2 * place)));
         cluster.settle();
         assert!(cluster.processes[1].state.saved.machine == 1_000 && cluster.processes[0].state.open.is_empty());
     }

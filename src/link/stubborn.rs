@@ -13,7 +13,9 @@
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.1, which states the guarantees and no algorithm.
 //!
-//! **Cost** of a message: a copy for each [`INTERVAL`], and a timer that never ends. Nothing is saved.
+//! **Cost** of a message: a copy for each [`INTERVAL`], and a timer that never ends. Nothing is saved. So the load
+//! grows with every message that was ever sent. Behind a backlog, the TCP transport drops a copy while an earlier one
+//! is in flight.
 //!
 //! **Checked by** systems of two processes, with losses and a stop; the first delivery of each message against
 //! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/stubborn.md` shows what it does not

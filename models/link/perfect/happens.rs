@@ -17,6 +17,17 @@ pub fn waiting<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A,
     })
 }
 
+/// A timeout holds back a message that was sent before.
+pub fn held_back<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
+    system.sometimes("a message that was sent is held back").everything(|view: View<'_, A, Traffic>| {
+        view.messages.iter().any(|envelope| {
+            let Said::Data { sequence, .. } = A::said(&envelope.message) else { return false };
+            let sender = view.processes.get(envelope.from).state();
+            sender.is_some_and(|state| A::outgoing(state)[&envelope.to].next <= sequence)
+        })
+    })
+}
+
 /// A message overtakes an earlier one of its sender. (On a FIFO network, because that one was lost.)
 pub fn overtaking<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("a message overtakes another").processes(|p| {

@@ -76,6 +76,8 @@ systems! {
     window_of_two: verified(70, window_of_two(pair(2)));
     /// the receiver's window is smaller than the sender's: what does not fit is sent again
     narrow_receiver: verified(1_201, narrow_receiver([links(2), links(1)]));
+    /// four messages and a window of bytes that holds three: a timeout holds back all but a probe
+    probing: verified(813, probing([narrow(), narrow()]));
     /// the same payload twice: it is delivered twice
     equal_messages: verified(398, equal_messages(pair(2)));
     /// each link is numbered for itself; what one sends to itself needs no link
@@ -108,6 +110,11 @@ systems! {
 
 fn links(window: u64) -> PerfectLinks<Payload> {
     PerfectLinks::new().window(window)
+}
+
+/// Links whose window of bytes holds three messages, and whose probe is one.
+fn narrow() -> PerfectLinks<Payload> {
+    links(4).window_bytes(70)
 }
 
 fn pair(window: u64) -> [PerfectLinks<Payload>; 2] {
@@ -182,6 +189,12 @@ pub fn narrow_receiver<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
         let has_no_gap = |(_, received): &(u64, Received)| received.end() == received.first_gap();
         p.states().all(|(_, state)| A::incoming(state).values().all(has_no_gap))
     })
+}
+
+/// Four messages, of which three fit into the window of bytes.
+pub fn probing<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+    let system = sending(guarantees(actors, 3).network(any_links()), 0, [(1, 1), (1, 2), (1, 3), (1, 4)]);
+    happens::held_back(happens::overtaking(link::everything_arrives(system, 4)))
 }
 
 /// The same payload twice.

@@ -25,10 +25,10 @@
 //! for ever: no process can know that another will not come back.
 //!
 //! **Flow control.** The window is also bounded in [bytes](PerfectLinks::window_bytes). After a timeout the sender
-//! repeats only a probe: the oldest message, or up to 4 KiB of small ones. It repeats the rest of the window when it gets
-//! an acknowledgement. So no step depends on the backlog, an absent peer gets only probes, and recovery from a loss takes
-//! one timeout and one round trip. The interval is fixed: on a node, the TCP transport drops each copy whose original is
-//! still in flight, so a slow link or a slow receiver causes no retransmissions on the wire.
+//! repeats only a probe: the oldest message, or up to 4 KiB of small ones. It repeats the rest of the window when it
+//! gets an acknowledgement. So no step depends on the backlog, an absent peer gets only probes, and recovery from a
+//! loss takes one timeout and one round trip. The interval is fixed: on a node, the TCP transport drops each copy whose
+//! original is still in flight, so a slow link or a slow receiver causes no retransmissions on the wire.
 //!
 //! **Deviations.** The sources remember every message for ever, to recognise it when it comes again, and say nothing of
 //! recovery. Here each message carries the sender's incarnation, a sequence number, and the number below which all was
@@ -76,7 +76,8 @@ pub struct PerfectLinks<M> {
 }
 
 impl<M> PerfectLinks<M> {
-    /// Creates links with a window of [`WINDOW`] messages and [`WINDOW_BYTES`], which are sent again after [`INTERVAL`].
+    /// Creates links with a window of [`WINDOW`] messages and [`WINDOW_BYTES`], which are sent again after
+    /// [`INTERVAL`].
     pub fn new() -> Self {
         PerfectLinks { window: WINDOW, bytes: WINDOW_BYTES, interval: INTERVAL, messages: PhantomData }
     }
@@ -92,8 +93,8 @@ impl<M> PerfectLinks<M> {
         PerfectLinks { window: messages, ..self }
     }
 
-    /// Sets the bytes that may be in flight to one peer, as [`size::of`](crate::size::of) estimates them. A link carries
-    /// at most this much per round trip, so raise it for a fast link with a long delay. A probe is 1/512 of it.
+    /// Sets the bytes that may be in flight to one peer, as [`size::of`](crate::size::of) estimates them. A link
+    /// carries at most this much per round trip, so raise it for a fast link with a long delay. A probe is 1/512 of it.
     ///
     /// The oldest message is sent whatever its size, and the `n`-th after it if `n` messages of its size fit. Messages
     /// of decreasing sizes can so exceed the bound, by a factor of up to 8 with the default [`WINDOW`].

@@ -93,8 +93,8 @@ impl<R, I> Handle<R, I> {
     }
 
     /// Makes a [call](Self::call) whose answer is the indication for which `number_of` returns `number`. The node finds
-    /// the call of an indication by a lookup, so this suits thousands of open calls that are answered out of order. Pass
-    /// the same function to all calls.
+    /// the call of an indication by a lookup, so this suits thousands of open calls that are answered out of order.
+    /// Pass the same function to all calls.
     ///
     /// ```
     /// use synod::link::call::{Answer, Call};

@@ -53,10 +53,12 @@
 //! behind all the same, after the commit and before any effect has left.
 //!
 //! **Queues.** All queues are bounded. Peers are held up when messages are not handled in time; callers when requests
-//! are not; and the node itself when the application does not read its indications. Requests also wait while the queues to
-//! more than half of the connected peers are more than half full, so a burst does not overflow them, and a slow minority
-//! holds up nothing. A batch takes no further request once it has 4 MiB of them, and over TCP at most `queue_bytes` of each
-//! peer's messages wait to be handled. A request above [`REQUEST_LIMIT`] is refused.
+//! are not; and the node itself when the application does not read its indications. A request above
+//! [`REQUEST_LIMIT`] is refused, and a batch takes no further request once it has 4 MiB of them.
+//!
+//! Over TCP, about `queue_bytes` of each peer's messages wait to be handled at most. Requests also wait while the
+//! queues to more than half of the connected peers are more than half full, not counting what timers send. So a burst
+//! to all peers does not overflow the queues, and a slow minority holds up nothing: its oldest messages are dropped.
 //!
 //! **Time.** A timer fires within two milliseconds or so of its deadline, on a machine that keeps up; never early, and never
 //! once it is cancelled or armed anew. A random choice is made at once.

@@ -128,7 +128,7 @@ impl Counters {
         !self.lines().values().any(|line| line.connected.load(Relaxed) && is_busy(line))
     }
 
-    /// Returns whether the queues to more than half of the connected peers are more than half full.
+    /// Returns whether the queues to more than half of the connected peers are filling up.
     pub(in crate::runtime) fn is_congested(&self) -> bool {
         let lines = self.lines();
         let connected = || lines.values().filter(|line| line.connected.load(Relaxed));
@@ -169,7 +169,7 @@ pub(super) fn worth_telling(times: u64) -> bool {
 pub(super) struct Line {
     pub(super) connected: AtomicBool,
     pub(super) heard: AtomicBool,
-    /// Whether the queue is more than half full.
+    /// Whether messages that are neither numbered nor from a timer fill more than half of the queue.
     pub(super) is_filling: AtomicBool,
     pub(super) connections: AtomicU64,
     pub(super) failed_dials: AtomicU64,

@@ -116,7 +116,8 @@ pub fn encode<W: Serialize>(number: u64, message: &W, limit: usize, frame: &mut 
     encode_marked(number, message, limit, frame).map(drop)
 }
 
-/// Does the same as [`encode`], and returns the place of the field in which [copies] of the message differ, if it has one.
+/// Does the same as [`encode`], and returns the place of the field in which [copies] of the message differ, if it has
+/// one.
 fn encode_marked<W: Serialize>(
     number: u64,
     message: &W,

@@ -35,6 +35,8 @@ pub(super) struct Sent {
     pub(super) key: Key,
     /// The position of its end: the bytes of all messages that were queued up to and including it.
     pub(super) end: u64,
+    /// Its length if nothing will repeat it, and otherwise 0.
+    pub(super) once: usize,
 }
 
 #[derive(Debug, Default)]
@@ -47,6 +49,8 @@ pub(super) struct InFlight {
     end: u64,
     /// The end of the last message that was written and is no longer in flight.
     settled: u64,
+    /// The number and the bytes of the queued messages that nothing will repeat.
+    once: (usize, usize),
 }
 
 impl InFlight {
@@ -61,7 +65,14 @@ impl InFlight {
         }
         self.end += length as u64;
         latest.insert_entry(self.end);
-        Some(Sent { key, end: self.end })
+        let once = if repeats == Repeats::No { length } else { 0 };
+        self.once = (self.once.0 + usize::from(once > 0), self.once.1 + once);
+        Some(Sent { key, end: self.end, once })
+    }
+
+    /// Returns the number and the bytes of the queued messages that are neither numbered nor from a timer.
+    pub(super) fn queued_once(&self) -> (usize, usize) {
+        self.once
     }
 
     /// Returns the end of the last message that was queued.
@@ -76,6 +87,7 @@ impl InFlight {
 
     /// Notes that a message has left the queue, and whether a confirmation may come.
     pub(super) fn write(&mut self, sent: Sent, is_confirmed: bool) {
+        self.dequeue(sent);
         self.written.push_back(sent);
         if !is_confirmed || self.written.len() > WRITTEN_MAX {
             self.settle(sent.end);
@@ -92,7 +104,16 @@ impl InFlight {
     }
 
     /// Forgets a message that the queue has dropped.
-    pub(super) fn forget(&mut self, sent: Sent) {
+    pub(super) fn lose(&mut self, sent: Sent) {
+        self.dequeue(sent);
+        self.forget(sent);
+    }
+
+    fn dequeue(&mut self, sent: Sent) {
+        self.once = (self.once.0 - usize::from(sent.once > 0), self.once.1 - sent.once);
+    }
+
+    fn forget(&mut self, sent: Sent) {
         if let Entry::Occupied(latest) = self.latest.entry(sent.key)
             && *latest.get() == sent.end
         {
@@ -133,7 +154,7 @@ mod tests {
         assert!(flight.add(7, Repeats::Yes, 10).is_none());
         flight.settle(first.end);
         let second = flight.add(7, Repeats::Yes, 10).expect("the first was handled");
-        flight.forget(second);
+        flight.lose(second);
         let third = flight.add(7, Repeats::Yes, 10).expect("the second was dropped");
         flight.write(third, false);
         assert!(flight.latest.is_empty() && !flight.is_waiting());
@@ -146,6 +167,9 @@ mod tests {
         flight.add(8, Repeats::No, BACKLOG as usize);
         assert!(flight.add(7, Repeats::Perhaps, 10).is_some(), "the earlier copy is ahead of the backlog");
         assert!(flight.add(7, Repeats::Perhaps, 10).is_none());
-        assert!(flight.add(7, Repeats::No, 10).is_some());
+        let equal = flight.add(7, Repeats::No, 10).expect("it is a message of its own");
+        assert_eq!(flight.queued_once(), (2, BACKLOG as usize + 10));
+        flight.lose(equal);
+        assert_eq!(flight.queued_once(), (1, BACKLOG as usize));
     }
 }

@@ -6,15 +6,15 @@
 //! heard where only it can reach the other. What cannot leave waits, up to the bounds of [`Settings`]; then the oldest is
 //! dropped.
 //!
-//! **Large messages.** A message above [`Settings::frame_limit`] is sent in fragments, up to [`Settings::message_limit`]
-//! (1 GiB by default). Such messages do not count towards `queue_bytes`: four times as many bytes of them may wait for a
-//! peer, and two of any size.
+//! **Large messages.** A message above [`Settings::frame_limit`] is sent in fragments, up to
+//! [`Settings::message_limit`] (1 GiB by default). Such messages do not count towards `queue_bytes`: four times as many
+//! bytes of them may wait for a peer, and two of any size.
 //!
-//! **Retransmissions.** A live connection loses nothing, so a retransmission is dropped while the original is queued, on
-//! the connection, or not yet handled by the peer. That holds for the numbered messages of
-//! [perfect links](crate::link::perfect) and [calls](crate::link::call), and for any message that a timer
-//! [sends again](Outbox::send_from_timer) unchanged while the original ends a backlog of 8 KiB or more. So algorithms need
-//! no backoff of their own on a slow link or with a slow peer, and retransmit at their usual pace after a loss.
+//! **Retransmissions.** A live connection loses nothing, so a retransmission is dropped while the original is queued,
+//! on the connection, or not yet handled by the peer. That holds for the numbered messages of [perfect
+//! links](crate::link::perfect) and [calls](crate::link::call), and for any message that a timer [sends
+//! again](Outbox::send_from_timer) unchanged while the original ends a backlog of 8 KiB or more. So algorithms need no
+//! backoff of their own on a slow link or with a slow peer, and retransmit at their usual pace after a loss.
 //!
 //! **Earlier releases** neither reassemble fragments nor confirm what they have handled. A message to such a peer that
 //! exceeds `frame_limit` is dropped, and a retransmission is dropped only while the original is queued.

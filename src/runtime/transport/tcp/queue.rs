@@ -8,8 +8,8 @@
 //! message. What the system does not take at once is left to the task. Only one of the two has the connection, and frames leave
 //! the queue in its hands alone, so their order is that in which they were appended.
 //!
-//! A message above `frame_limit` leaves in [fragments](super::control), at its place in that order. Such messages have a
-//! bound of their own, so that they and small ones do not push one another out. A retransmission of a message that is
+//! A message above `frame_limit` leaves in [fragments](super::control), at its place in that order. Such messages have
+//! a bound of their own, so that they and small ones do not push one another out. A retransmission of a message that is
 //! still [in flight](super::in_flight) is not queued.
 
 use super::Settings;
@@ -125,7 +125,7 @@ impl Queue {
             let Some(oldest) = waiting.frames.pop_front() else { break };
             waiting.bytes.drain(..oldest.length);
             if oldest.is_message {
-                waiting.flight.forget(oldest.sent);
+                waiting.flight.lose(oldest.sent);
                 waiting.messages -= 1;
                 dropped += 1;
             }
@@ -287,6 +287,8 @@ impl Queue {
     fn count(&self, waiting: &Waiting) {
         let (messages, bytes) = (waiting.messages + waiting.large.len(), waiting.bytes.len() + waiting.large_bytes);
         self.line.queued.set(messages, bytes);
+        // Timers may keep a queue full for ever, which must not keep requests out.
+        let (messages, bytes) = waiting.flight.queued_once();
         self.line.is_filling.store(messages > self.messages / 2 || bytes > self.bytes / 2, Relaxed);
     }
 
@@ -327,7 +329,11 @@ impl Waiting {
         let can_carry = self.carries == Carries::Everything;
         if can_carry {
             let length = control.write(&mut self.bytes);
-            self.frames.push_back(Entry { length, sent: Sent { key: 0, end: self.flight.end() }, is_message: false });
+            self.frames.push_back(Entry {
+                length,
+                sent: Sent { key: 0, end: self.flight.end(), once: 0 },
+                is_message: false,
+            });
         }
         can_carry
     }
@@ -371,7 +377,7 @@ impl Waiting {
     fn drop_large(&mut self, place: usize) {
         if let Some(large) = self.large.remove(place) {
             self.large_bytes -= large.frame.len();
-            self.flight.forget(large.sent);
+            self.flight.lose(large.sent);
         }
     }
 

@@ -17,7 +17,8 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 /// Hands messages to the node. Reads only when everything read before has found room there, and less than
-/// `queue_bytes` of it are not handled. The first frame shows whether the peer `knows_control`, if the handshake has not.
+/// `queue_bytes` of it are not handled. The first frame shows whether the peer `knows_control`, if the handshake has
+/// not.
 pub(super) async fn messages<W: DeserializeOwned + Send>(
     shared: &Shared<W>,
     peer: &Peer,
