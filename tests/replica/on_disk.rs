@@ -27,6 +27,10 @@ impl Disk {
         while self.hangs.load(SeqCst) && !self.is_broken.load(SeqCst) {
             std::thread::sleep(Duration::from_millis(5));
         }
+        self.check()
+    }
+
+    fn check(&self) -> Result<(), MachineError> {
         if self.is_broken.load(SeqCst) { Err("the disk is broken".into()) } else { Ok(()) }
     }
 }
@@ -50,7 +54,7 @@ impl DiskStateMachine for Stored {
     }
 
     fn flush(&mut self) -> Result<(), MachineError> {
-        self.1.work()?;
+        self.1.check()?;
         self.1.durable.lock().unwrap().clone_from(&self.0);
         Ok(())
     }
@@ -114,11 +118,12 @@ async fn a_follower_catches_up_while_commands_go_on(engine: Engine) {
     // More than the log keeps. A candidate of Multi-Paxos that needs a snapshot would hold these up.
     let proposals = cluster.propose(0, 200..300, 1000);
     if engine == Engine::Raft {
-        until(|| (disks[0].durable.lock().unwrap().0.len() == 300).then_some(())).await;
+        until(|| disks[..2].iter().all(|disk| disk.durable.lock().unwrap().0.len() == 300).then_some(())).await;
     }
     disks[2].hangs.store(false, SeqCst);
     proposals.join_all().await;
     assert_eq!(cluster.list(2).await, Vec::from_iter(0..300));
+    assert!(engine != Engine::Raft || disks[2].restores.load(SeqCst) == 1, "the commands follow the snapshot");
     assert_eq!(cluster[2].propose(push(300)).await.unwrap(), [301]);
 }
 

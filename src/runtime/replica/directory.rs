@@ -128,7 +128,6 @@ impl Directory {
             refused_by: OnceLock::new(),
             news: Notify::new(),
         };
-        directory.admit();
         directory.save().map_err(Error::store)?;
         Ok(directory)
     }
@@ -142,11 +141,9 @@ impl Directory {
         self.content().awaited(self.id)
     }
 
-    /// Admits the replica if enough peers have recorded its store. Returns whether it is admitted.
-    pub fn admit(&self) -> bool {
-        let mut content = self.content();
-        content.is_admitted = content.awaited(self.id).is_empty();
-        content.is_admitted
+    /// Returns whether the file says that the replica is admitted. So one that has voted is admitted after a crash too.
+    pub fn is_admitted(&self) -> bool {
+        self.saved.try_lock().is_ok_and(|saved| saved.as_ref().is_some_and(|content| content.is_admitted))
     }
 
     /// Takes the addresses of a committed roster, if it is newer than the last. Returns whether it is.
@@ -172,10 +169,14 @@ impl Directory {
         )))
     }
 
-    /// Makes the content durable, if it has changed.
+    /// Admits the replica if enough peers have recorded its store, and makes the content durable if it has changed.
     pub fn save(&self) -> io::Result<()> {
         let mut saved = lock(&self.saved);
-        let content = self.content().clone();
+        let content = {
+            let mut content = self.content();
+            content.is_admitted = content.awaited(self.id).is_empty();
+            content.clone()
+        };
         self.write(&mut saved, content)
     }
 

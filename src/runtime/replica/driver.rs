@@ -168,7 +168,6 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
                     if let Some(refusal) = shared.directory.refusal() {
                         return refusal;
                     }
-                    self.readiness.is_admitted = shared.directory.admit();
                     self.must_save = true;
                 }
                 _ = retries.tick() => self.on_tick(),
@@ -193,6 +192,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
 
     fn on_tick(&mut self) {
         self.is_paused = false;
+        self.readiness.is_admitted |= self.shared.directory.is_admitted();
         self.queue.retain(|_, call| !call.reply.is_closed());
         self.shared.subscribers.report_gaps();
         if self.must_save && self.saving.as_ref().is_none_or(JoinHandle::is_finished) {

@@ -143,7 +143,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Answers a query with the state machine's `read`, without writing to the log.
     ///
     /// The read is linearizable on any replica: it sees every command that was acknowledged, anywhere, before the call.
-    /// Timeouts and backpressure are those of [`propose`](Self::propose).
+    /// Timeouts and backpressure are those of [`propose`](Self::propose). A machine with a large state should implement
+    /// [`read`](crate::consensus::raft::StateMachine::read), because the default applies the query to a clone.
     ///
     /// # Errors
     ///

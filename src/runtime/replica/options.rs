@@ -85,7 +85,7 @@ impl Options {
 
     pub(super) fn check(&self) -> Result<(), Error> {
         let Config { id, addresses, transport, .. } = &self.config;
-        let (count, founders, frame) = (addresses.len(), self.founders, COMMAND_LIMIT * 2);
+        let (count, founders, message) = (addresses.len(), self.founders, COMMAND_LIMIT * 4);
         let reason = if addresses.get(*id).is_none_or(String::is_empty) {
             format!("replica {id} has no address among the {count} addresses; ids count from 0")
         } else if let Some(reason) = addresses.iter().filter(|it| !it.is_empty()).find_map(|it| no_address(it)) {
@@ -102,8 +102,8 @@ impl Options {
             FIXED_MEMBERS.to_string()
         } else if self.limits.log < 4096 {
             format!("log_bytes ({}) must be at least 4096", self.limits.log)
-        } else if transport.frame_limit < frame {
-            format!("transport.frame_limit ({}) must be at least {frame}", transport.frame_limit)
+        } else if transport.message_limit() < message {
+            format!("transport.frame_limit ({}) must allow messages of {message} bytes", transport.frame_limit)
         } else {
             return Ok(());
         };
