@@ -1,8 +1,10 @@
 //! Each program runs and says what it should; and what the pages show of programs is what stands here.
 
 use std::fs;
+use std::io::{BufRead, BufReader};
+use std::net::TcpListener;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 
 /// What a program prints.
 fn run(program: &str) -> String {
@@ -40,12 +42,46 @@ fn nodes_agree() {
     assert_eq!(run(env!("CARGO_BIN_EXE_decide")), "decided: tea\n");
     let said = run(env!("CARGO_BIN_EXE_event_loop"));
     assert!((0..3).all(|process| said.contains(&format!("process {process}: Decide(\"tea\")"))), "{said}");
-    let said = run(env!("CARGO_BIN_EXE_counter"));
-    assert!(said.ends_with("after 10 more by node 0: 40\nafter 10 more without node 0: 50\n"), "{said}");
     assert_eq!(run(env!("CARGO_BIN_EXE_leader")), "2 leads\n1 leads\n");
     assert_eq!(run(env!("CARGO_BIN_EXE_coins")), "violated: []\n");
     let said = run(env!("CARGO_BIN_EXE_lock"));
     assert_eq!(said, "Bob, with number 2, may write: true\nAnn, with number 1, may write: false\n");
+}
+
+/// A process that is killed when this is dropped.
+struct Running(Child);
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+#[test]
+fn the_counter_survives_the_death_of_all_replicas() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let ports = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a free port"));
+    let addresses = ports.map(|port| port.local_addr().expect("an address").to_string());
+    let start = |id: &&str| {
+        let mut counter = Command::new(env!("CARGO_BIN_EXE_counter"));
+        counter.arg(id).args(&addresses).current_dir(&directory).stdout(Stdio::piped());
+        Running(counter.spawn().expect("it starts"))
+    };
+    let first_count = |replica: &mut Running| -> u64 {
+        let mut lines = BufReader::new(replica.0.stdout.as_mut().expect("a pipe")).lines();
+        lines.next().expect("a line").expect("text").parse().expect("a number")
+    };
+    let first_counts = |ids: &[&str]| Vec::from_iter(Vec::from_iter(ids.iter().map(start)).iter_mut().map(first_count));
+    let (before, after) = (first_counts(&["0", "1", "2"]), first_counts(&["0", "2"]));
+    assert!(after.iter().min() > before.iter().max() && after[0] != after[1], "{before:?}, then {after:?}");
+}
+
+/// Without arguments the example stores ten times its memory, which takes too long here.
+#[cfg(target_os = "linux")]
+#[test]
+fn a_machine_on_disk_is_larger_than_its_memory() {
+    let ended = Command::new(env!("CARGO_BIN_EXE_archive")).args(["48", "64"]).output().expect("it starts");
+    assert!(ended.stdout.ends_with(b"the third has caught up\n"), "{}", String::from_utf8_lossy(&ended.stderr));
 }
 
 #[test]
