@@ -34,6 +34,8 @@ systems! {
     batches: verified(422, three_messages(in_total_order(group(2))));
     /// the same on links that keep the order, where the broadcast below does so too
     fifo: verified(58, three_messages(fifo_order(in_total_order(group(2)))).network(Network::fifo()));
+    /// as `fifo`, where a round has room for one message
+    small_batches: verified(58, small_batches());
     /// two processes that say after each round how far they are
     forgetting: verified(762, forgetting());
     /// two processes on Paxos, both of which broadcast, and wait as long as it takes
@@ -88,6 +90,11 @@ fn group(n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
 
 fn on_an_arbiter(layer: Rounds<Payload>, n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
     vec![Stack::new(layer, Both::new(Eager::new(n), Many::new(Arbiter::new(n)).forgetting())); n]
+}
+
+fn small_batches() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
+    let actors = on_an_arbiter(Rounds::new(2).batch_bytes(0), 2);
+    three_messages(fifo_order(in_total_order(actors))).network(Network::fifo())
 }
 
 fn forgetting() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {

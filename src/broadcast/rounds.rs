@@ -10,10 +10,14 @@
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.5.
 //!
-//! **Cost** of a message: a broadcast, and a consensus, which it shares with all messages that have arrived during the round before.
+//! **Cost** of a message: a broadcast, and a consensus, which it shares with the messages that have arrived during the
+//! round before.
 //!
-//! **Bounds.** Every so many rounds a process broadcasts how far it is, and the rounds that all have delivered are forgotten. Once a process
-//! has stopped, all later ones are kept. [`agreed`](super::agreed) forgets also then, and survives restarts.
+//! **Bounds.** A round orders at most [`BATCH_BYTES`] of messages, or one message if that is larger. When more are
+//! waiting, the senders take turns to go first, so none starves.
+//!
+//! Every so many rounds a process broadcasts how far it is, and the rounds that all have delivered are forgotten. Once
+//! a process has stopped, all later ones are kept. [`agreed`](super::agreed) forgets also then, and survives restarts.
 //!
 //! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It waits for its turn.
 //!
@@ -27,6 +31,7 @@ use crate::consensus::{Decide, Propose};
 use crate::event::Data;
 use crate::in_order::InOrder;
 use crate::received::Received;
+use crate::size;
 use crate::stack::{Either, Keyed, Layer, Outputs, ToInstances};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -38,20 +43,29 @@ use std::marker::PhantomData;
 pub struct Rounds<P> {
     processes: usize,
     period: u64,
+    batch_bytes: u64,
     payloads: PhantomData<fn() -> P>,
 }
 
 impl<P> Rounds<P> {
     /// Creates the layer of one of so many processes.
     pub fn new(processes: usize) -> Self {
-        Rounds { processes, period: PERIOD, payloads: PhantomData }
+        Rounds { processes, period: PERIOD, batch_bytes: BATCH_BYTES, payloads: PhantomData }
     }
 
     /// Sets the number of rounds after which a process says how far it is. With 0 it never does, and nothing is forgotten.
     pub fn period(self, period: u64) -> Self {
         Rounds { period, ..self }
     }
+
+    /// Sets the largest size of a proposal, as estimated by [`size::of`]. A proposal always has at least one message.
+    pub fn batch_bytes(self, batch_bytes: u64) -> Self {
+        Rounds { batch_bytes, ..self }
+    }
 }
+
+/// The default of [`Rounds::batch_bytes`].
+pub const BATCH_BYTES: u64 = 256 << 10;
 
 /// The default of [`Rounds::period`].
 pub const PERIOD: u64 = 64;
@@ -139,11 +153,64 @@ impl<P: Data> Layer for Rounds<P> {
         }
         if !state.has_proposed && !state.unordered.is_empty() {
             state.has_proposed = true;
-            out.request(Either::Second(ToInstances::One(state.rounds.next(), Propose(state.unordered.clone()))));
+            out.request(Either::Second(ToInstances::One(state.rounds.next(), Propose(self.batch(state)))));
         }
     }
 
     fn name(&self) -> String {
         "Total order in rounds".to_string()
+    }
+}
+
+impl<P: Data> Rounds<P> {
+    /// Returns the proposal for the current round. It has the earliest messages of each sender that it includes.
+    fn batch(&self, state: &State<P>) -> Batch<P> {
+        let Some(mut turn) = state.unordered.first().cloned() else { return Batch::new() };
+        turn.sender = Id::from((state.rounds.next() % self.processes as u64) as usize);
+        turn.payload.sequence = u64::MAX;
+        let mut bytes = 0;
+        let messages = state.unordered.range(&turn..).chain(state.unordered.range(..&turn));
+        let fitting = messages.take_while(|message| {
+            let is_first = bytes == 0;
+            bytes += size::of(message);
+            is_first || bytes <= self.batch_bytes
+        });
+        fitting.cloned().collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::broadcast::eager::Eager;
+    use crate::by_hand::Cluster;
+    use crate::consensus::arbiter::Arbiter;
+    use crate::stack::{Both, Many, Stack};
+
+    #[test]
+    fn a_backlog_is_ordered_in_bounded_batches_and_no_sender_starves() {
+        let below = Both::new(Eager::new(3), Many::new(Arbiter::new(3)).forgetting());
+        let mut cluster = Cluster::new(vec![Stack::new(Rounds::new(3), below); 3]);
+        let payload = |number: u8| vec![number; if number == 30 { 2 * BATCH_BYTES as usize } else { 64_000 }];
+        for number in 0..40 {
+            (1..3).for_each(|id| cluster.request(id, Broadcast(payload(number))));
+        }
+        // The arbiter would propose each message as it arrives, so it hears of them only in proposals.
+        while let Some((_, to, message)) = cluster.in_flight.front() {
+            match message {
+                Either::First(_) if *to == 0 => _ = cluster.in_flight.pop_front(),
+                Either::First(_) => cluster.deliver(0),
+                Either::Second(Keyed { what: batch, .. }) => {
+                    assert!(batch.len() == 1 || batch.iter().map(size::of).sum::<u64>() <= BATCH_BYTES);
+                    cluster.deliver(0);
+                }
+            }
+        }
+        assert!(cluster.told.iter().all(|told| *told == cluster.told[0]));
+        for sender in [1, 2].map(Id::from) {
+            let of_sender = cluster.told[0].iter().filter(|message| message.sender == sender);
+            assert!(of_sender.map(|message| message.payload[0]).eq(0..40));
+            assert!(cluster.told[0][..20].iter().filter(|message| message.sender == sender).count() >= 4);
+        }
     }
 }
