@@ -151,9 +151,13 @@ impl<P: Data> Layer for Causal<P> {
 impl<P: Data> State<P> {
     /// Takes a message from the buffer for which everything before it has been delivered, if there is one.
     fn take_ready(&mut self) -> Option<Deliver<Clocked<P>>> {
-        let mut waiting = self.buffer.iter();
-        // Without this: mutant waits_for_the_sender_alone.
-        let message = waiting.find(|message| is_ready(&message.payload.dependencies, &self.delivered))?.clone();
+        let mut message = self.buffer.first()?.clone();
+        // Without this: mutants keeps_copies, waits_for_the_sender_alone.
+        while !is_ready(&message.payload.dependencies, &self.delivered) {
+            // The later messages of this sender wait for this one, so go on with the next sender.
+            message.payload.dependencies = VectorClock::from(vec![u64::MAX]);
+            message = self.buffer.range(&message..).find(|next| next.sender > message.sender)?.clone();
+        }
         self.buffer.take(&message)
     }
 }

@@ -30,6 +30,7 @@ use crate::stack::{Either, Layer, Outputs};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
+use std::ops::RangeBounds;
 
 /// The layer of atomic commitment, on `Both::new(detector, links)`.
 #[derive(Clone, Copy, Debug)]
@@ -112,22 +113,26 @@ impl Layer for ThreePhase {
         match request {
             Request::Commit { number, participants } if Some(number) > state.last => {
                 state.last = Some(number);
-                let record = state.record(Transaction { coordinator: me, number });
+                let transaction = Transaction { coordinator: me, number };
+                let record = state.record(transaction);
                 (record.participants, record.awaited) = (participants, Some(Awaited::Votes(participants)));
                 record.send(participants.iter(), Body::CanCommit, out);
+                state.advance(me, transaction..=transaction, out);
             }
             Request::Vote { transaction, vote } => {
                 let record = state.record(transaction);
                 if let Some(vote) = record.voter.vote(vote) {
                     record.send([transaction.coordinator], Body::Vote(vote), out);
                 }
+                state.advance(me, transaction..=transaction, out);
             }
             Request::Commit { .. } | Request::Applied { .. } => {}
         }
-        state.advance(me, out);
     }
 
     fn on_indication(&self, me: Id, state: &mut State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+        let stopped = state.stopped;
+        let mut concerned = None;
         match below {
             Either::First(detector::Indication::Suspect(process)) => {
                 state.stopped.insert(process);
@@ -136,6 +141,7 @@ impl Layer for ThreePhase {
             Either::Second(Deliver { from, message }) if !state.stopped.contains(from) => {
                 let Message(transaction, participants, body) = message;
                 let record = state.record(transaction);
+                concerned = Some(transaction);
                 record.participants = participants;
                 record.receive(from, body, out);
                 if let Body::PreCommit(_) = body {
@@ -146,7 +152,12 @@ impl Layer for ThreePhase {
             }
             _ => {}
         }
-        state.advance(me, out);
+        // Only a crash concerns every transaction, and each process crashes once.
+        if state.stopped != stopped {
+            state.advance(me, .., out);
+        } else if let Some(transaction) = concerned {
+            state.advance(me, transaction..=transaction, out);
+        }
     }
 
     fn name(&self) -> String {
@@ -161,8 +172,8 @@ impl State {
         self.records.entry(transaction).or_insert(new)
     }
 
-    fn advance(&mut self, me: Id, out: &mut Outputs<ThreePhase>) {
-        for record in self.records.values_mut() {
+    fn advance(&mut self, me: Id, transactions: impl RangeBounds<Transaction>, out: &mut Outputs<ThreePhase>) {
+        for (_, record) in self.records.range_mut(transactions) {
             if self.stopped.contains(record.leader) {
                 record.elect(me, self.stopped, out);
             }
@@ -240,5 +251,27 @@ impl Record {
         for to in receivers {
             out.request(Either::Second(Send { to, message: Message(self.transaction, self.participants, body) }));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Process;
+    use crate::detector::oracle::Oracle;
+    use crate::link::plain::PlainLinks;
+    use crate::stack::{Both, Stack};
+
+    #[test]
+    fn an_event_visits_only_its_own_transaction() {
+        let mut process = Process::new(Stack::new(ThreePhase, Both::new(Oracle::new(), PlainLinks::new())), 0, 2);
+        let [planted, other] = [0, 1].map(|number| Transaction { coordinator: Id::from(1), number });
+        // A visit would decide this transaction.
+        process.state.layer.record(planted).awaited = Some(Awaited::Acks(ProcessSet::new()));
+        let before = process.state.layer.records[&planted].clone();
+        process.request(Request::Commit { number: 1, participants: ProcessSet::all(2) });
+        process.request(Request::Vote { transaction: other, vote: Vote::Yes });
+        process.receive(1, Either::Second(Message(other, ProcessSet::all(2), Body::CanCommit)));
+        assert_eq!(process.state.layer.records[&planted], before);
     }
 }

@@ -84,7 +84,7 @@ pub struct State<K: Ord, V> {
     pub keys: BTreeMap<K, Versions<Duration, Option<V>>>,
     /// The largest stamp at which they were read or written. Further writes come after it.
     pub closed: Duration,
-    /// The answers, each with the stamp that has to pass, and its receiver.
+    /// The answers, each with the stamp that has to pass and its receiver, in the order of the stamps.
     pub held: Vec<(Option<Duration>, Id, Message<K, V>)>,
     /// The transactions of the application: the number of missing answers, and what the others have found.
     pub open: BTreeMap<u64, (usize, Values<K, V>)>,
@@ -105,6 +105,7 @@ impl<K: Data, V: Data> Actor for CommitWait<K, V> {
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<K, V>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         let state = state.to_mut();
+        let mut answer = None;
         match event {
             Event::Request(Either::First(Submit { number, transaction })) => {
                 if let Err(abort) = self.begin(id, state, number, transaction, out) {
@@ -119,12 +120,22 @@ impl<K: Data, V: Data> Actor for CommitWait<K, V> {
                 state.earliest = state.earliest.max(earliest);
                 state.latest = (latest < Duration::MAX).then_some(latest);
             }
-            Event::Wire(Message::Part(number, stamp, part)) => self.execute(state, from, number, stamp, part),
+            Event::Wire(Message::Part(number, stamp, part)) => answer = Some(self.execute(state, number, stamp, part)),
             Event::Wire(Message::Found(number, stamp, found)) => Self::collect(id, state, number, stamp, found, out),
             Event::Indication(_) => {}
         }
         let passed = Some(state.earliest);
-        state.held.extract_if(.., |(stamp, ..)| *stamp < passed).for_each(|(_, to, answer)| out.wire(to, answer));
+        let is_due = |stamp: Option<Duration>| stamp < passed;
+        let due = state.held.partition_point(|(stamp, ..)| is_due(*stamp));
+        state.held.drain(..due).for_each(|(_, to, answer)| out.wire(to, answer));
+        match answer {
+            Some((stamp, answer)) if is_due(stamp) => out.wire(from, answer),
+            Some((stamp, answer)) => {
+                let place = state.held.partition_point(|(earlier, ..)| *earlier <= stamp);
+                state.held.insert(place, (stamp, from, answer));
+            }
+            None => {}
+        }
     }
 
     fn name(&self) -> String {
@@ -154,7 +165,14 @@ impl<K: Data, V: Data> CommitWait<K, V> {
         Ok(())
     }
 
-    fn execute(&self, state: &mut State<K, V>, coordinator: Id, number: u64, stamp: Duration, part: Transaction<K, V>) {
+    /// Returns the answer, with the stamp that has to pass before it is sent.
+    fn execute(
+        &self,
+        state: &mut State<K, V>,
+        number: u64,
+        stamp: Duration,
+        part: Transaction<K, V>,
+    ) -> (Option<Duration>, Message<K, V>) {
         let horizon = state.earliest.saturating_sub(self.retention);
         let stamp =
             if part.writes.is_empty() { stamp } else { stamp.max(horizon).max(state.closed.saturating_add(MOMENT)) };
@@ -168,7 +186,7 @@ impl<K: Data, V: Data> CommitWait<K, V> {
             versions.forget_before(horizon);
             shown = Some(stamp);
         }
-        state.held.push((shown, coordinator, Message::Found(number, stamp, found)));
+        (shown, Message::Found(number, stamp, found))
     }
 
     fn collect(
