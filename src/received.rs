@@ -1,21 +1,25 @@
 //! The messages of a sender that have been received, in bounded memory.
 
+use crate::patch::Patch;
 use crate::rename::Rename;
+use imbl::OrdSet;
+use imbl::ordset::DiffItem;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::hash::{Hash, Hasher};
 
 /// The sequence numbers that were received from one sender.
 ///
 /// Numbers without a gap are kept as one bound, so the memory is that of the gaps: on links that lose nothing it stays
-/// small as long as the sender lives. Equal sets have equal representations.
+/// small as long as the sender lives. Equal sets have equal representations, and clones share their numbers.
 ///
 /// Invariant: no member of `above` is at most `below`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize, Rename)]
 pub struct Received {
     /// The smallest number that was not received.
     below: u64,
     /// The numbers received beyond the first gap.
-    above: BTreeSet<u64>,
+    #[rename(unchanged)]
+    above: OrdSet<u64>,
 }
 
 impl Received {
@@ -24,23 +28,27 @@ impl Received {
         if self.contains(sequence) {
             return false;
         }
-        self.above.insert(sequence);
-        self.close_gaps();
+        if sequence == self.below {
+            self.below += 1;
+            self.close_gaps();
+        } else {
+            self.above.insert(sequence);
+        }
         true
     }
 
     /// Adds every number below `bound`, which the sender will not send any more.
     pub fn insert_below(&mut self, bound: u64) {
         if bound > self.below {
-            self.above = self.above.split_off(&bound);
             self.below = bound;
             self.close_gaps();
         }
     }
 
     fn close_gaps(&mut self) {
-        while self.above.remove(&self.below) {
-            self.below += 1;
+        while let Some(&first) = self.above.get_min().filter(|first| **first <= self.below) {
+            self.above.remove(&first);
+            self.below += u64::from(first == self.below);
         }
     }
 
@@ -51,7 +59,7 @@ impl Received {
 
     /// Returns the least bound below which all received numbers are.
     pub fn end(&self) -> u64 {
-        self.above.last().map_or(self.below, |last| last + 1)
+        self.above.get_max().map_or(self.below, |last| last + 1)
     }
 
     /// Returns whether a sequence number was received.
@@ -60,9 +68,56 @@ impl Received {
     }
 }
 
+impl Hash for Received {
+    /// Hashes the length too, which the set leaves out.
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (self.below, self.above.len(), &self.above).hash(hasher);
+    }
+}
+
+impl Patch for Received {
+    /// The first gap, and the new numbers beyond it.
+    type Change = (u64, Vec<u64>);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        let mut added = Vec::new();
+        for difference in before.above.diff(&self.above) {
+            match difference {
+                DiffItem::Add(sequence) => added.push(*sequence),
+                DiffItem::Remove(sequence) if *sequence >= self.below => return None,
+                DiffItem::Remove(_) => {}
+            }
+        }
+        (self.below >= before.below).then_some((self.below, added))
+    }
+
+    fn apply(&mut self, (below, added): Self::Change) {
+        self.insert_below(below);
+        self.above.extend(added);
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use proptest::prelude::*;
+    use std::panic::{RefUnwindSafe, UnwindSafe};
+
+    fn received(numbers: &[u64]) -> impl Patch + PartialEq + Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + use<> {
+        let mut received = Received::default();
+        numbers.iter().for_each(|number| _ = received.insert(*number));
+        received
+    }
+
+    proptest! {
+        #[test]
+        fn a_change_leads_to_any_superset(numbers in proptest::collection::vec(0..40_u64, 0..80), cut in 0..80_usize) {
+            let (mut before, now) = (received(&numbers[..cut.min(numbers.len())]), received(&numbers));
+            prop_assert!(before == now || before.change_since(&now).is_none());
+            before.apply(now.change_since(&before).unwrap());
+            prop_assert!(before == now);
+        }
+    }
 
     #[test]
     fn the_order_of_arrival_leaves_no_trace() {
@@ -87,12 +142,12 @@ mod tests {
             numbers.insert(sequence);
         }
         numbers.insert_below(4);
-        assert_eq!((numbers.first_gap(), numbers.end(), numbers.above.clone()), (6, 9, BTreeSet::from([8])));
+        assert_eq!((numbers.first_gap(), numbers.end(), numbers.above.clone()), (6, 9, OrdSet::unit(8)));
         assert!((0..6).all(|sequence| numbers.contains(sequence)) && !numbers.contains(6) && numbers.contains(8));
         let as_it_was = numbers.clone();
         numbers.insert_below(5);
         assert_eq!(numbers, as_it_was, "a bound that has been passed changes nothing");
         numbers.insert_below(7);
-        assert_eq!((numbers.below, numbers.above), (7, BTreeSet::from([8])));
+        assert_eq!((numbers.below, numbers.above), (7, OrdSet::unit(8)));
     }
 }

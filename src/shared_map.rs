@@ -29,6 +29,17 @@ impl<K: Ord, V: PartialEq> SharedMap<K, V> {
     }
 }
 
+impl<K: Ord + Clone, V: Clone + PartialEq> SharedMap<K, V> {
+    /// Sets or removes the value of a key. If that changes nothing, the map goes on sharing all of its entries.
+    pub fn set(&mut self, key: K, value: Option<V>) {
+        match value {
+            _ if self.get(&key) == value.as_ref() => {}
+            Some(value) => _ = self.insert(key, value),
+            None => _ = self.remove(&key),
+        }
+    }
+}
+
 impl<K: Ord, V> Deref for SharedMap<K, V> {
     type Target = OrdMap<K, V>;
 

@@ -111,7 +111,7 @@ fn a_transaction_costs_four_messages_for_each_participant() {
     }
 }
 
-/// Numbers that a participant has no part in leave no gaps for ever: with each decision it learns what is over everywhere.
+/// Numbers that a participant has no part in leave no gaps for ever: with each decision it learns what is over for it.
 #[test]
 fn what_is_over_is_remembered_by_one_number() {
     let mut group = Group::new(3);

@@ -7,12 +7,13 @@ pub mod properties;
 pub mod spec;
 
 use self::properties::Protocol;
-use super::Outcomes;
+use super::{Committing, Outcomes};
 use crate::Algorithm;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::commit::two_phase::TwoPhase;
-use synod::commit::{Indication, Request, Transaction, Vote};
+use synod::commit::two_phase::scalable::Scalable;
+use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
 
 /// Two-phase commit in all its places.
@@ -44,9 +45,15 @@ systems! {
     /// two transactions at the same time, in which the same processes have different roles
     two_coordinators: verified(1_025_945, two_coordinators(three()));
     /// two transactions of one coordinator at the same time
-    two_at_once: verified(435, two_at_once(group(2)));
+    two_at_once: verified(555, two_at_once(group(2)));
     /// a transaction after one that everybody has applied and forgotten, and whose messages still come
-    two_in_sequence: verified(72_250, two_in_sequence(group(2)));
+    two_in_sequence: verified(89_471, two_in_sequence(group(2)));
+    /// a transaction waits for the vote of one participant: another participant forgets the later ones all the same
+    one_waits: verified(20, one_waits(three()));
+    /// as `commit`, on the scalable state: the number of states is the same
+    scalable: verified(25_295, scalable_commit());
+    /// two transactions on fair-loss links, of which only the older is retransmitted: everyone decides both
+    window: verified(7_881, window());
     /// the coordinator's application asks twice to commit the same transaction, another votes twice
     asked_again: verified(28_897, asked_again(three()));
     /// an application that does not vote by itself is asked to: it is not yet, the question is under way, it has come
@@ -162,7 +169,7 @@ fn closed<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// Process 0 is asked to commit a transaction of these participants, each of which votes as it likes, when it likes.
-fn one_transaction<A: Protocol>(system: System<A, Outcomes>, participants: &[usize]) -> System<A, Outcomes> {
+fn one_transaction<A: Committing>(system: System<A, Outcomes>, participants: &[usize]) -> System<A, Outcomes> {
     with_votes(system, participants, &votes_on(first()))
 }
 
@@ -171,7 +178,7 @@ fn willing<A: Protocol>(system: System<A, Outcomes>, participants: &[usize]) -> 
     with_votes(system, participants, &[vote(first(), Vote::Yes)])
 }
 
-fn with_votes<A: Protocol>(
+fn with_votes<A: Committing>(
     system: System<A, Outcomes>,
     participants: &[usize],
     votes: &[Request],
@@ -257,6 +264,38 @@ pub fn two_in_sequence<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
         .script(1, Script::choosing([votes_on(one).to_vec(), applied, late_votes]));
     let system = properties::what_is_believed_is_saved(properties::logs_agree(system));
     properties::crashes(properties::either_end(properties::both_ends(system)))
+}
+
+/// Process 2 never answers in the first transaction. Process 1 takes part only in a later one.
+pub fn one_waits<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+    let later = transaction(0, 2);
+    closed(actors)
+        .firings(0)
+        .script(0, Script::at_any_time([commit_of(0, [2]), commit_of(2, [1])]))
+        .script(1, Script::at_any_time([vote(later, Vote::Yes)]))
+        .always("nothing is kept for another participant")
+        .processes(move |processes| {
+            let log = processes.get(Id::from(1)).storage.as_ref();
+            log.is_none_or(|log| {
+                A::joined(log) != [(later, Some(Decision::Commit))] || A::first_open(log, later.coordinator) == 2
+            })
+        })
+        .sometimes("the later transaction commits")
+        .history(move |outcomes| outcomes.decided.contains_key(&(later, Id::from(1))))
+}
+
+fn scalable_commit() -> System<Scalable, Outcomes> {
+    let system = super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable(); 3]);
+    properties::both_ends(one_transaction(system.network(any_network()).crash_recovery(2), &[1, 2]))
+}
+
+/// A decision beyond the window has no timer, so it depends on the acknowledgement of the earlier one.
+fn window() -> System<Scalable, Outcomes> {
+    let system = super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().window(1); 2])
+        .network(Network::unordered().fair_loss().copies(1))
+        .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
+        .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));
+    properties::aborts(properties::everyone_decides(system))
 }
 
 /// The coordinator's application asks twice, and a participant's votes twice.

@@ -14,6 +14,8 @@ pub trait Protocol: Committing {
     fn begun(log: &Self::Storage) -> Vec<(Transaction, Option<Decision>)>;
     /// The transactions that the process has voted yes on, or decided, with the decision.
     fn joined(log: &Self::Storage) -> Vec<(Transaction, Option<Decision>)>;
+    /// The number below which the process keeps nothing of a coordinator's transactions.
+    fn first_open(log: &Self::Storage, coordinator: Id) -> u64;
     /// What the process believes to have saved.
     fn believed(state: &Self::State) -> &Self::Storage;
     /// What the process waits for.
@@ -31,7 +33,7 @@ pub enum Said {
     Prepare,
     /// A vote.
     Vote(Vote),
-    /// What was decided, and the number of the oldest transaction that the coordinator has open.
+    /// What was decided, and the number of the oldest transaction that the receiver has not acknowledged.
     Decision(Decision, u64),
     /// The decision is saved.
     Acknowledge,
@@ -69,6 +71,10 @@ const _: () = {
                 Joined::Decided(decision) => Some(*decision),
             };
             log.joined.iter().map(|(transaction, joined)| (*transaction, decision(joined))).collect()
+        }
+
+        fn first_open(log: &Log, coordinator: stateright::actor::Id) -> u64 {
+            log.over.get(&coordinator).map_or(0, |numbers| numbers.first_gap())
         }
 
         fn believed(state: &State) -> &Log {
@@ -160,17 +166,17 @@ pub fn whoever_waits_has_a_timer<A: Protocol>(system: System<A, Outcomes>) -> Sy
 }
 
 /// Transactions come to one end or the other.
-pub fn both_ends<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn both_ends<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     aborts(commits(system))
 }
 
 /// Transactions are committed everywhere.
-pub fn commits<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn commits<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("everyone commits").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
 /// Transactions are aborted everywhere.
-pub fn aborts<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn aborts<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("everyone aborts").history(|o: &Outcomes| o.is_everywhere(Decision::Abort))
 }
 
@@ -286,7 +292,7 @@ pub fn stops<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
 }
 
 /// Termination: in the end every process that has not stopped knows the decision on what concerns it.
-pub fn everyone_decides<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("everyone decides").everything(|view: View<'_, A, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         view.history.is_decided_at(up)

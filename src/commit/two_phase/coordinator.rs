@@ -23,6 +23,16 @@ pub enum Round {
     },
 }
 
+impl Round {
+    /// Returns the processes that have yet to acknowledge the decision of the transaction.
+    pub(super) fn awaited(&self, transaction: Transaction) -> ProcessSet {
+        match self {
+            Round::Voting { votes } => votes.keys().copied().chain([transaction.coordinator]).collect(),
+            Round::Telling { waiting } => *waiting,
+        }
+    }
+}
+
 /// Returns the decision that follows from the participants' votes, if there is one yet: to commit takes a yes of every
 /// participant, to abort a single no. Cost: one pass.
 pub fn outcome(votes: impl IntoIterator<Item = Option<Vote>>) -> Option<Decision> {
@@ -95,10 +105,15 @@ impl TwoPhase {
     ) {
         let begun = state.log.begun.get_mut(&transaction).expect("what is concluded has begun");
         begun.decision = Some(decision);
-        let mut waiting = begun.participants;
-        waiting.insert(id);
         out.save(state.log.clone());
         out.cancel_timer(Timer::Votes(transaction));
+        self.announce(id, state, transaction, out);
+    }
+
+    /// Tells everyone a decision that is saved, and waits for their acknowledgements.
+    fn announce(&self, id: Id, state: &mut State, transaction: Transaction, out: &mut Out<Self>) {
+        let mut waiting = state.log.begun[&transaction].participants;
+        waiting.insert(id);
         state.rounds.insert(transaction, Round::Telling { waiting });
         self.tell(state, transaction, out);
     }
@@ -115,13 +130,12 @@ impl TwoPhase {
 
     /// Tells one participant the decision, if there is one.
     pub(super) fn answer(&self, state: &State, participant: Id, transaction: Transaction, out: &mut Out<Self>) {
-        let begun = &state.log.begun;
         // Without this: mutant undecided_means_abort.
-        if let Some(Begun { decision: Some(decision), .. }) = begun.get(&transaction)
-            && let Some((oldest, _)) = begun.first_key_value()
-        {
-            let message = Message::Decision { transaction, decision: *decision, oldest: oldest.number };
-            out.wire(participant, message);
+        if let Some(Begun { decision: Some(decision), .. }) = state.log.begun.get(&transaction) {
+            let mut earlier = state.rounds.range(..transaction);
+            let unacknowledged = earlier.find(|(_, round)| round.awaited(transaction).contains(participant));
+            let oldest = unacknowledged.map_or(transaction.number, |(oldest, _)| oldest.number);
+            out.wire(participant, Message::Decision { transaction, decision: *decision, oldest });
         }
     }
 
@@ -142,9 +156,14 @@ impl TwoPhase {
 
     /// Resumes after a crash: tells again what was decided, and aborts what was not.
     pub(super) fn resume_as_coordinator(&self, id: Id, state: &mut State, out: &mut Out<Self>) {
-        let begun: Vec<_> = state.log.begun.iter().map(|(transaction, begun)| (*transaction, begun.decision)).collect();
-        for (transaction, decision) in begun {
-            self.conclude(id, state, transaction, decision.unwrap_or(Decision::Abort), out);
+        for begun in state.log.begun.values_mut() {
+            begun.decision = Some(begun.decision.unwrap_or(Decision::Abort));
+        }
+        if !state.log.begun.is_empty() {
+            out.save(state.log.clone());
+        }
+        for transaction in Vec::from_iter(state.log.begun.keys().copied()) {
+            self.announce(id, state, transaction, out);
         }
     }
 }

@@ -27,8 +27,13 @@
 //! the coordinator may forget. The coordinator writes three times (start, decision, end), a participant twice (vote,
 //! decision), and everyone once more when its application has applied the decision.
 //!
+//! Each save of [`TwoPhase`] copies and writes its whole [`Log`], so a step takes time linear in the open transactions,
+//! and so does each transaction that is recovered undecided. On nodes, use [`TwoPhase::scalable`], which has neither
+//! cost.
+//!
 //! **Memory**: transactions that are open, or whose decision is not applied yet; and at each participant, of each coordinator,
-//! the numbers that are over, from the oldest that the coordinator has open, so that a late message starts nothing anew.
+//! the numbers that are over, from the oldest that this participant has not acknowledged, so that a late message starts
+//! nothing anew. A transaction that waits for an absent participant costs the others nothing.
 //!
 //! **Deviations.** Rudder and the slides have the coordinator save the votes and ask again, after a crash, where
 //! answers are missing; here it saves that the transaction has begun, and aborts what it finds undecided, as Kleppmann
@@ -40,9 +45,13 @@
 //! steps against `tla/commit/TwoPhase.tla`; the harness `proofs/commit/two_phase.rs`; errors put into its source,
 //! each of which must be noticed. `docs/runs/two_phase.md` shows what it does not guarantee.
 
+mod backlog;
 mod coordinator;
 mod log;
 mod participant;
+pub mod scalable;
+#[cfg(test)]
+mod tests;
 
 pub use coordinator::{Round, outcome};
 pub use log::{Begun, Joined, Log};
@@ -96,7 +105,7 @@ pub enum Message {
         transaction: Transaction,
         /// The decision.
         decision: Decision,
-        /// Every transaction of the coordinator with a smaller number is over, everywhere.
+        /// The receiver has acknowledged every earlier transaction of this coordinator in which it takes part.
         oldest: u64,
     },
     /// Phase 2, the answer: the sender has saved the decision.

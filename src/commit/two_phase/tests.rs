@@ -1,0 +1,195 @@
+//! Long runs with an absent participant.
+
+use super::scalable::{Scalable, WINDOW};
+use super::*;
+use crate::by_hand::Cluster;
+use crate::event::Module;
+use crate::size;
+use crate::step::Input;
+
+const ABSENT: usize = 3;
+
+fn cluster() -> Cluster<TwoPhase> {
+    Cluster::new(vec![TwoPhase::new(Duration::ZERO, Duration::ZERO); 4])
+}
+
+fn scalable(window: usize) -> Cluster<Scalable> {
+    Cluster::new(vec![TwoPhase::new(Duration::ZERO, Duration::ZERO).scalable().window(window); 4])
+}
+
+fn named(number: u64) -> Transaction {
+    Transaction { coordinator: Id::from(0), number }
+}
+
+/// Runs a transaction as far as it gets without the absent process.
+fn commit<A>(cluster: &mut Cluster<A>, number: u64, participants: &[usize])
+where
+    A: Module<Request = Request, Timer = Timer>,
+{
+    let transaction = named(number);
+    cluster.request(0, Request::Commit { number, participants: participants.iter().copied().map(Id::from).collect() });
+    let present = || participants.iter().copied().filter(|id| *id != ABSENT);
+    present().for_each(|id| cluster.request(id, Request::Vote { transaction, vote: Vote::Yes }));
+    if participants.contains(&ABSENT) {
+        cluster.timeout(0, Timer::Votes(transaction));
+    }
+    cluster.settle_but(|_, to| to == ABSENT);
+    present().chain([0]).for_each(|id| cluster.request(id, Request::Applied { transaction }));
+}
+
+#[test]
+fn a_transaction_that_waits_for_an_absent_participant_pins_nothing_else() {
+    let mut cluster = cluster();
+    commit(&mut cluster, 0, &[1, ABSENT]);
+    let mut sizes_after = |rounds: std::ops::Range<u64>| {
+        // The numbers have gaps, and each participant has only every other transaction.
+        rounds.for_each(|round| commit(&mut cluster, 10 * round, &[1 + round as usize % 2]));
+        Vec::from_iter(cluster.processes.iter().map(|process| size::of(&process.storage)))
+    };
+    assert_eq!(sizes_after(1..10), sizes_after(10..200));
+}
+
+#[test]
+fn a_coordinator_recovers_a_backlog_and_the_absent_participant_catches_up() {
+    let (mut cluster, backlog) = (cluster(), 300);
+    (0..backlog).for_each(|number| commit(&mut cluster, number, &[ABSENT]));
+    cluster.restart(0);
+    assert_eq!(cluster.in_flight.len() as u64, backlog);
+    cluster.settle();
+    let aborted =
+        (0..backlog).map(|number| Indication::Decided { transaction: named(number), decision: Decision::Abort });
+    assert!(cluster.told[ABSENT].iter().copied().eq(aborted));
+    assert_eq!(cluster.processes[0].state.log.begun.len(), 0);
+}
+
+/// Fires the retransmission timers of these transactions, and returns those that are armed again.
+fn retransmit(cluster: &mut Cluster<Scalable>, numbers: std::ops::Range<u64>) -> Vec<u64> {
+    let mut is_armed = |number: &u64| {
+        let effects = cluster.processes[0].step(Input::Timeout(Timer::Acknowledgements(named(*number))));
+        assert_eq!(effects.sent.len(), effects.changes.len());
+        cluster.in_flight.extend(effects.sent.into_iter().map(|(to, message)| (0, to.into(), message)));
+        !effects.changes.is_empty()
+    };
+    numbers.filter(&mut is_armed).collect()
+}
+
+#[test]
+fn a_backlog_is_recovered_and_retransmitted_within_the_window() {
+    let (mut cluster, backlog) = (scalable(WINDOW), 6_000);
+    (0..backlog).for_each(|number| commit(&mut cluster, number, &[ABSENT]));
+    cluster.restart(0);
+    assert_eq!(std::mem::take(&mut cluster.in_flight).len() as u64, backlog);
+    assert_eq!(retransmit(&mut cluster, 0..backlog), Vec::from_iter(0..WINDOW as u64));
+    // The participant is back. It catches up without another timeout, and gets no decision twice.
+    assert_eq!(cluster.settle() as u64, 2 * backlog);
+    let aborted =
+        (0..backlog).map(|number| Indication::Decided { transaction: named(number), decision: Decision::Abort });
+    assert!(cluster.told[ABSENT].iter().copied().eq(aborted));
+    assert!(size::of(&cluster.processes[0].state) < 300, "the backlog is forgotten");
+}
+
+#[test]
+fn a_parked_decision_that_is_acknowledged_is_not_retransmitted() {
+    let mut cluster = scalable(1);
+    (0..3).for_each(|number| commit(&mut cluster, number, &[ABSENT]));
+    assert_eq!(retransmit(&mut cluster, 0..3), [0]);
+    let mut acknowledge =
+        |number| cluster.processes[0].receive(ABSENT, Message::Acknowledge { transaction: named(number) }).sent;
+    let released = Message::Decision { transaction: named(2), decision: Decision::Abort, oldest: 0 };
+    assert_eq!([acknowledge(1), acknowledge(0)], [vec![(Id::from(ABSENT), released)], vec![]]);
+}
+
+#[test]
+#[should_panic = "window must be at least 1"]
+fn an_empty_window_is_refused() {
+    scalable(0);
+}
+
+#[test]
+#[cfg(feature = "runtime")]
+fn a_scalable_process_has_the_same_effects_and_writes_the_same_bytes() {
+    use crate::{patch::Patch, random::Random, step::Change};
+
+    fn bytes(value: &impl Serialize) -> Vec<u8> {
+        postcard::to_stdvec(value).unwrap()
+    }
+    let (mut plain, mut scalable, mut random) = (cluster().processes, scalable(usize::MAX).processes, Random::new(1));
+    let mut disks = vec![scalable::Log::default(); 4];
+    let (mut events, mut timers, mut commits) = (Vec::new(), std::collections::BTreeSet::new(), 0);
+    for number in 0..10_000 {
+        let (id, input) = match random.below(100) {
+            0 => (random.below(4), None),
+            1..4 if !timers.is_empty() => {
+                let (id, timer) = *timers.iter().nth(random.below(timers.len())).unwrap();
+                timers.remove(&(id, timer));
+                (id, Some(Input::Timeout(timer)))
+            }
+            10.. if !events.is_empty() => events.swap_remove(random.below(events.len())),
+            _ => {
+                let participants = [random.below(4), random.below(4)].into_iter().map(Id::from).collect();
+                (random.below(4), Some(Input::Request(Request::Commit { number, participants })))
+            }
+        };
+        let (expected, effects) = match input {
+            Some(input) => (plain[id].step(input.clone()), scalable[id].step(input)),
+            None => {
+                timers.retain(|(owner, _)| *owner != id);
+                (plain[id].restart(), scalable[id].restart())
+            }
+        };
+        assert_eq!((&effects.sent, &effects.indications), (&expected.sent, &expected.indications));
+        assert_eq!(bytes(&effects.saved), bytes(&expected.saved));
+        if let Some(saved) = &effects.saved {
+            let (change, mut follower) = (saved.change_since(&disks[id]).unwrap(), disks[id].clone());
+            assert!(change.3.len() <= 1, "a step concerns one coordinator");
+            follower.follow(saved, change.clone());
+            disks[id].apply(change);
+            assert!(disks[id] == *saved && follower == *saved);
+        }
+        let armed = [&effects.changes, &expected.changes].map(|changes| {
+            changes.iter().fold(timers.clone(), |mut timers, change| {
+                match change {
+                    Change::SetTimer(timer, _) => _ = timers.insert((id, *timer)),
+                    Change::CancelTimer(timer) => _ = timers.remove(&(id, *timer)),
+                    Change::Choose(..) => {}
+                }
+                timers
+            })
+        });
+        assert_eq!(armed[0], armed[1]);
+        [timers, _] = armed;
+        events.extend(
+            effects.sent.into_iter().map(|(to, message)| (to.into(), Some(Input::Wire { from: id.into(), message }))),
+        );
+        for indication in effects.indications {
+            commits += usize::from(matches!(indication, Indication::Decided { decision: Decision::Commit, .. }));
+            let request = match indication {
+                Indication::Prepare { transaction } => Request::Vote { transaction, vote: Vote::Yes },
+                Indication::Decided { transaction, .. } => Request::Applied { transaction },
+            };
+            events.push((id, Some(Input::Request(request))));
+        }
+    }
+    assert!(commits > 100, "{commits}");
+    assert!(disks.iter().all(|disk| scalable::Log::default().change_since(disk).is_none()));
+}
+
+/// The bytes were written by an earlier version, in which the change of a composition held the whole log.
+#[test]
+#[cfg(feature = "runtime")]
+fn a_value_and_a_change_in_the_earlier_format_are_read() {
+    use crate::patch::Patch;
+    use std::sync::Arc;
+
+    fn read<L: Patch + Serialize + serde::de::DeserializeOwned>() -> Arc<L> {
+        let whole = [1, 1, 1, 1, 0, 7, 2, 1, 0, 1, 0, 7, 0, 0];
+        let change = [0, 2, 1, 1, 0, 7, 2, 1, 0, 1, 0, 7, 1, 1, 3, 0, 1, 1, 1, 2, 2, 172, 2];
+        let mut saved: (Option<Arc<u64>>, Option<Arc<L>>) = postcard::from_bytes(&whole).unwrap();
+        saved.apply(postcard::from_bytes(&change).unwrap());
+        saved.1.unwrap()
+    }
+    let (log, of_other) = (read::<Log>(), |number| Transaction { coordinator: Id::from(1), number });
+    assert_eq!((log.begun[&named(7)].decision, log.joined[&of_other(3)]), (Some(Decision::Commit), Joined::InDoubt));
+    assert_eq!([0, 1, 2, 300].map(|number| log.is_over(of_other(number))), [true, false, true, true]);
+    assert_eq!(postcard::to_stdvec(&read::<scalable::Log>()), postcard::to_stdvec(&log));
+}
