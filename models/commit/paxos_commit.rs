@@ -1,7 +1,7 @@
 //! The systems of [`synod::commit::paxos_commit`].
 
 use super::runs::{ANY, YES, faultless, repeating, terminating, voting};
-use super::{Outcomes, spec};
+use super::{Committing, Outcomes, spec};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
@@ -42,6 +42,8 @@ systems! {
     recovers: verified(34_822, recovers());
     /// both apply the decision, and lose patience at any time; messages are duplicated
     forgetting: verified(189, forgetting());
+    /// as `impatient`, on the scalable state: the number of states is the same
+    scalable: verified(6_031, stopping(scalable(), &[1, 2]));
     /// half of the acceptors stop: expects that the other does not decide
     no_majority: violated(54, "termination", 3, terminating(voting(on_paxos(2), 0, &[1], YES)).firings(1).crash_stop(1));
 }
@@ -77,7 +79,16 @@ fn on_paxos(n: usize) -> Vec<On<Paxos<Vote, Majority>>> {
 }
 
 fn impatient(participants: &[usize]) -> System<On<Arbiter<Vote>>, Outcomes> {
-    terminating(voting(on_an_arbiter(3), 1, participants, YES)).firings(1).crash_stop(Faults::at_most(1).among([1, 2]))
+    stopping(on_an_arbiter(3), participants)
+}
+
+fn scalable() -> Vec<impl Committing> {
+    let below = Both::new(PlainLinks::new(), Many::new(Arbiter::new(3)).forgetting());
+    vec![Stack::new(PaxosCommit::new(3, 5 * DELAY..5 * DELAY).scalable(), below); 3]
+}
+
+fn stopping<A: Committing>(actors: Vec<A>, participants: &[usize]) -> System<A, Outcomes> {
+    terminating(voting(actors, 1, participants, YES)).firings(1).crash_stop(Faults::at_most(1).among([1, 2]))
 }
 
 /// Nobody loses patience while a message is under way, so that Paxos terminates.

@@ -15,22 +15,27 @@
 //!
 //! **Bounds.** A transaction is forgotten when its participants and its coordinator have applied it, and all earlier ones of that coordinator.
 //! That takes a message from each of them, and one to every process. While one of them is down, that coordinator's later transactions are kept.
+//! A store that writes [changes](crate::patch) writes only the records that a step has changed, however many are kept.
+//! Each save of [`PaxosCommit`] copies them all in memory, though. On nodes, use [`PaxosCommit::scalable`].
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with stops, recoveries, losses and time-outs at any
 //! moment; what their applications see against `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed.
 //! `docs/runs/paxos_commit.md` shows what it does not guarantee.
+
+pub mod scalable;
 
 use crate::commit::two_phase::outcome;
 use crate::commit::{Indication, Request, Transaction, Vote, Voter};
 use crate::consensus::{Decide, Propose};
 use crate::event::processes;
 use crate::link::{Deliver, Send};
+use crate::patch::{MapChange, Patch};
 use crate::quorum::ProcessSet;
 use crate::stack::{Either, Keyed, Layer, Outputs, ToInstances};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
 /// The layer of atomic commitment, on `Both::new(links, Many::new(consensus).forgetting())`.
@@ -96,10 +101,27 @@ impl Log {
     }
 
     /// Returns the transactions that a coordinator is known to have begun, in order.
-    fn begun(&self, coordinator: Id) -> impl Iterator<Item = (&Transaction, &Record)> {
-        self.records.iter().filter(move |(transaction, record)| {
-            transaction.coordinator == coordinator && record.participants.is_some()
-        })
+    fn begun(&self, coordinator: Id) -> impl DoubleEndedIterator<Item = (&Transaction, &Record)> {
+        let [first, last] = [0, u64::MAX].map(|number| Transaction { coordinator, number });
+        self.records.range(first..=last).filter(|(_, record)| record.participants.is_some())
+    }
+}
+
+/// A save writes the records that have changed.
+impl Patch for Log {
+    type Change = (MapChange<Transaction, Record>, MapChange<Id, u64>);
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        self.records.change_since(&before.records).zip(self.over.change_since(&before.over))
+    }
+
+    fn apply(&mut self, (records, over): Self::Change) {
+        self.records.apply(records);
+        self.over.apply(over);
+    }
+
+    fn follow(&mut self, now: &Self, _: Self::Change) {
+        *self = now.clone();
     }
 }
 
@@ -122,8 +144,46 @@ impl Layer for PaxosCommit {
     type Timer = Transaction;
     type Random = ();
 
-    fn on_start(&self, _me: Id, stored: Option<&Self::Storage>, out: &mut Outputs<Self>) -> State {
-        let log = stored.cloned().unwrap_or_default();
+    fn on_start(&self, _me: Id, stored: Option<&Log>, out: &mut Outputs<Self>) -> State {
+        self.resume(stored.cloned().unwrap_or_default(), out)
+    }
+
+    fn on_request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
+        if self.request(me, state, request, out).is_some() {
+            out.save(state.log.clone());
+        }
+    }
+
+    fn on_indication(&self, me: Id, state: &mut State, below: Below, out: &mut Outputs<Self>) {
+        if self.indication(me, state, below, out).is_some() {
+            out.save(state.log.clone());
+        }
+    }
+
+    fn on_timeout(&self, me: Id, state: &mut State, transaction: &Transaction, out: &mut Outputs<Self>) {
+        if self.timeout(me, state, *transaction, out).is_some() {
+            out.save(state.log.clone());
+        }
+    }
+
+    fn name(&self) -> String {
+        "Paxos commit".to_string()
+    }
+}
+
+type Below = Either<Deliver<Message>, Keyed<Seat, Decide<Vote>>>;
+type ToBelow = Either<Send<Message>, ToInstances<Seat, Propose<Vote>>>;
+
+/// The transactions whose part of the log a handler has changed. The layer must save them.
+type Changed = Option<RangeInclusive<Transaction>>;
+
+/// A layer that runs the handlers, whatever form its storage has.
+trait Host: Layer<Indication = Indication, RequestBelow = ToBelow, Timer = Transaction> {}
+
+impl Host for PaxosCommit {}
+
+impl PaxosCommit {
+    fn resume(&self, log: Log, out: &mut Outputs<impl Host>) -> State {
         for (&transaction, record) in &log.records {
             match record.voter {
                 Voter::Decided(decision) if !record.is_applied => {
@@ -135,15 +195,17 @@ impl Layer for PaxosCommit {
         State { log, votes: BTreeMap::new() }
     }
 
-    fn on_request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<Self>) {
+    fn request(&self, me: Id, state: &mut State, request: Request, out: &mut Outputs<impl Host>) -> Changed {
         match request {
             Request::Commit { number, participants } => {
                 let transaction = Transaction { coordinator: me, number };
-                if !state.log.is_over(transaction) && state.log.begun(me).all(|(begun, _)| *begun < transaction) {
+                let last = state.log.begun(me).next_back();
+                if !state.log.is_over(transaction) && last.is_none_or(|(last, _)| *last < transaction) {
                     for to in participants.union([me].into_iter().collect()).iter() {
                         send(to, Message::Prepare(transaction, participants), out);
                     }
                 }
+                None
             }
             Request::Vote { transaction, vote } => self.update(state, transaction, out, |record, out| {
                 if let Some(vote) = record.voter.vote(vote) {
@@ -159,7 +221,7 @@ impl Layer for PaxosCommit {
         }
     }
 
-    fn on_indication(&self, me: Id, state: &mut State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
+    fn indication(&self, me: Id, state: &mut State, below: Below, out: &mut Outputs<impl Host>) -> Changed {
         match below {
             Either::First(Deliver { message: Message::Prepare(transaction, participants), .. }) => {
                 self.update(state, transaction, out, |record, out| {
@@ -172,26 +234,27 @@ impl Layer for PaxosCommit {
                     if record.is_applied {
                         send(transaction.coordinator, Message::Applied(transaction), out);
                     }
-                });
+                })
             }
             Either::First(Deliver { from, message: Message::Applied(transaction) }) => {
-                self.update(state, transaction, out, |record, _| _ = record.applied_by.insert(from));
+                let changed = self.update(state, transaction, out, |record, _| _ = record.applied_by.insert(from));
                 let over =
                     state.log.begun(me).take_while(|(_, record)| record.is_applied && record.busy().next().is_none());
                 if let Some((&last, _)) = over.last() {
                     processes(self.processes).for_each(|to| send(to, Message::Over(last), out));
                 }
+                changed
             }
             Either::First(Deliver { message: Message::Over(last), .. }) => forget(state, last, out),
             Either::Second(Keyed { key: seat, what: Decide(vote) }) => {
                 state.votes.insert(seat, vote);
-                self.update(state, seat.0, out, |_, _| {});
+                self.update(state, seat.0, out, |_, _| {})
             }
         }
     }
 
-    fn on_timeout(&self, me: Id, state: &mut State, &transaction: &Transaction, out: &mut Outputs<Self>) {
-        let Some(&record) = state.log.records.get(&transaction) else { return };
+    fn timeout(&self, me: Id, state: &mut State, transaction: Transaction, out: &mut Outputs<impl Host>) -> Changed {
+        let record = *state.log.records.get(&transaction)?;
         let Some(participants) = record.participants else {
             return self
                 .update(state, transaction, out, |record, out| out.indicate_all(record.voter.withdraw(transaction)));
@@ -202,7 +265,7 @@ impl Layer for PaxosCommit {
                 send(participant, Message::Prepare(transaction, participants), out);
                 out.set_timer(transaction, self.patience.clone());
             }
-            return;
+            return None;
         }
         out.set_timer(transaction, self.patience.clone());
         for seat in participants.iter().map(|participant| (transaction, participant)) {
@@ -210,24 +273,19 @@ impl Layer for PaxosCommit {
                 propose(seat, Vote::No, out);
             }
         }
+        None
     }
 
-    fn name(&self) -> String {
-        "Paxos commit".to_string()
-    }
-}
-
-impl PaxosCommit {
-    /// Changes the record of a transaction, decides it if the votes allow that, and saves what is new.
-    fn update(
+    /// Changes the record of a transaction, decides it if the votes allow that, and sets its timer.
+    fn update<L: Host>(
         &self,
         state: &mut State,
         transaction: Transaction,
-        out: &mut Outputs<Self>,
-        change: impl FnOnce(&mut Record, &mut Outputs<Self>),
-    ) {
+        out: &mut Outputs<L>,
+        change: impl FnOnce(&mut Record, &mut Outputs<L>),
+    ) -> Changed {
         let before = match state.log.records.get(&transaction) {
-            None if state.log.is_over(transaction) => return,
+            None if state.log.is_over(transaction) => return None,
             record => record.copied().unwrap_or_default(),
         };
         let mut record = before;
@@ -237,34 +295,41 @@ impl PaxosCommit {
         out.indicate_all(decision.and_then(|decision| record.voter.decide(transaction, decision)));
         if record != before {
             state.log.records.insert(transaction, record);
-            out.save(state.log.clone());
             match record.voter {
                 Voter::Decided(_) if !record.is_applied => out.cancel_timer(transaction),
                 _ => out.set_timer(transaction, self.patience.clone()),
             }
         }
+        (record != before).then_some(transaction..=transaction)
     }
 }
 
-fn propose(seat: Seat, vote: Vote, out: &mut Outputs<PaxosCommit>) {
+fn propose(seat: Seat, vote: Vote, out: &mut Outputs<impl Host>) {
     out.request(Either::Second(ToInstances::One(seat, Propose(vote))));
 }
 
-fn send(to: Id, message: Message, out: &mut Outputs<PaxosCommit>) {
+fn send(to: Id, message: Message, out: &mut Outputs<impl Host>) {
     out.request(Either::First(Send { to, message }));
 }
 
 /// Forgets the transactions of a coordinator up to this one, and their consensus.
-fn forget(state: &mut State, last: Transaction, out: &mut Outputs<PaxosCommit>) {
-    if !state.log.is_over(last) {
-        let first = Transaction { number: 0, ..last };
-        state.log.over.insert(last.coordinator, last.number);
-        // An early vote on a number that the coordinator has left out still gets its abort.
-        state.log.records.retain(|transaction, record| !(record.is_applied && (first..=last).contains(transaction)));
-        state.votes.retain(|(transaction, _), _| !(first..=last).contains(transaction));
-        out.save(state.log.clone());
-        out.request(Either::Second(ToInstances::Forget((first, Id::from(0)), (last, Id::from(ProcessSet::LIMIT)))));
+fn forget(state: &mut State, last: Transaction, out: &mut Outputs<impl Host>) -> Changed {
+    if state.log.is_over(last) {
+        return None;
     }
+    let first = Transaction { number: 0, ..last };
+    state.log.over.insert(last.coordinator, last.number);
+    // An early vote on a number that the coordinator has left out still gets its abort.
+    let applied = state.log.records.range(first..=last).filter(|(_, record)| record.is_applied);
+    for transaction in Vec::from_iter(applied.map(|(transaction, _)| *transaction)) {
+        state.log.records.remove(&transaction);
+    }
+    let seats = (first, Id::from(0))..(last, Id::from(ProcessSet::LIMIT));
+    while let Some((&seat, _)) = state.votes.range(seats.clone()).next() {
+        state.votes.remove(&seat);
+    }
+    out.request(Either::Second(ToInstances::Forget(seats.start, seats.end)));
+    Some(first..=last)
 }
 
 #[cfg(test)]
