@@ -115,7 +115,8 @@ impl<K: Ord, V> Submit<K, V> {
     }
 }
 
-/// Indication: a transaction has ended. Where its coordinator crashes before that, it may commit or not.
+/// Indication: a transaction has ended. Where its coordinator crashes before that, it may commit or not;
+/// [`Sharded::with_status`](locking::Sharded::with_status) lets the client find out.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Ended<K: Ord, V> {
     /// The number of the request.

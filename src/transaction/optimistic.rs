@@ -9,7 +9,9 @@
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.1.
 //!
-//! **Cost** with k shards: a two-phase commit, and 3k more messages in one round trip.
+//! **Cost** with k shards: a two-phase commit, and 3k more messages in one round trip. On nodes, use
+//! [`Sharded::scalable`](super::locking::Sharded::scalable), which finds conflicts without visiting all undecided
+//! transactions.
 //!
 //! **Deviations.** The source validates batches, and aborts a whole one that has no [serial order](super::Tables::is_serial_order). Here each
 //! transaction is validated when it comes. Its stamps keep shards from choosing different orders; here the undecided transactions do that

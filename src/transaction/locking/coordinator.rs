@@ -1,11 +1,11 @@
 //! The coordinator of a transaction. It takes part in the commit, and votes yes when it has what all shards have found.
 
-use super::layer::{Out, send, vote};
+use super::layer::{Host, send, vote};
 use super::{Control, Message, Name, State};
 use crate::commit::{self, Decision, Vote};
 use crate::event::Data;
 use crate::quorum::ProcessSet;
-use crate::stack::Either;
+use crate::stack::{Either, Outputs};
 use crate::transaction::{Abort, Ended, Transaction, Values};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -29,7 +29,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
         me: Id,
         number: u64,
         mut parts: BTreeMap<Id, Transaction<K, V>>,
-        out: &mut Out<K, V, C>,
+        out: &mut Outputs<impl Host<K, V>>,
     ) {
         self.shard.begun += 1;
         out.save(self.shard.clone());
@@ -43,7 +43,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
             .insert(name, Coordinated { number, parts, ready: ProcessSet::new(), found: Ok(Values::new()) });
     }
 
-    pub(super) fn on_fetch(&mut self, shard: Id, name: Name, out: &mut Out<K, V, C>) {
+    pub(super) fn on_fetch(&mut self, shard: Id, name: Name, out: &mut Outputs<impl Host<K, V>>) {
         if let Some(coordinated) = self.coordinated.get_mut(&name) {
             coordinated.ready.insert(shard);
             coordinated.hand_out(name, &self.control, out);
@@ -55,7 +55,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
         shard: Id,
         name: Name,
         found: Result<Values<K, V>, Abort>,
-        out: &mut Out<K, V, C>,
+        out: &mut Outputs<impl Host<K, V>>,
     ) {
         let Some(coordinated) = self.coordinated.get_mut(&name) else { return };
         // A shard that has refused forgets that in a crash, and may be asked again. Its first answer counts.
@@ -75,7 +75,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
         }
     }
 
-    pub(super) fn answer(&mut self, name: Name, decision: Decision, out: &mut Out<K, V, C>) {
+    pub(super) fn answer(&mut self, name: Name, decision: Decision, out: &mut Outputs<impl Host<K, V>>) {
         if let Some(Coordinated { number, found, .. }) = self.coordinated.remove(&name) {
             let outcome = if decision == Decision::Commit { found } else { found.and(Err(Abort::TimedOut)) };
             out.indicate(Ended { number, outcome });
@@ -85,7 +85,7 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
 
 impl<K: Data, V: Data> Coordinated<K, V> {
     /// Sends the parts whose turn it is; votes when none is left.
-    fn hand_out<C: Control>(&mut self, name: Name, control: &C, out: &mut Out<K, V, C>) {
+    fn hand_out<C: Control>(&mut self, name: Name, control: &C, out: &mut Outputs<impl Host<K, V>>) {
         for (shard, part) in self.parts.iter().take(if control.visits_in_order() { 1 } else { usize::MAX }) {
             if self.ready.remove(*shard) {
                 send(*shard, Message::Part(name, part.clone()), out);

@@ -3,6 +3,7 @@
 //! A transaction runs within the vote of its commit: a shard that is asked to prepare fetches its part, reads, and votes. So it grants a
 //! part once, and whatever it keeps of a transaction ends with a decision.
 
+use super::queue::Queue;
 use super::{Control, Coordinated, Name, Shard};
 use crate::commit::{self, Vote};
 use crate::event::Data;
@@ -66,42 +67,17 @@ impl<K: Data, V: Data, C: Control> Layer for Sharded<K, V, C> {
     type Random = ();
 
     fn on_start(&self, _me: Id, stored: Option<&Shard<K, V>>, _out: &mut Outputs<Self>) -> Self::State {
-        let (begun, values, prepared, fetching, waiting, coordinated) = Default::default();
-        State {
-            shard: stored.cloned().unwrap_or(Shard { begun, values, prepared }),
-            control: self.control.clone(),
-            fetching,
-            waiting,
-            coordinated,
-        }
+        self.start(stored)
     }
 
-    fn on_request(
-        &self,
-        me: Id,
-        state: &mut Self::State,
-        Submit { number, transaction }: Submit<K, V>,
-        out: &mut Outputs<Self>,
-    ) {
-        match self.placement.split(transaction) {
-            Ok(parts) => state.begin(me, number, parts, out),
-            Err(abort) => out.indicate(Ended { number, outcome: Err(abort) }),
-        }
+    fn on_request(&self, me: Id, state: &mut Self::State, submit: Submit<K, V>, out: &mut Outputs<Self>) {
+        self.submit(me, state, submit, out);
     }
 
-    fn on_indication(&self, me: Id, state: &mut Self::State, below: Self::IndicationBelow, out: &mut Outputs<Self>) {
-        match below {
-            Either::Second(commit::Indication::Prepare { transaction: name }) => state.on_prepare(name, out),
-            Either::First(Deliver { from, message: Message::Fetch(name) }) => state.on_fetch(from, name, out),
-            Either::First(Deliver { message: Message::Part(name, part), .. }) => state.on_part(me, name, part, out),
-            Either::First(Deliver { from, message: Message::Found(name, found) }) => {
-                state.on_found(from, name, found, out)
-            }
-            Either::Second(commit::Indication::Decided { transaction: name, decision }) => {
-                state.carry_out(me, name, decision, out);
-                state.answer(name, decision, out);
-            }
-        }
+    fn on_indication(&self, me: Id, state: &mut Self::State, below: Below<K, V>, out: &mut Outputs<Self>) {
+        let mut waiting = std::mem::take(&mut state.waiting);
+        state.handle(me, &mut waiting, below, out);
+        state.waiting = waiting;
     }
 
     fn name(&self) -> String {
@@ -109,12 +85,67 @@ impl<K: Data, V: Data, C: Control> Layer for Sharded<K, V, C> {
     }
 }
 
-pub(super) type Out<K, V, C> = Outputs<Sharded<K, V, C>>;
+pub(super) type Below<K, V> = Either<Deliver<Message<K, V>>, commit::Indication>;
+pub(super) type ToBelow<K, V> = Either<Send<Message<K, V>>, commit::Request>;
 
-pub(super) fn send<K: Data, V: Data, C: Control>(to: Id, message: Message<K, V>, out: &mut Out<K, V, C>) {
+/// A layer that runs the handlers, whatever its queue is.
+pub(super) trait Host<K: Data, V: Data>:
+    Layer<Indication = Ended<K, V>, RequestBelow = ToBelow<K, V>, Storage = Shard<K, V>>
+{
+}
+
+impl<K: Data, V: Data, C: Control> Host<K, V> for Sharded<K, V, C> {}
+
+impl<K: Data, V: Data, C: Control> Sharded<K, V, C> {
+    pub(super) fn start(&self, stored: Option<&Shard<K, V>>) -> State<K, V, C> {
+        let (begun, values, prepared, fetching, waiting, coordinated) = Default::default();
+        let shard = stored.cloned().unwrap_or(Shard { begun, values, prepared });
+        State { shard, control: self.control.clone(), fetching, waiting, coordinated }
+    }
+
+    pub(super) fn submit(
+        &self,
+        me: Id,
+        state: &mut State<K, V, C>,
+        Submit { number, transaction }: Submit<K, V>,
+        out: &mut Outputs<impl Host<K, V>>,
+    ) {
+        match self.placement.split(transaction) {
+            Ok(parts) => state.begin(me, number, parts, out),
+            Err(abort) => out.indicate(Ended { number, outcome: Err(abort) }),
+        }
+    }
+}
+
+impl<K: Data, V: Data, C: Control> State<K, V, C> {
+    pub(super) fn handle(
+        &mut self,
+        me: Id,
+        queue: &mut impl Queue<K, V>,
+        below: Below<K, V>,
+        out: &mut Outputs<impl Host<K, V>>,
+    ) {
+        match below {
+            Either::Second(commit::Indication::Prepare { transaction: name }) => self.on_prepare(name, out),
+            Either::First(Deliver { from, message: Message::Fetch(name) }) => self.on_fetch(from, name, out),
+            Either::First(Deliver { message: Message::Part(name, part), .. }) => {
+                self.on_part(me, queue, name, part, out)
+            }
+            Either::First(Deliver { from, message: Message::Found(name, found) }) => {
+                self.on_found(from, name, found, out)
+            }
+            Either::Second(commit::Indication::Decided { transaction: name, decision }) => {
+                self.carry_out(me, queue, name, decision, out);
+                self.answer(name, decision, out);
+            }
+        }
+    }
+}
+
+pub(super) fn send<K: Data, V: Data>(to: Id, message: Message<K, V>, out: &mut Outputs<impl Host<K, V>>) {
     out.request(Either::First(Send { to, message }));
 }
 
-pub(super) fn vote<K: Data, V: Data, C: Control>(transaction: Name, vote: Vote, out: &mut Out<K, V, C>) {
+pub(super) fn vote<K: Data, V: Data>(transaction: Name, vote: Vote, out: &mut Outputs<impl Host<K, V>>) {
     out.request(Either::Second(commit::Request::Vote { transaction, vote }));
 }

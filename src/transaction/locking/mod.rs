@@ -3,6 +3,7 @@
 //!
 //! **Guarantees** strict serializability, whatever happens; no deadlock; and that conflicting transactions get a shard's locks in the order
 //! of their asking. While a coordinator is down, the keys of its undecided transactions stay locked.
+//! After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
 //!
 //! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may lose, duplicate and
 //! reorder. On plain links a loss aborts the transaction; so does waiting for locks beyond the patience of the commit.
@@ -12,7 +13,8 @@
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), definition 6.9.
 //!
 //! **Cost** with k shards: a two-phase commit, 3k more messages, and a round trip for each shard. The data is saved in the writes of the
-//! commit. A step compares each waiting transaction with all undecided ones of its shard.
+//! commit. A step of [`Sharded`] compares each waiting transaction with all undecided ones of its shard. On nodes, use
+//! [`Sharded::scalable`], which keeps a lock table.
 //!
 //! **Deviations.** The source does not speak of deadlock. Here a shard grants all keys of a transaction at once, and shards are visited in the
 //! order of their ids.
@@ -23,7 +25,11 @@
 
 mod coordinator;
 mod layer;
+mod locks;
+mod queue;
+pub mod scalable;
 mod shard;
+pub mod status;
 #[cfg(test)]
 mod tests;
 

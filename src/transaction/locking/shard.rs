@@ -1,12 +1,13 @@
 //! A shard: it grants keys, reads, and writes when the transaction is committed.
 
-use super::layer::{Out, send, vote};
+use super::layer::{Host, send, vote};
+use super::queue::Queue;
 use super::{Admission, Control, Message, Name, State};
 use crate::commit::{self, Decision, Vote};
 use crate::event::Data;
 use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
-use crate::stack::Either;
+use crate::stack::{Either, Outputs};
 use crate::transaction::{Abort, Transaction};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -24,26 +25,40 @@ pub struct Shard<K: Ord + Clone, V: Clone> {
 }
 
 impl<K: Data, V: Data, C: Control> State<K, V, C> {
-    pub(super) fn on_prepare(&mut self, name: Name, out: &mut Out<K, V, C>) {
+    pub(super) fn on_prepare(&mut self, name: Name, out: &mut Outputs<impl Host<K, V>>) {
         self.fetching.insert(name);
         send(name.coordinator, Message::Fetch(name), out);
     }
 
-    pub(super) fn on_part(&mut self, me: Id, name: Name, part: Transaction<K, V>, out: &mut Out<K, V, C>) {
+    pub(super) fn on_part(
+        &mut self,
+        me: Id,
+        queue: &mut impl Queue<K, V>,
+        name: Name,
+        part: Transaction<K, V>,
+        out: &mut Outputs<impl Host<K, V>>,
+    ) {
         if self.fetching.remove(&name) {
-            self.admit(me, name, part, out);
+            let turn = queue.arrive(name);
+            self.admit(me, queue, (turn, name, part), out);
         }
     }
 
-    fn admit(&mut self, me: Id, name: Name, part: Transaction<K, V>, out: &mut Out<K, V, C>) {
-        let mut undecided = self.shard.prepared.values().chain(self.waiting.iter().map(|(_, earlier)| earlier));
-        let found = match self.control.admit(name, undecided.any(|other| part.conflicts_with(other))) {
-            Admission::Wait => return self.waiting.push((name, part)),
+    fn admit<Q: Queue<K, V>>(
+        &mut self,
+        me: Id,
+        queue: &mut Q,
+        (turn, name, part): (Q::Turn, Name, Transaction<K, V>),
+        out: &mut Outputs<impl Host<K, V>>,
+    ) {
+        let found = match self.control.admit(name, queue.conflicts(&self.shard.prepared, turn, &part)) {
+            Admission::Wait => return queue.wait(turn, name, part),
             Admission::Refuse => Err(Abort::Conflict),
             Admission::Grant => part.find(|key| self.shard.values.get(key).cloned()),
         };
         // A refusal is left to the coordinator's vote, so that it knows the reason.
         if found.is_ok() {
+            queue.hold(name, &part);
             self.shard.prepared.insert(name, part);
             out.save(self.shard.clone());
             if name.coordinator != me {
@@ -53,9 +68,18 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
         send(name.coordinator, Message::Found(name, found), out);
     }
 
-    pub(super) fn carry_out(&mut self, me: Id, name: Name, decision: Decision, out: &mut Out<K, V, C>) {
+    pub(super) fn carry_out(
+        &mut self,
+        me: Id,
+        queue: &mut impl Queue<K, V>,
+        name: Name,
+        decision: Decision,
+        out: &mut Outputs<impl Host<K, V>>,
+    ) {
         self.fetching.remove(&name);
-        let committed = self.shard.prepared.remove(&name).filter(|_| decision == Decision::Commit);
+        let held = self.shard.prepared.remove(&name);
+        let mut woken = queue.release(name, held.as_ref());
+        let committed = held.filter(|_| decision == Decision::Commit);
         for (key, value) in committed.unwrap_or_default().writes {
             match value {
                 Some(value) => self.shard.values.insert(key, value),
@@ -64,8 +88,8 @@ impl<K: Data, V: Data, C: Control> State<K, V, C> {
         }
         out.save(self.shard.clone());
         out.request(Either::Second(commit::Request::Applied { transaction: name }));
-        for (other, part) in std::mem::take(&mut self.waiting).into_iter().filter(|(other, _)| *other != name) {
-            self.admit(me, other, part, out);
+        while let Some(next) = queue.next(&mut woken) {
+            self.admit(me, queue, next, out);
         }
     }
 }

@@ -98,3 +98,72 @@ fn readers_share_a_lock_until_a_writer_waits_for_it() {
     cluster.settle();
     assert_eq!(Vec::from_iter(cluster.told[0].iter().map(|ended| ended.number)), [2, 1, 3, 4]);
 }
+
+/// Runs the same random transactions, deliveries, timeouts and restarts with and without a lock table.
+fn compare_with_a_lock_table(control: impl Control) {
+    let layer = Sharded::new(Placement::new(3, |key: &usize| (key / 2).into()), control);
+    let commit = TwoPhase::new(Duration::ZERO, Duration::ZERO);
+    let mut plain = Cluster::new(vec![Stack::new(layer.clone(), Both::new(PlainLinks::new(), commit.clone())); 3]);
+    let mut scalable =
+        Cluster::new(vec![Stack::new(layer.scalable(), Both::new(PlainLinks::new(), commit.scalable())); 3]);
+    let mut random = Random::new(1);
+    macro_rules! both {
+        ($($call:tt)*) => {{ plain.$($call)*; scalable.$($call)*; }};
+    }
+    for number in 0..6_000 {
+        let (id, place) = (random.below(3), random.below(plain.in_flight.len().max(1)));
+        let open = plain.processes[id].state.layer.coordinated.keys().next_back().copied();
+        match (random.below(300), open) {
+            (0, _) => both!(restart(id)),
+            (1..4, Some(name)) => both!(timeout(id, Part::Below(Either::Second(Timer::Votes(name))))),
+            (4..24, _) => {
+                let transaction = (0..2).fold(Transaction::default(), |all, _| match random.below(5) {
+                    0 => all.expect(random.below(6), None),
+                    1 | 2 => all.write(random.below(6), Some(number)),
+                    _ => all.read(random.below(6)),
+                });
+                both!(request(id, Submit { number, transaction: transaction.clone() }));
+            }
+            _ => both!(deliver(place)),
+        }
+        assert_eq!(scalable.in_flight, plain.in_flight);
+        assert_eq!(*scalable.processes[id].state.layer.shard(), plain.processes[id].state.layer.shard);
+    }
+    assert_eq!(scalable.told, plain.told);
+    assert!(plain.told.iter().flatten().filter(|ended| ended.outcome.is_ok()).count() > 50);
+}
+
+#[test]
+fn a_lock_table_grants_the_same_locks_in_the_same_order() {
+    compare_with_a_lock_table(Locking::InOrder);
+    compare_with_a_lock_table(Locking::AtOnce);
+}
+
+#[test]
+fn a_part_that_waits_without_a_conflict_is_judged_again_after_a_decision() {
+    /// Lets the first transaction wait once.
+    #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+    struct Hesitant(bool);
+
+    impl Control for Hesitant {
+        const NAME: &str = "Hesitant";
+
+        fn visits_in_order(&self) -> bool {
+            true
+        }
+
+        fn admit(&mut self, _name: Name, _conflicts: bool) -> Admission {
+            if std::mem::take(&mut self.0) { Admission::Wait } else { Admission::Grant }
+        }
+    }
+
+    let layer = Sharded::<usize, u64, _>::new(Placement::new(1, |_| 0.into()), Hesitant(true)).scalable();
+    let mut cluster = Cluster::new(vec![Stack::new(
+        layer,
+        Both::new(PlainLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO)),
+    )]);
+    (0..2).for_each(|key| {
+        cluster.request(0, Submit { number: key as u64, transaction: Transaction::default().read(key) })
+    });
+    assert_eq!(Vec::from_iter(cluster.told[0].iter().map(|ended| ended.number)), [1, 0]);
+}
