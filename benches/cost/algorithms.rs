@@ -1,0 +1,345 @@
+//! The algorithms as applications compose them, each with its workload.
+
+use crate::workloads::{Broadcasts, Commits, InTurn, Keys, Requests, TimedWrites, Transfers};
+use crate::{Cost, Load, PROCESSES as N, Value, changes, run, whole};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
+use synod::broadcast::{
+    gossip::Gossip, logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
+};
+use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
+use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
+use synod::consensus::{impatient::Impatient, multi_paxos::MultiPaxos, paxos::Paxos};
+use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
+use synod::detector::ping::Ping;
+use synod::event::{Data, Module};
+use synod::link::call::{Call, Calls};
+use synod::link::{self, ordered::OrderedLinks, perfect::PerfectLinks};
+use synod::mutex::{central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue};
+use synod::mutex::{ricart_agrawala::RicartAgrawala, token::Token};
+use synod::quorum::{Majority, ProcessSet};
+use synod::register::abd::{Abd, Stubborn};
+use synod::register::{announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders};
+use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed};
+use synod::replication::view::{self, View};
+use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup};
+use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy::SingleCopy};
+use synod::signature::Ideal;
+use synod::stack::{Both, Linked, Many, Stack, linked};
+use synod::time::clock::Clock;
+use synod::transaction::locking::{Control, Locking, Sharded};
+use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
+
+/// An algorithm with its workload.
+pub struct Algorithm {
+    /// The name of its module, and after a slash that of a variant.
+    pub name: &'static str,
+    /// Whether a process can have many open operations.
+    pub is_concurrent: bool,
+    /// Whether the workload makes progress while a process is down.
+    pub tolerates_a_crash: bool,
+    /// Measures it.
+    pub run: fn(Load) -> Option<Cost>,
+}
+
+impl Algorithm {
+    fn new(name: &'static str, run: fn(Load) -> Option<Cost>) -> Self {
+        Algorithm { name, is_concurrent: true, tolerates_a_crash: true, run }
+    }
+
+    fn one_at_a_time(self) -> Self {
+        Algorithm { is_concurrent: false, ..self }
+    }
+
+    fn needing_all(self) -> Self {
+        Algorithm { tolerates_a_crash: false, ..self }
+    }
+}
+
+/// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
+pub fn all() -> Vec<Algorithm> {
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers]
+        .iter()
+        .flat_map(|family| family())
+        .collect()
+}
+
+const PATIENCE: Duration = Duration::from_secs(1);
+const INTERVAL: Duration = Duration::from_millis(100);
+
+/// More proposals than any load keeps open.
+const WINDOW: usize = 1 << 14;
+
+fn majority() -> Majority {
+    Majority::new(N)
+}
+
+fn detector() -> Ping {
+    Ping::new(N, INTERVAL)
+}
+
+fn fifo_links<M: Data>() -> OrderedLinks<M> {
+    PerfectLinks::new().in_order()
+}
+
+fn over_links<A: Module>(actor: A) -> Linked<A> {
+    linked(actor, PerfectLinks::new())
+}
+
+fn over_fifo_links<A: Module>(actor: A) -> Linked<A, OrderedLinks<A::Wire>> {
+    linked(actor, fifo_links())
+}
+
+/// A state machine that adds up its commands.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+struct Sum(u64);
+
+impl StateMachine for Sum {
+    type Command = Value;
+    type Output = u64;
+    type Part = u64;
+
+    fn apply(&mut self, command: &Value) -> u64 {
+        self.0 += command.0;
+        self.0
+    }
+
+    fn snapshot(&self) -> Vec<u64> {
+        vec![self.0]
+    }
+
+    fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p u64>) {
+        self.0 = parts.sum();
+    }
+}
+
+fn replication() -> Vec<Algorithm> {
+    const PROPOSALS: Requests<raft::Request<Value>, raft::Indication<u64>> = Requests {
+        request: |number| raft::Request::Propose { number, command: Value(number) },
+        finishes: |_, answer| matches!(answer, raft::Indication::Applied { .. }).into(),
+    };
+    const COMMANDS: Requests<view::Request<Value>, view::Indication<u64>> = Requests {
+        request: |number| view::Request::Apply { number, command: Value(number) },
+        finishes: |_, answer| matches!(answer, view::Indication::Answered(..)).into(),
+    };
+    const SNAPSHOTS: Compaction = Compaction { after: 10_000, keep: 1_000, ahead: 0 };
+    /// The members are those that are up.
+    fn view(load: Load) -> View {
+        View::new(1, 0..N - usize::from(load.peer_down))
+    }
+    vec![
+        Algorithm::new("raft", |load| {
+            let raft = Raft::new(Configuration::new(ProcessSet::all(N)).expect("there are voters"), Sum(0));
+            run(|_| raft.clone().window(WINDOW).snapshots(SNAPSHOTS.after, SNAPSHOTS.keep), PROPOSALS, changes, load)
+        }),
+        Algorithm::new("multi_paxos", |load| {
+            run(|_| MultiPaxos::new(majority(), Sum(0)).window(WINDOW).snapshots(SNAPSHOTS), PROPOSALS, changes, load)
+        }),
+        Algorithm::new("primary_backup", |load| {
+            let layer = || PrimaryBackup::new(N, view(load), Sum(0)).expect("the view is valid");
+            run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, load)
+        }),
+        Algorithm::new("chain", |load| {
+            let layer = || Chain::new(N, view(load), Sum(0)).expect("the view is valid");
+            run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, load)
+        }),
+        Algorithm::new("active", |load| {
+            let layer = || Active::new((), |(), command: &Value| command.clone());
+            run(|_| Stack::new(layer(), over_fifo_links(Sequencer::new(N))), Broadcasts, whole, load)
+        }),
+    ]
+}
+
+fn links() -> Vec<Algorithm> {
+    const MESSAGES: Requests<link::Send<Value>, link::Deliver<Value>> =
+        Requests { request: |number| link::Send { to: 1.into(), message: Value(number) }, finishes: |_, _| 1 };
+    vec![
+        Algorithm::new("perfect", |load| run(|_| PerfectLinks::new(), MESSAGES, whole, load)),
+        Algorithm::new("ordered", |load| run(|_| fifo_links(), MESSAGES, whole, load)),
+        Algorithm::new("call", |load| {
+            let request = |number| Call { to: 1.into(), number, command: Value(number) };
+            run(
+                |_| Calls::exactly_once(0, |sum: &mut u64, more: &Value| *sum += more.0),
+                Requests { request, finishes: |_, _| 1 },
+                changes,
+                load,
+            )
+        }),
+    ]
+}
+
+fn broadcasts() -> Vec<Algorithm> {
+    vec![
+        Algorithm::new("best_effort", |load| run(|_| over_links(BestEffort::new(N)), Broadcasts, whole, load)),
+        Algorithm::new("eager", |load| run(|_| over_links(Eager::new(N)), Broadcasts, whole, load)),
+        Algorithm::new("uniform", |load| run(|_| over_links(Uniform::new(majority())), Broadcasts, whole, load)),
+        Algorithm::new("gossip", |load| run(|_| over_links(Gossip::new(N, N - 1)), Broadcasts, whole, load)),
+        Algorithm::new("fifo", |load| {
+            run(|_| Stack::new(Fifo::new(), over_links(Eager::new(N))), Broadcasts, whole, load)
+        }),
+        Algorithm::new("causal", |load| {
+            run(|_| Stack::new(Causal::new(), over_links(Eager::new(N))), Broadcasts, whole, load)
+        }),
+        Algorithm::new("sequencer", |load| run(|_| over_fifo_links(Sequencer::new(N)), Broadcasts, whole, load)),
+        Algorithm::new("stamped", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
+            .needing_all(),
+        Algorithm::new("rounds", |load| {
+            let consensus = || Stack::new(Impatient::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
+            let below = || Both::new(Eager::new(N), Many::new(consensus()).forgetting());
+            run(|_| over_links(Stack::new(Rounds::new(N), below())), Broadcasts, changes, load)
+        }),
+        Algorithm::new("agreed", |load| run(|_| Agreed::new(N), Broadcasts, changes, load)),
+    ]
+}
+
+fn crdts() -> Vec<Algorithm> {
+    fn edits<T: crdt::Mergeable>(first: T, request: fn(u64) -> crdt::Request<T::Edit>, load: Load) -> Option<Cost>
+    where
+        T::Update: Serialize + serde::de::DeserializeOwned,
+        T::Part: Serialize + serde::de::DeserializeOwned,
+    {
+        let workload = Requests { request, finishes: |_, answer| matches!(answer, crdt::Indication::Edited(_)).into() };
+        run(|_| Stack::new(Replica::on_log(first.clone()), logged::Logged::new(N)), workload, changes, load)
+    }
+    fn put(number: u64) -> crdt::Request<Put<u64, Value>> {
+        crdt::Request::Edit { number, edit: Put { key: number % 1000, value: Some(Value(number)) } }
+    }
+    vec![
+        Algorithm::new("last_writer", |load| edits(LastWriter::default(), put, load)),
+        Algorithm::new("multi_value", |load| edits(MultiValue::default(), put, load)),
+        Algorithm::new("text", |load| {
+            edits(
+                Text::default(),
+                |number| crdt::Request::Edit { number, edit: Splice::insert(number as usize, "x") },
+                load,
+            )
+        }),
+    ]
+}
+
+fn commits() -> Vec<Algorithm> {
+    vec![
+        Algorithm::new("two_phase", |load| run(|_| TwoPhase::new(PATIENCE, INTERVAL), Commits, changes, load)),
+        Algorithm::new("two_phase/scalable", |load| {
+            run(|_| TwoPhase::new(PATIENCE, INTERVAL).scalable(), Commits, changes, load)
+        }),
+        Algorithm::new("three_phase", |load| {
+            run(|_| Stack::new(ThreePhase, Both::new(detector(), PerfectLinks::new())), Commits, whole, load)
+        }),
+        Algorithm::new("first_vote", |load| {
+            run(
+                |_| Stack::new(FirstVote, Both::new(detector(), over_fifo_links(Sequencer::new(N)))),
+                Commits,
+                whole,
+                load,
+            )
+        }),
+        Algorithm::new("paxos_commit", |load| {
+            let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(majority())).forgetting());
+            run(|_| Stack::new(PaxosCommit::new(N, PATIENCE..2 * PATIENCE), below()), Commits, changes, load)
+        }),
+        Algorithm::new("paxos_commit/scalable", |load| {
+            let below = || Both::new(PerfectLinks::new(), Many::new(Paxos::new(majority())).forgetting());
+            run(|_| Stack::new(PaxosCommit::new(N, PATIENCE..2 * PATIENCE).scalable(), below()), Commits, changes, load)
+        }),
+    ]
+}
+
+fn transactions() -> Vec<Algorithm> {
+    fn placement() -> Placement<Value> {
+        Placement::new(N, |key: &Value| (key.0 as usize % N).into())
+    }
+    fn scalable(control: impl Control, workload: Transfers, load: Load) -> Option<Cost> {
+        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * PATIENCE, INTERVAL).scalable());
+        run(|_| Stack::new(Sharded::new(placement(), control.clone()).scalable(), below()), workload, changes, load)
+    }
+    fn sharded(control: impl Control, workload: Transfers, load: Load) -> Option<Cost> {
+        let below = || Both::new(PerfectLinks::new(), TwoPhase::new(5 * PATIENCE, INTERVAL));
+        run(|_| Stack::new(Sharded::new(placement(), control.clone()), below()), workload, changes, load)
+    }
+    vec![
+        Algorithm::new("locking", |load| sharded(Locking::InOrder, Transfers::Disjoint, load)),
+        Algorithm::new("locking/scalable", |load| scalable(Locking::InOrder, Transfers::Disjoint, load)),
+        Algorithm::new("locking/scalable, hot", |load| scalable(Locking::InOrder, Transfers::Contended, load)),
+        Algorithm::new("optimistic", |load| sharded(Optimistic::new(), Transfers::Disjoint, load)),
+        Algorithm::new("optimistic/scalable", |load| scalable(Optimistic::new(), Transfers::Disjoint, load)),
+        Algorithm::new("commit_wait", |load| {
+            let clock = || Clock::new(Duration::from_millis(1)..Duration::from_millis(1), u32::MAX);
+            run(|_| Stack::new(clock(), over_links(CommitWait::new(placement(), INTERVAL))), TimedWrites, whole, load)
+        }),
+    ]
+}
+
+fn mutexes() -> Vec<Algorithm> {
+    fn visits<A: Module<Request = synod::mutex::Request, Indication = synod::mutex::Indication, Storage: Serialize>>(
+        actor: impl Fn() -> A,
+        load: Load,
+    ) -> Option<Cost> {
+        run(|_| actor(), InTurn::default(), whole, load)
+    }
+    let all = [
+        Algorithm::new("central", |load| visits(|| over_fifo_links(Central::new()), load)),
+        Algorithm::new("token", |load| visits(|| over_links(Token::new(N)), load)).needing_all(),
+        Algorithm::new("lamport", |load| visits(|| over_fifo_links(Lamport::new(N)), load)).needing_all(),
+        Algorithm::new("ricart_agrawala", |load| visits(|| over_links(RicartAgrawala::new(N)), load)).needing_all(),
+        Algorithm::new("queue", |load| visits(|| Stack::new(Queue, over_fifo_links(Sequencer::new(N))), load)),
+        Algorithm::new("evicting_queue", |load| {
+            visits(|| Stack::new(EvictingQueue, Both::new(detector(), over_fifo_links(Sequencer::new(N)))), load)
+        }),
+    ];
+    all.map(Algorithm::one_at_a_time).into()
+}
+
+fn registers() -> Vec<Algorithm> {
+    fn cells<K, V>() -> Many<K, Stubborn<V, Majority>> {
+        Many::new(Stubborn::new(Abd::many_writers(majority())))
+    }
+    let single = [
+        Algorithm::new("announcing", |load| {
+            run(|_| over_links(Announcing::one_writer(majority(), 0.into())), InTurn::default(), whole, load)
+        }),
+        // Three processes tolerate no Byzantine one, and the signatures are ideal: these two show the protocols alone.
+        Algorithm::new("masking", |load| {
+            run(
+                |_| over_links(Masking::new(N, 0, 0.into()).expect("the quorums exist")),
+                InTurn::default(),
+                whole,
+                load,
+            )
+        }),
+        Algorithm::new("signed", |load| {
+            let register = |id: usize| Signed::new(N, 0, 0.into(), Ideal(id.into())).expect("the quorums exist");
+            run(|id| over_links(register(id)), InTurn::default(), whole, load)
+        }),
+        Algorithm::new("read_one", |load| {
+            let below = || Both::new(detector(), PerfectLinks::new());
+            run(|_| Stack::new(ReadOne::new(N, 0.into()), below()), InTurn::default(), whole, load)
+        }),
+        Algorithm::new("invalidation", |load| {
+            run(|_| over_fifo_links(Invalidation::new(0.into())), InTurn::default(), whole, load)
+        }),
+        Algorithm::new("locked", |load| run(|_| over_links(Locked::new(majority())), InTurn::default(), whole, load))
+            .needing_all(),
+        Algorithm::new("many_readers", |load| {
+            run(|_| Stack::new(ManyReaders::new(N, 0.into()), cells()), InTurn::default(), changes, load)
+        }),
+        Algorithm::new("many_writers", |load| {
+            run(|_| Stack::new(ManyWriters::new(N), cells()), InTurn::default(), changes, load)
+        }),
+        Algorithm::new("atomic_snapshot", |load| {
+            run(|_| Stack::new(AtomicSnapshot::new(N), cells()), InTurn::default(), changes, load)
+        }),
+        Algorithm::new("ownership", |load| {
+            run(|_| over_fifo_links(Ownership::new(N, 0.into())), InTurn::default(), whole, load)
+        })
+        .needing_all(),
+    ];
+    let keyed = [
+        Algorithm::new("abd", |load| run(|_| cells(), Keys::default(), changes, load)),
+        Algorithm::new("single_copy", |load| {
+            run(|_| over_links(SingleCopy::cells(0.into())), Keys::default(), whole, load)
+        }),
+    ];
+    keyed.into_iter().chain(single.map(Algorithm::one_at_a_time)).collect()
+}

@@ -1,0 +1,55 @@
+//! The work of an operation does not grow with the load. It is counted, not timed.
+
+use std::time::Duration;
+use synod_cost::algorithms::{self, Algorithm};
+use synod_cost::{Cost, Load};
+
+const BASE: Load = Load { in_flight: 10, peer_down: false, earlier: 100, measured: 200, limit: Duration::MAX };
+
+const CROWDED: Load = Load { in_flight: 500, earlier: 0, measured: 500, ..BASE };
+const PEER_DOWN: Load = Load { peer_down: true, earlier: 800, ..BASE };
+
+/// The algorithms whose documentation says that their cost is linear, and points to the scalable variant.
+const LINEAR: [&str; 4] = ["two_phase", "paxos_commit", "locking", "optimistic"];
+
+/// Returns a line for each kind of work that is more than three times as large under a load as under the base load.
+fn growth(algorithm: &Algorithm) -> Vec<String> {
+    let work = |load| {
+        let cost: Cost = (algorithm.run)(load).unwrap_or_else(|| panic!("{} stalls under {load:?}", algorithm.name));
+        // Small figures are rounded up, because one chunk or one batch more would multiply them.
+        [
+            ("bytes allocated", cost.allocated.max(1000.0)),
+            ("touches", cost.touches.max(10.0)),
+            ("messages", cost.messages.max(1.0)),
+            ("bytes per save", cost.saved.max(20.0)),
+        ]
+    };
+    let base = work(BASE);
+    let loads =
+        algorithm.is_concurrent.then_some(CROWDED).into_iter().chain(algorithm.tolerates_a_crash.then_some(PEER_DOWN));
+    let mut lines = Vec::new();
+    for load in loads {
+        for ((kind, base), (_, loaded)) in base.into_iter().zip(work(load)) {
+            if loaded > 3.0 * base {
+                lines.push(format!("{}: {kind} grow from {base:.0} to {loaded:.0} under {load:?}", algorithm.name));
+            }
+        }
+    }
+    lines
+}
+
+#[test]
+fn work_per_operation_stays_flat() {
+    let flat = algorithms::all().into_iter().filter(|algorithm| !LINEAR.contains(&algorithm.name));
+    let lines = Vec::from_iter(flat.flat_map(|algorithm| growth(&algorithm)));
+    assert!(lines.is_empty(), "\n{}", lines.join("\n"));
+}
+
+#[test]
+fn linear_work_is_noticed() {
+    let plain = algorithms::all().into_iter().find(|algorithm| algorithm.name == "two_phase").unwrap();
+    let lines = growth(&plain);
+    for kind in ["bytes allocated", "bytes per save"] {
+        assert!(lines.iter().any(|line| line.contains(kind)), "{lines:?}");
+    }
+}

@@ -1,0 +1,273 @@
+//! The applications: one workload for each interface.
+
+use crate::{PROCESSES, Value};
+use std::collections::VecDeque;
+use synod::broadcast::{Broadcast, Deliver};
+use synod::commit::{self, Vote};
+use synod::quorum::ProcessSet;
+use synod::stack::{Either, Keyed};
+use synod::time::clock::Reading;
+use synod::transaction::commit_wait::Note;
+use synod::transaction::{Ended, Submit, Transaction};
+use synod::{mutex, register};
+
+/// The applications of all processes, whose requests are `R`.
+pub struct Clients<R> {
+    pub(crate) up: usize,
+    pub(crate) in_flight: u64,
+    pub(crate) requests: VecDeque<(usize, R)>,
+    pub(crate) finished: u64,
+}
+
+impl<R> Clients<R> {
+    pub(crate) fn new(up: usize, in_flight: u64) -> Self {
+        Clients { up, in_flight, requests: VecDeque::new(), finished: 0 }
+    }
+
+    fn request(&mut self, id: usize, request: R) {
+        self.requests.push_back((id, request));
+    }
+
+    fn finish_if(&mut self, is_finished: bool) {
+        self.finished += u64::from(is_finished);
+    }
+
+    /// Spreads operations over the processes that are up.
+    fn process_of(&self, number: u64) -> usize {
+        number as usize % self.up
+    }
+
+    /// Returns whether an operation involves the process that is down. One in ten does, and no client waits for it.
+    fn involves_the_absent(&self, number: u64) -> bool {
+        self.up < PROCESSES && number.is_multiple_of(10)
+    }
+}
+
+/// Makes requests `R`, and counts an operation as finished when the indications `I` say so.
+pub trait Workload<R, I> {
+    /// Starts the operation with this number.
+    fn start(&mut self, number: u64, clients: &mut Clients<R>);
+
+    /// Handles an indication of process `id`.
+    fn indicated(&mut self, id: usize, indication: I, clients: &mut Clients<R>);
+
+    /// Returns the largest number of open operations that the interface allows among `up` processes.
+    fn concurrency(&self, _up: usize) -> u64 {
+        u64::MAX
+    }
+}
+
+/// Process 0 makes one request for each operation, and one indication finishes it.
+pub struct Requests<R, I> {
+    /// Returns the request with this number.
+    pub request: fn(u64) -> R,
+    /// Returns the number of operations that an indication of this process finishes.
+    pub finishes: fn(usize, I) -> u64,
+}
+
+impl<R, I> Workload<R, I> for Requests<R, I> {
+    fn start(&mut self, number: u64, clients: &mut Clients<R>) {
+        clients.request(0, (self.request)(number));
+    }
+
+    fn indicated(&mut self, id: usize, indication: I, clients: &mut Clients<R>) {
+        clients.finished += (self.finishes)(id, indication);
+    }
+}
+
+/// All processes broadcast. An operation is finished when the sender's neighbour has delivered it.
+pub struct Broadcasts;
+
+impl Workload<Broadcast<Value>, Deliver<Value>> for Broadcasts {
+    fn start(&mut self, number: u64, clients: &mut Clients<Broadcast<Value>>) {
+        clients.request(clients.process_of(number), Broadcast(Value(number)));
+    }
+
+    fn indicated(&mut self, id: usize, message: Deliver<Value>, clients: &mut Clients<Broadcast<Value>>) {
+        clients.finish_if(id == clients.process_of(message.payload.0 + 1));
+    }
+}
+
+/// Process 0 coordinates transactions with each of the others in turn. All vote yes, and apply the decision.
+pub struct Commits;
+
+impl Workload<commit::Request, commit::Indication> for Commits {
+    fn start(&mut self, number: u64, clients: &mut Clients<commit::Request>) {
+        let is_stuck = clients.involves_the_absent(number);
+        let other = if is_stuck { PROCESSES - 1 } else { 1 + number as usize % (clients.up - 1) };
+        let participants = ProcessSet::from_iter([0.into(), other.into()]);
+        clients.request(0, commit::Request::Commit { number, participants });
+        clients.finish_if(is_stuck);
+    }
+
+    fn indicated(&mut self, id: usize, indication: commit::Indication, clients: &mut Clients<commit::Request>) {
+        match indication {
+            commit::Indication::Prepare { transaction } => {
+                clients.request(id, commit::Request::Vote { transaction, vote: Vote::Yes });
+            }
+            commit::Indication::Decided { transaction, .. } => {
+                clients.request(id, commit::Request::Applied { transaction });
+                clients.finish_if(id == 0 && !clients.involves_the_absent(transaction.number));
+            }
+        }
+    }
+}
+
+/// Each transaction reads and writes a key on each of two shards. The shard of a key is its remainder.
+pub enum Transfers {
+    /// Open transactions have different keys.
+    Disjoint,
+    /// All transactions share a few keys.
+    Contended,
+}
+
+impl Workload<Submit<Value, u64>, Ended<Value, u64>> for Transfers {
+    fn start(&mut self, number: u64, clients: &mut Clients<Submit<Value, u64>>) {
+        let (id, is_stuck) = (clients.process_of(number), clients.involves_the_absent(number));
+        let (row, shards) = match self {
+            _ if is_stuck => (number, vec![PROCESSES - 1]),
+            Transfers::Disjoint => (number % (4 * clients.in_flight), vec![id, clients.process_of(number + 1)]),
+            Transfers::Contended => (number % 4, vec![id, clients.process_of(number + 1)]),
+        };
+        let keys = shards.into_iter().map(|shard| row * PROCESSES as u64 + shard as u64);
+        let transaction =
+            keys.fold(Transaction::default(), |all, key| all.read(Value(key)).write(Value(key), Some(number)));
+        clients.request(id, Submit { number, transaction });
+        clients.finish_if(is_stuck);
+    }
+
+    fn indicated(&mut self, _id: usize, ended: Ended<Value, u64>, clients: &mut Clients<Submit<Value, u64>>) {
+        clients.finish_if(!clients.involves_the_absent(ended.number));
+    }
+}
+
+type Timed = Either<Submit<Value, u64>, Reading>;
+
+/// Each transaction writes one key. A layer gives the readings of the clock.
+pub struct TimedWrites;
+
+impl Workload<Timed, Either<Ended<Value, u64>, Note>> for TimedWrites {
+    fn start(&mut self, number: u64, clients: &mut Clients<Timed>) {
+        let key = Value(number % 100 * PROCESSES as u64 + clients.process_of(number + 1) as u64);
+        let (id, transaction) = (clients.process_of(number), Transaction::default().write(key, Some(number)));
+        clients.request(id, Either::First(Submit { number, transaction }));
+    }
+
+    fn indicated(&mut self, _id: usize, indication: Either<Ended<Value, u64>, Note>, clients: &mut Clients<Timed>) {
+        clients.finish_if(matches!(indication, Either::First(_)));
+    }
+}
+
+/// A workload in which each process has at most one open operation.
+#[derive(Default)]
+pub struct InTurn {
+    is_busy: [bool; PROCESSES],
+}
+
+impl InTurn {
+    fn take_idle(&mut self) -> usize {
+        let id = self.is_busy.iter().position(|is_busy| !is_busy).expect("the concurrency is limited");
+        self.is_busy[id] = true;
+        id
+    }
+}
+
+/// An operation enters the critical section and leaves it.
+impl Workload<mutex::Request, mutex::Indication> for InTurn {
+    fn start(&mut self, _number: u64, clients: &mut Clients<mutex::Request>) {
+        clients.request(self.take_idle(), mutex::Request::Enter);
+    }
+
+    fn indicated(&mut self, id: usize, indication: mutex::Indication, clients: &mut Clients<mutex::Request>) {
+        match indication {
+            mutex::Indication::Entered { .. } => clients.request(id, mutex::Request::Leave),
+            mutex::Indication::Left => {
+                self.is_busy[id] = false;
+                clients.finished += 1;
+            }
+        }
+    }
+
+    fn concurrency(&self, up: usize) -> u64 {
+        up as u64
+    }
+}
+
+fn access(number: u64, is_write: bool) -> register::Request<Value> {
+    if is_write {
+        register::Request::Write { number, value: Value(number) }
+    } else {
+        register::Request::Read { number }
+    }
+}
+
+/// Process 0 writes a register, and the others read it.
+impl<V> Workload<register::Request<Value>, register::Indication<V>> for InTurn {
+    fn start(&mut self, number: u64, clients: &mut Clients<register::Request<Value>>) {
+        let id = self.take_idle();
+        clients.request(id, access(number, id == 0));
+    }
+
+    fn indicated(
+        &mut self,
+        id: usize,
+        answer: register::Indication<V>,
+        clients: &mut Clients<register::Request<Value>>,
+    ) {
+        assert!(!matches!(answer, register::Indication::Refused { .. }), "an operation was refused");
+        self.is_busy[id] = false;
+        clients.finished += 1;
+    }
+
+    fn concurrency(&self, up: usize) -> u64 {
+        up as u64
+    }
+}
+
+type Access = Keyed<u64, register::Request<Value>>;
+
+/// Process 0 writes a few variables, and the others read them.
+impl Workload<Access, Keyed<u64, register::Indication<Value>>> for InTurn {
+    fn start(&mut self, number: u64, clients: &mut Clients<Access>) {
+        let id = self.take_idle();
+        clients.request(id, Keyed::new(number % 10, access(number, id == 0)));
+    }
+
+    fn indicated(
+        &mut self,
+        id: usize,
+        _answer: Keyed<u64, register::Indication<Value>>,
+        clients: &mut Clients<Access>,
+    ) {
+        self.is_busy[id] = false;
+        clients.finished += 1;
+    }
+
+    fn concurrency(&self, up: usize) -> u64 {
+        up as u64
+    }
+}
+
+/// All processes read and write many registers. Open operations have different keys.
+#[derive(Default)]
+pub struct Keys {
+    free: VecDeque<u64>,
+}
+
+impl Workload<Access, Keyed<u64, register::Indication<Value>>> for Keys {
+    fn start(&mut self, number: u64, clients: &mut Clients<Access>) {
+        let key = self.free.pop_front().unwrap_or(number);
+        clients.request(clients.process_of(number), Keyed::new(key, access(number, number % 4 < 2)));
+    }
+
+    fn indicated(
+        &mut self,
+        _id: usize,
+        answer: Keyed<u64, register::Indication<Value>>,
+        clients: &mut Clients<Access>,
+    ) {
+        assert!(!matches!(answer.what, register::Indication::Refused { .. }), "an operation was refused");
+        self.free.push_back(answer.key);
+        clients.finished += 1;
+    }
+}
