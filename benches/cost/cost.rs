@@ -30,8 +30,8 @@ enum Cell {
 fn main() {
     let filters = Vec::from_iter(std::env::args().skip(1).filter(|argument| !argument.starts_with('-')));
     let mut algorithms = algorithms::all();
-    // The first run also warms up the allocator.
-    let raft = (0..2).filter_map(|_| (algorithms[0].run)(BASE)).last().expect("Raft finishes").micros;
+    // The first run warms up the allocator.
+    let [_, raft] = [BASE; 2].map(|load| (algorithms[0].run)(load).expect("Raft finishes").micros);
     algorithms.retain(|algorithm| filters.is_empty() || filters.iter().any(|filter| algorithm.name.contains(filter)));
     if algorithms.is_empty() {
         eprintln!("no algorithm matches {filters:?}; run without arguments to see all names");
