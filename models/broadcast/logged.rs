@@ -34,15 +34,17 @@ systems! {
     /// two of three processes broadcast, one of them twice, and messages overtake one another
     replies: verified(33_744, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
     /// one of three broadcasts and may stop, on links that lose: the others get the update from one another
-    relayed: verified(13_384, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])));
+    relayed: verified(28_784, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])));
     /// one of two broadcasts twice, on links that lose and duplicate, and either crashes and recovers
-    recovers: verified(7_194, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
+    recovers: verified(27_494, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
     /// two of three broadcast, any one crashes and recovers, and no interval ends
     three: verified(707, recovering(group(3, NEVER), &[&[1], &[2]]).firings(0));
     /// as `recovers`, with a snapshot after each update: a process that is two behind gets one, in parts
-    snapshots: verified(43_686, snapshots());
+    snapshots: verified(328_035, snapshots());
+    /// one of two broadcasts twice, on links that lose and duplicate; a message holds one update, so probes get offers
+    offers: verified(3_352, offers());
     /// a sender stops for good: expects that what it has delivered reaches nobody
-    sender_lost: violated(85, "uniform agreement", 3, uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1));
+    sender_lost: violated(89, "uniform agreement", 3, uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1));
 }
 
 /// How it is held against the specification.
@@ -177,4 +179,12 @@ fn snapshots() -> System<Process, Incarnations> {
         .processes(|p| p.states().all(|(_, state)| state.below.log.updates.is_empty()))
         .sometimes("a second part is sent")
         .messages(|all| all.iter().any(|sent| matches!(sent.message.body, Body::Part { number: 1, .. })))
+}
+
+fn offers() -> System<Process, Deliveries> {
+    let process = Stack::new(Collector, Logged::new(2).period(NEVER).weighing(|_| 1, 1));
+    sending(vec![process; 2], &[&[1, 2]])
+        .network(fair_links())
+        .sometimes("an update is offered")
+        .messages(|all| all.iter().any(|sent| matches!(sent.message.body, Body::Part { part: None, .. })))
 }

@@ -31,6 +31,8 @@ systems! {
     three: verified(3_771, lossy(writing(Map::default(), &["a-", "b", ""])));
     /// two processes do the same, and one crashes and recovers
     recovers: verified(1_918, recovering(writing(Map::default(), &["a-", "b"])));
+    /// two processes write, and send their state only after a probe; one crashes and recovers
+    probes: verified(103_340, recovering(map(vec![Merged::new(2, Map::default(), Duration::from_millis(10)).probing(); 2], putting(&["a", "b"]))));
     /// timestamps are of wall clocks, one of which is ahead: expects that a write loses against one that its author has seen
     wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
 }

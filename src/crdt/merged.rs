@@ -10,8 +10,10 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 94, 146 and 147.
 //!
-//! **Cost** among n processes: n-1 messages from each in each interval, and a write for each change, all with the whole copy. It has to fit into
-//! one message of the transport. For more take a [`Replica`](super::Replica).
+//! **Cost** among n processes: n-1 messages from each in each interval, all with the whole copy, which must fit into
+//! one message of the transport. With [`Merged::probing`] the messages are small, and a copy goes only to a peer that
+//! has answered and lacks an edit. A store of changes writes only what an edit or a merge has changed. For large values
+//! take a [`Replica`](super::Replica).
 //!
 //! **Deviations.** The source sends a state once, after its edit. Then the loss of the last one is never repaired.
 //!
@@ -21,8 +23,12 @@
 
 use crate::crdt::{Indication, Mergeable, Request, Versioned};
 use crate::event::{Emit, Event, others};
+use crate::stack::inner;
+use crate::time::vector::VectorClock;
+use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
+use std::convert::identity;
 use std::time::Duration;
 
 /// A process with a copy of a value `T`.
@@ -37,6 +43,13 @@ impl<T> Merged<T> {
     /// Creates one of so many processes, which all begin with the same value, and send their copy after each interval.
     pub fn new(processes: usize, first: T, interval: Duration) -> Self {
         Merged { processes, first, interval }
+    }
+
+    /// Returns a process that asks a peer for its version before it sends its copy. Use it for copies above a few kB.
+    ///
+    /// It has the same requests, indications and storage, but other messages: all processes must switch together.
+    pub fn probing(self) -> Probing<T> {
+        Probing(self)
     }
 }
 
@@ -92,10 +105,82 @@ fn publish<T: Mergeable>(id: Id, copy: &Versioned<T>, changes: Vec<T::Change>, o
     out.indicate(id, copy.changed(changes));
 }
 
+/// A [`Merged`] process that sends its copy only to peers that lack an edit, and one copy at a time.
+#[derive(Clone, Debug)]
+pub struct Probing<T>(Merged<T>);
+
+/// The state of a [`Probing`] process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct ProbingState<T> {
+    /// The copy.
+    pub copy: Versioned<T>,
+    /// For each process, a bit that alternates with each copy sent to it. A probe with the current bit has travelled
+    /// behind the last copy, so its reply shows whether that copy was lost.
+    phases: Vec<bool>,
+}
+
+/// A message between [`Probing`] processes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Message<T> {
+    /// Asks for the receiver's version. The bit tells replies to earlier probes apart.
+    Probe(bool),
+    /// The bit of a probe, and the sender's version.
+    Version(bool, VectorClock),
+    /// The sender's copy.
+    Copy(Versioned<T>),
+}
+
+impl<T: Mergeable> Actor for Probing<T> {
+    type Msg = Event<Request<T::Edit>, Indication<T, T::Change>, Message<T>>;
+    type State = ProbingState<T>;
+    type Storage = Versioned<T>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, id: Id, storage: &Option<Versioned<T>>, out: &mut Out<Self>) -> ProbingState<T> {
+        let mut commands = Out::new();
+        let copy = self.0.on_start(id, storage, &mut commands);
+        inner::forward(id, commands, out, Message::Copy, identity);
+        ProbingState { copy, phases: vec![false; self.0.processes] }
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<ProbingState<T>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let event = match event {
+            Event::Wire(Message::Probe(phase)) => {
+                return out.wire(from, Message::Version(phase, state.copy.version.clone()));
+            }
+            Event::Wire(Message::Version(phase, version)) => {
+                if state.phases.get(usize::from(from)) == Some(&phase) && !state.copy.version.at_most(&version) {
+                    state.to_mut().phases[usize::from(from)] = !phase;
+                    out.wire(from, Message::Copy(state.copy.clone()));
+                }
+                return;
+            }
+            Event::Wire(Message::Copy(other)) => Event::Wire(other),
+            Event::Request(request) => Event::Request(request),
+            Event::Indication(_) => return,
+        };
+        let commands = inner::handle(&mut state.to_mut().copy, |copy, out| self.0.on_msg(id, copy, from, event, out));
+        inner::forward(id, commands, out, Message::Copy, identity);
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<ProbingState<T>>, (): &(), out: &mut Out<Self>) {
+        if state.copy.version.events() > 0 {
+            others(self.0.processes, id).for_each(|to| out.wire(to, Message::Probe(state.phases[usize::from(to)])));
+        }
+        out.set_timer((), self.0.interval..self.0.interval);
+    }
+
+    fn name(&self) -> String {
+        self.0.name()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::by_hand::Process;
+    use crate::by_hand::{Cluster, Process};
     use crate::crdt::{Refusal, Splice, text::Text};
     use crate::step::Input;
 
@@ -107,5 +192,24 @@ mod tests {
         assert_eq!(process.request(Request::Read { number: 2 }).indications, [Indication::Value(2, Text::from("a"))]);
         assert!(process.receive(1, process.state.clone()).is_empty());
         assert_eq!((process.step(Input::Timeout(())).sent, process.storage), (vec![], None));
+    }
+
+    #[test]
+    fn a_peer_gets_probes_until_it_answers_and_then_one_copy() {
+        let mut cluster = Cluster::new(vec![Merged::new(2, Text::default(), Duration::ZERO).probing(); 2]);
+        let is_copy = |(_, _, message): &(_, _, _)| matches!(message, Message::Copy(_));
+        cluster.timeout(0, ());
+        cluster.request(0, Request::Edit { number: 1, edit: Splice::insert(0, "a") });
+        (0..20).for_each(|_| cluster.timeout(0, ()));
+        assert!(!cluster.in_flight.iter().any(is_copy));
+        (0..40).for_each(|_| cluster.deliver(0));
+        assert!(cluster.in_flight.len() == 1 && is_copy(&cluster.in_flight[0]));
+        // That copy is lost. The next is slow, and probes queue behind it.
+        cluster.in_flight.clear();
+        cluster.timeout(0, ());
+        (0..2).for_each(|_| cluster.deliver(0));
+        (0..20).for_each(|_| cluster.timeout(0, ()));
+        assert_eq!(cluster.settle(), 1 + 2 * 20);
+        assert_eq!(cluster.processes[1].state.copy.value.to_string(), "a");
     }
 }

@@ -1,14 +1,19 @@
 //! Long random runs of each way to replicate a text, and the errors of the log as a replica tells them.
 
+use super::last_writer::LastWriter;
 use super::merged::Merged;
+use super::multi_value::MultiValue;
 use super::text::Text;
 use super::transformation::Transformed;
 use super::*;
 use crate::broadcast::logged::Logged;
 use crate::broadcast::sequencer::Sequencer;
 use crate::by_hand::Cluster;
+use crate::bytes::Bytes;
 use crate::event::Module;
+use crate::patch::{MapChange, Patch};
 use crate::random::Random;
+use crate::size;
 use crate::stack::{Part, Stack};
 
 /// Three processes edit at random. Those that have a timer also lose messages, and restart.
@@ -63,6 +68,7 @@ where
 fn the_changes_of_each_process_add_up_to_the_same_text() {
     converges(|_| Stack::new(Replica::on_log(Text::default()), Logged::new(3).period(2)), Some(Part::Below(())));
     converges(|_| Merged::new(3, Text::default(), std::time::Duration::ZERO), Some(()));
+    converges(|_| Merged::new(3, Text::default(), std::time::Duration::ZERO).probing(), Some(()));
     converges(|_| Stack::new(Replica::on_broadcast(Text::default()), Sequencer::new(3)), None);
     converges(|id| Stack::new(Replica::on_broadcast(Transformed::new(id.into(), 3, "")), Sequencer::new(3)), None);
 }
@@ -80,4 +86,33 @@ fn what_the_log_refuses_changes_no_copy() {
     assert_eq!(cluster.told[0][0], Indication::Refused(1, Refusal::Log(logged::Error::TooHeavy(4))));
     assert_eq!(cluster.told[1], [Indication::Error(logged::Error::PeerFormat(0.into(), 1))]);
     assert_eq!([0, 1].map(|id| cluster.processes[id].state.layer.copy.value.to_string()), ["two", ""]);
+}
+
+/// Saves a map after each edit, and returns the number of items in each part of its snapshot.
+fn saved_and_split<T, I, W>(first: T, keys: u32, bytes: usize) -> Vec<usize>
+where
+    T: Mergeable<Edit = Put<u32, Bytes>, Part = Vec<I>> + Patch<Change = MapChange<u32, W>>,
+    I: std::hash::Hash,
+{
+    let (mut copy, value) = (Versioned::new(first), Bytes::from(vec![0; bytes]));
+    let [mut applied, mut followed] = [copy.clone(), copy.clone()];
+    for key in 0..keys {
+        copy.edit(0.into(), Put { key, value: Some(value.clone()) }).unwrap();
+        let [one, other] = [(); 2].map(|()| copy.change_since(&followed).unwrap());
+        assert_eq!(one.1.set.len(), 1);
+        Patch::apply(&mut applied, one);
+        followed.follow(&copy, other);
+    }
+    let parts = copy.value.parts();
+    assert!(applied == copy && followed == copy && T::from_parts(&parts) == copy.value);
+    assert!(parts.iter().all(|part| part.len() == 1 || size::of(part) <= logged::BYTES as u64 + 8));
+    parts.iter().map(Vec::len).collect()
+}
+
+#[test]
+fn maps_are_saved_by_key_and_split_by_size() {
+    for (keys, bytes, parts) in [(40, 64_000, &[16, 16, 8][..]), (2, 2 << 20, &[1, 1]), (4_100, 1, &[4_096, 4])] {
+        assert_eq!(saved_and_split(LastWriter::default(), keys, bytes), parts);
+        assert_eq!(saved_and_split(MultiValue::default(), keys, bytes), parts);
+    }
 }

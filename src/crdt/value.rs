@@ -83,8 +83,8 @@ pub fn in_bounded_parts<T: Hash>(items: impl Iterator<Item = T>) -> Vec<Vec<T>> 
     parts
 }
 
-/// The largest number of items in a part. The log spaces snapshots by their number of parts, so this bounds the number of
-/// items that are copied for each update.
+/// The largest number of items in a part. The log spaces snapshots by their number of parts, so this bounds the
+/// number of items that are copied for each update.
 const PART_ITEMS: usize = 4_096;
 
 /// Returns items in parts of [`BATCH`], whatever their size. Prefer [`in_bounded_parts`].

@@ -11,7 +11,7 @@ pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
     bytes_of(value).expect("what nodes send can be written down")
 }
 
-/// Returns whether `is_valid` accepts the bytes of a value, or those with unsorted entries that earlier releases signed.
+/// Returns whether `is_valid` accepts the bytes of a value, or the unsorted ones that earlier releases signed.
 pub(crate) fn verify(value: &impl Serialize, is_valid: impl Fn(&[u8]) -> bool) -> bool {
     let sorted = encode(value);
     is_valid(&sorted) || postcard::to_stdvec(value).is_ok_and(|unsorted| unsorted != sorted && is_valid(&unsorted))
@@ -23,7 +23,8 @@ fn bytes_of(value: &impl Serialize) -> Result<Vec<u8>, Error> {
     Ok(writer.0)
 }
 
-/// Serde's data model has no sets. But a container passes itself to `collect_seq` or `collect_map`, so its type is known.
+/// Serde's data model has no sets, but a container passes itself to `collect_seq` or `collect_map`, so its type is
+/// known. A test fails if a compiler names these types differently.
 fn is_hash_container<T>() -> bool {
     let path = std::any::type_name::<T>().split('<').next().unwrap_or_default();
     path.ends_with("::HashSet") || path.ends_with("::HashMap")

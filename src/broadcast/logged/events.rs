@@ -89,10 +89,14 @@ pub enum Body<P, S> {
     /// The sender's last update. All others of its version are its causes.
     New(P),
     /// Asks for what the sender lacks. It may have so many parts of the snapshot with this version.
+    ///
+    /// With 2³¹ added to the number it is a *probe*, which gets an offer unless the answer is small.
     Ask(Option<(VectorClock, usize)>),
     /// The first updates that the receiver has lacked, in causal order.
     Updates(Vec<Update<P>>),
     /// A part of a snapshot, where those updates are forgotten.
+    ///
+    /// With the number of a probe, and no part, it is an *offer*: the next answer would bring the receiver to `of`.
     Part {
         /// The version of the snapshot.
         of: VectorClock,

@@ -14,7 +14,10 @@
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3 for causal order, and 5.1 for anti-entropy.
 //!
 //! **Cost** of a broadcast among n processes: n-1 messages with a number for each process, one message delay, and a write at each. Besides,
-//! each process sends n-1 small messages in each interval.
+//! each process sends n-1 small probes in each interval.
+//!
+//! **Catching up.** A process that is behind asks for one message of up to [`BYTES`] at a time. An answer above 1 KiB
+//! is repeated only when the reply to a later probe shows that it was lost, so copies do not fill a slow link.
 //!
 //! **Bounds.** The application is asked for a snapshot after each [period](Logged::period). The updates in it are forgotten once all
 //! processes have them, and with the next snapshot at the latest. So the log has up to two periods, and a process that was away for longer gets
@@ -31,6 +34,7 @@
 mod events;
 mod log;
 mod process;
+mod repair;
 #[cfg(test)]
 mod tests;
 mod transfer;
@@ -41,6 +45,7 @@ pub use process::{Peer, State};
 
 use crate::bytes::Bytes;
 use crate::event::{Data, Event};
+use crate::size;
 use process::Process;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -51,12 +56,16 @@ use std::time::Duration;
 pub const INTERVAL: Duration = Duration::from_millis(200);
 /// The default of [`Logged::period`].
 pub const PERIOD: u64 = 16_384;
-/// The number of updates in a message, unless they are [weighed](Logged::weighing).
+/// The weight of [`BYTES`] of updates, unless they are [weighed](Logged::weighing) otherwise.
 pub const BATCH: u64 = 256;
 /// The size of the largest update of [`Logged::bytes`], and that for the parts of its snapshots: 1 MiB.
 pub const BYTES: usize = 1 << 20;
 /// The least weight of an update of [`Logged::bytes`], which stands for its numbers.
 const OVERHEAD: usize = 32;
+/// The bytes of one unit of the default weight.
+const UNIT: u64 = BYTES as u64 / BATCH;
+/// The largest default weight of an update: 256 MiB, well below the largest message of the transport.
+const HEAVIEST: u64 = 256 * BATCH;
 
 /// A process that broadcasts updates `P`, of an application whose snapshots have parts `S`. `examples/document.rs` runs three.
 #[derive(Clone, Debug)]
@@ -66,7 +75,7 @@ pub struct Logged<P, S = P> {
     interval: Duration,
     period: u64,
     batch: u64,
-    weight: fn(&P) -> u64,
+    weight: Option<fn(&P) -> u64>,
     parts: PhantomData<fn() -> S>,
 }
 
@@ -80,7 +89,10 @@ impl Logged<Bytes> {
 }
 
 impl<P, S> Logged<P, S> {
-    /// Creates one of so many processes. Each update weighs 1, so [`BATCH`] of them have to fit into a message of the transport.
+    /// Creates one of so many processes.
+    ///
+    /// An update weighs 1 for each 4 KiB or part of it, as [`size::of`] estimates them; one above 256 MiB is refused. A
+    /// message has up to [`BYTES`] of updates, or a single larger one.
     pub fn new(processes: usize) -> Self {
         Logged {
             processes,
@@ -88,7 +100,7 @@ impl<P, S> Logged<P, S> {
             interval: INTERVAL,
             period: PERIOD,
             batch: BATCH,
-            weight: |_| 1,
+            weight: None,
             parts: PhantomData,
         }
     }
@@ -110,7 +122,28 @@ impl<P, S> Logged<P, S> {
 
     /// Gives updates a weight, and limits that of a message. A heavier update is refused.
     pub fn weighing(self, weight: fn(&P) -> u64, batch: u64) -> Self {
-        Logged { weight, batch, ..self }
+        Logged { weight: Some(weight), batch, ..self }
+    }
+}
+
+impl<P: Data, S> Logged<P, S> {
+    fn weight(&self, payload: &P) -> u64 {
+        self.weight.map_or_else(|| size::of(payload).div_ceil(UNIT).max(1), |weight| weight(payload))
+    }
+
+    fn heaviest(&self) -> u64 {
+        self.weight.map_or(HEAVIEST, |_| self.batch)
+    }
+
+    /// Returns as many updates as fit into a message, and at least one if there is any.
+    fn fill<'a>(&self, updates: impl Iterator<Item = &'a Update<P>>) -> Vec<Update<P>> {
+        let limit = self.weight.map_or(BYTES as u64, |_| self.batch);
+        let mut total = 0;
+        let fits = |update: &&Update<P>| {
+            total += self.weight.map_or_else(|| size::of(update), |weight| weight(&update.payload)).min(limit);
+            total <= limit
+        };
+        updates.take_while(fits).cloned().collect()
     }
 }
 

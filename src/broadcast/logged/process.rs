@@ -1,5 +1,6 @@
 //! The handlers of updates: a new one is sent to everyone, and a process that has missed some asks for them.
 
+use super::repair::PROBE;
 use super::{Body, Error, Indication, Log, Logged, Message, Request, Snapshot, Update, lacking};
 use crate::broadcast::Deliver;
 use crate::event::{Data, Emit, Event, others};
@@ -26,6 +27,8 @@ pub struct Peer<S> {
     /// The snapshot on its way to the peer.
     pub leaving: Option<Snapshot<S>>,
     /// The parts of a snapshot that have come from the peer.
+    ///
+    /// While an [offer](Body::Part) of the peer is accepted, the version has an additional last entry, `u64::MAX`.
     pub arriving: Option<Snapshot<S>>,
 }
 
@@ -69,13 +72,13 @@ impl<P: Data, S: Data> Process<'_, P, S> {
     }
 
     fn broadcast(&mut self, payload: P) {
-        let weight = (self.logged.weight)(&payload);
-        if weight > self.logged.batch {
+        let weight = self.logged.weight(&payload);
+        if weight > self.logged.heaviest() {
             return self.refuse(Error::TooHeavy(weight));
         }
-        let mut version = self.state.log.version.clone();
-        version.tick(self.id);
-        self.append(vec![Update::last_of(self.id, &version, payload.clone())]);
+        let version = &self.state.log.version;
+        let (depth, number) = (version.events() + 1, version.get(self.id) + 1);
+        self.append(vec![Update { depth, sender: self.id, number, payload: payload.clone() }]);
         others(self.logged.processes, self.id).for_each(|to| self.send(to, Body::New(payload.clone())));
     }
 
@@ -84,10 +87,12 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         let was_behind = !peer.version.at_most(&self.state.log.version);
         let before = self.state.log.version.events();
         peer.version.merge(version);
+        self.make_time_for(&body);
         match body {
             Body::New(payload) => self.on_new(from, version, payload),
             Body::Ask(arrived) => self.on_ask(from, arrived),
             Body::Updates(updates) => self.append(updates),
+            Body::Part { of, number: probe @ PROBE.., .. } => return self.on_offer(from, of, probe - PROBE),
             Body::Part { of, number, count, part } => self.on_part(from, of, number, count, part),
         }
         // One question is in flight: the first when the process falls behind, the next when an answer has brought it further.
@@ -112,14 +117,10 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         if !self.state.log.forgotten.at_most(&has) {
             return self.send_part(from, arrived);
         }
-        let (mut updates, mut weight) = (Vec::new(), 0);
-        for update in lacking(&self.state.log, has) {
-            weight += (self.logged.weight)(&update.payload).min(self.logged.batch);
-            if weight > self.logged.batch {
-                break;
-            }
-            updates.push(update.clone());
+        if let Some((_, probe @ PROBE..)) = arrived {
+            return self.on_probe(from, has, probe);
         }
+        let updates = self.logged.fill(lacking(&self.state.log, has));
         if !updates.is_empty() {
             self.send(from, Body::Updates(updates));
         }
@@ -130,19 +131,11 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         let mut known = self.state.log.version.clone();
         for peer in others(self.logged.processes, self.id) {
             known.merge(&self.state.peers[&peer].version);
-            self.ask(peer);
+            self.probe(peer);
         }
         if known != self.state.log.version {
             self.out.indicate(self.id, Indication::Lacking(known.events() - self.state.log.version.events()));
         }
-    }
-
-    pub(super) fn ask(&mut self, to: Id) {
-        let version = self.state.log.version.clone();
-        let arriving = &mut self.peer(to).arriving;
-        arriving.take_if(|snapshot| snapshot.version.at_most(&version));
-        let arrived = arriving.as_ref().map(|snapshot| (snapshot.version.clone(), snapshot.parts.len()));
-        self.send(to, Body::Ask(arrived));
     }
 
     /// Saves and delivers those of some updates that are new. The process has their causes.
@@ -156,7 +149,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
 
     fn deliver(&mut self, updates: Vec<Update<P>>) {
         if !updates.is_empty() {
-            let weight = updates.iter().map(|update| (self.logged.weight)(&update.payload)).sum();
+            let weight = updates.iter().map(|update| self.logged.weight(&update.payload)).sum();
             let delivered = updates.into_iter().map(|Update { sender, payload, .. }| Deliver { sender, payload });
             self.out.indicate(self.id, Indication::Deliver(delivered.collect()));
             self.count_towards_snapshot(weight);

@@ -1,11 +1,16 @@
 //! Long runs, limits, costs and bad input.
 
+use super::repair::PROBE;
 use super::*;
+use crate::broadcast::Deliver;
 use crate::by_hand::{Cluster, Process};
 use crate::patch::Patch;
 use crate::random::Random;
-use crate::step::Input;
+use crate::step::{Change, Effects, Input};
 use crate::time::vector::VectorClock;
+use std::cell::Cell;
+use std::collections::VecDeque;
+use std::hash::{Hash, Hasher};
 
 fn snapshot<S>(version: &[u64], parts: Vec<S>) -> Snapshot<S> {
     Snapshot { version: version.to_vec().into(), parts: parts.into() }
@@ -138,7 +143,7 @@ fn an_update_whose_causes_never_come_is_counted_and_not_kept() {
 
 #[test]
 fn bad_input_is_named_and_changes_nothing() {
-    let said = |effects: crate::step::Effects<Logged<Bytes>>| match (&effects.indications[..], effects.saved) {
+    let said = |effects: Effects<Logged<Bytes>>| match (&effects.indications[..], effects.saved) {
         ([Indication::Error(error)], None) if effects.sent.is_empty() => error.to_string(),
         other => panic!("{other:?}"),
     };
@@ -156,4 +161,140 @@ fn bad_input_is_named_and_changes_nothing() {
         [said(new.restart()), said(new.request(update(1)))],
         ["the saved log has updates of another format, 7"; 2]
     );
+}
+
+/// A payload of this many bytes that takes no memory, and counts its clones.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
+struct Ballast(usize);
+
+thread_local!(static CLONES: Cell<u64> = const { Cell::new(0) });
+
+impl Clone for Ballast {
+    fn clone(&self) -> Self {
+        CLONES.set(CLONES.get() + 1);
+        Ballast(self.0)
+    }
+}
+
+impl Hash for Ballast {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        static ZEROS: [u8; 1 << 16] = [0; 1 << 16];
+        (0..self.0).step_by(ZEROS.len()).for_each(|done| hasher.write(&ZEROS[..ZEROS.len().min(self.0 - done)]));
+    }
+}
+
+/// Three processes, of which the last has missed these updates. With parts, the others have a snapshot instead.
+fn one_behind(updates: usize, bytes: usize, parts: usize) -> Cluster<Logged<Ballast>> {
+    let mut cluster = Cluster::new(vec![Logged::new(3); 3]);
+    (0..updates).for_each(|_| cluster.request(0, Request::Broadcast(Ballast(bytes))));
+    cluster.settle_but(|_, to| to == 2);
+    for (id, version) in [(0, 1), (1, 1), (0, updates), (1, updates)].into_iter().filter(|_| parts > 0) {
+        cluster.request(id, Request::Snapshot(snapshot(&[version as u64], vec![Ballast(BYTES); parts])));
+    }
+    cluster
+}
+
+/// Runs until the last process has caught up. Messages to it share one link, and the others take no time. Returns the
+/// milliseconds that have passed, and the bytes that were sent on that link.
+fn catch_up(mut cluster: Cluster<Logged<Ballast>>, bytes_per_millisecond: u64) -> (u64, u64) {
+    let (mut link, mut due, mut free, mut sent) = (VecDeque::new(), [0, 70, 140], 0, 0);
+    for now in 0..1_000_000 {
+        let mut inputs = VecDeque::from_iter((0..3).filter(|id| due[*id] == now).map(|id| (id, Input::Timeout(()))));
+        let arrived = link.partition_point(|(arrival, _)| *arrival <= now);
+        inputs.extend(link.drain(..arrived).map(|(_, input)| (2, input)));
+        while let Some((id, input)) = inputs.pop_front() {
+            let Effects { sent: messages, changes, .. } = cluster.processes[id].step(input);
+            if let Some(Change::SetTimer((), after)) = changes.last() {
+                due[id] = now + after.start.as_millis() as u64;
+            }
+            for (to, message) in messages {
+                let (bytes, input) = (size::of(&message), Input::Wire { from: id.into(), message });
+                assert!(bytes < BYTES as u64 + 1_000);
+                if to == 2.into() {
+                    (free, sent) = (free.max(now) + bytes / bytes_per_millisecond, sent + bytes);
+                    link.push_back((free + 5, input));
+                } else {
+                    inputs.push_back((to.into(), input));
+                }
+            }
+        }
+        if cluster.processes[2].state.log.version == cluster.processes[0].state.log.version {
+            return (now, sent);
+        }
+    }
+    panic!("the process does not catch up");
+}
+
+#[test]
+fn catching_up_takes_little_more_than_the_link_needs() {
+    for bytes_per_millisecond in [100, 1_000, 10_000] {
+        for (updates, bytes, parts) in [(300, 64_000, 0), (2, 1, 20)] {
+            let needed = (updates * bytes + parts * BYTES) as u64;
+            let (time, sent) = catch_up(one_behind(updates, bytes, parts), bytes_per_millisecond);
+            let case = format!("{bytes_per_millisecond} B/ms, {parts} parts: {sent} bytes in {time} ms");
+            assert!(time < 2 * needed / bytes_per_millisecond, "{case}");
+            // On a link that is slower than the extended interval allows for, both peers send.
+            assert!(sent < needed * if bytes_per_millisecond < 512 { 21 } else { 12 } / 10, "{case}");
+        }
+    }
+}
+
+#[test]
+fn probes_that_have_piled_up_bring_one_answer() {
+    let mut cluster = one_behind(1, 64_000, 0);
+    cluster.timeout(0, ());
+    assert!(cluster.in_flight.iter().all(|(_, _, message)| size::of(message) < 100));
+    cluster.in_flight.clear();
+    (0..50).for_each(|_| cluster.timeout(2, ()));
+    cluster.in_flight.retain(|(_, to, _)| *to == 0);
+    assert_eq!(cluster.settle(), 50 + 50 + 2, "probes, offers, a question and its answer");
+    assert_eq!(
+        cluster.told[2].last(),
+        Some(&Indication::Deliver(vec![Deliver { sender: 0.into(), payload: Ballast(64_000) }]))
+    );
+}
+
+/// An earlier release answers a probe for a snapshot with the part of that number, which it does not have.
+#[test]
+fn a_snapshot_of_an_earlier_release_is_resumed_after_a_loss() {
+    let mut process = Process::new(Logged::new(2), 0, 2);
+    let part = |number, part| message(&[0, 5], Body::Part { of: vec![0, 5].into(), number, count: 2, part });
+    let question = |parts| vec![(1.into(), message(&[], Body::Ask(Some((vec![0, 5].into(), parts)))))];
+    process.receive(1, part(0, Some(7)));
+    assert_eq!(process.step(Input::Timeout(())).sent, question(PROBE + 1));
+    assert_eq!(process.receive(1, part(PROBE, None)).sent, []);
+    assert_eq!([(); 2].map(|()| process.receive(1, part(PROBE + 1, None)).sent), [question(1), vec![]]);
+    assert_eq!(process.receive(1, part(1, Some(8))).indications, [Indication::Merge(snapshot(&[0, 5], vec![7, 8]))]);
+}
+
+#[test]
+fn default_weights_follow_the_size() {
+    let mut cluster = Cluster::new(vec![Logged::<Ballast>::new(2); 2]);
+    let sizes = [(256 << 20) + 1, 5 << 20, 1, (59 << 20) - 8_192, 0];
+    sizes.into_iter().for_each(|bytes| cluster.request(0, Request::Broadcast(Ballast(bytes))));
+    assert_eq!(cluster.told[0].len(), 6);
+    assert_eq!(cluster.told[0][0], Indication::Error(Error::TooHeavy(HEAVIEST + 1)));
+    assert_eq!(cluster.told[0][5], Indication::SnapshotWanted(vec![4].into()), "after 64 MiB");
+    cluster.in_flight.clear();
+    cluster.timeout(1, ());
+    assert_eq!(cluster.settle(), 2 + 2 * 4, "a large update travels alone");
+}
+
+#[test]
+fn an_update_costs_the_same_however_long_the_log_is() {
+    let mut process = Process::new(Logged::<Ballast>::new(3).period(u64::MAX), 0, 3);
+    let mut clones_for = |updates| {
+        CLONES.set(0);
+        for _ in 0..updates {
+            let before = process.state.log.clone();
+            let saved = process.request(Request::Broadcast(Ballast(8))).saved.unwrap();
+            assert_eq!(saved.change_since(&before).unwrap().3.set.len(), 1);
+        }
+        CLONES.get() / updates
+    };
+    let (early, _, late) = (clones_for(500), clones_for(10_000), clones_for(500));
+    assert!(late <= 2 * early, "{early} clones for each update, then {late}");
+    CLONES.set(0);
+    assert!(matches!(&process.restart().indications[..], [Indication::Deliver(all)] if all.len() == 11_000));
+    assert_eq!(CLONES.get(), 11_000);
 }

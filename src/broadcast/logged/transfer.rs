@@ -1,8 +1,10 @@
 //! The handlers of snapshots: they let the log forget, and go in parts to a process that lacks what is forgotten.
 
 use super::process::Process;
-use super::{Body, Error, Indication, Snapshot};
+use super::repair::{LARGE, PROBE, SMALL};
+use super::{Body, Error, Indication, Peer, Snapshot};
 use crate::event::{Data, Emit};
+use crate::size;
 use crate::time::vector::VectorClock;
 use stateright::actor::Id;
 use std::sync::Arc;
@@ -12,7 +14,7 @@ impl<P: Data, S: Data> Process<'_, P, S> {
     pub(super) fn count_towards_snapshot(&mut self, weight: u64) {
         self.state.uncovered += weight;
         // A large state is asked for seldom, so that snapshots cost no more than updates do.
-        let full_parts = self.state.log.snapshots.iter().flat_map(|snapshot| snapshot.parts.iter().skip(1)).count();
+        let full_parts: usize = self.state.log.snapshots.iter().map(|kept| kept.parts.len().saturating_sub(1)).sum();
         if self.state.uncovered >= self.logged.period.max(self.logged.batch.saturating_mul(full_parts as u64)) {
             self.want_snapshot();
         }
@@ -48,7 +50,10 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         let needed = self.state.log.snapshots.iter().find(|snapshot| !snapshot.version.at_most(has)).cloned();
         let needed = needed.expect("what is forgotten is in a snapshot");
         let Snapshot { version: of, parts } = self.peer(to).leaving.get_or_insert(needed).clone();
-        let number = arrived.filter(|(version, _)| *version == of).map_or(0, |(_, parts)| parts);
+        let (begun, asked) = arrived.unwrap_or_default();
+        let next = if begun == of { asked % PROBE } else { 0 };
+        // The number of a probe is beyond the last part, which makes the answer an offer.
+        let number = if asked >= PROBE && size::of(&parts.get(next)) > SMALL { asked } else { next };
         self.send(to, Body::Part { of, number, count: parts.len(), part: parts.get(number).cloned() });
     }
 
@@ -56,13 +61,19 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         if of.at_most(&self.state.log.version) {
             return;
         }
-        let arriving = &mut self.peer(from).arriving;
+        // Where two peers begin to send a large snapshot, the second waits until one of its offers is accepted.
+        let has_begun = |peer: &Peer<S>| peer.arriving.as_ref().is_some_and(|snapshot| !snapshot.parts.is_empty());
+        let is_second = number == 0
+            && size::of(&part) >= LARGE
+            && self.state.peers.iter().any(|(id, peer)| *id != from && has_begun(peer));
+        let arriving = self.peer(from).unmarked();
         arriving.take_if(|snapshot| snapshot.version != of);
         let parts = &mut arriving.get_or_insert(Snapshot { version: of, parts: Arc::default() }).parts;
         if number == parts.len() {
             Arc::make_mut(parts).extend(part);
             match arriving.take_if(|snapshot| snapshot.parts.len() == count) {
                 Some(snapshot) => self.install(snapshot),
+                None if is_second => {}
                 None => self.ask(from),
             }
         }
