@@ -9,7 +9,7 @@ use crate::register::{Atomic, Value, atomic, impatient};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
-use synod::consensus::multi_paxos::{MultiPaxos, State, Timer};
+use synod::consensus::multi_paxos::{Body, MultiPaxos, State, Timer};
 use synod::consensus::raft;
 use synod::consensus::raft::compaction::Compaction;
 use synod::consistency::Judge;
@@ -57,6 +57,12 @@ systems! {
     snapshots: verified(6_105, snapshots());
     /// messages are timely, and the first leader may stop at any time: a command is answered
     succession: verified(3_165, timely(majorities(3)));
+    /// a command fills a message, so that only probes and backoff repeat it; two messages are lost
+    probed: verified(1_037, probed(None));
+    /// the same, where each command is replaced by a snapshot at once
+    probed_snapshots: verified(1_053, probed(Some(Compaction { after: 1, keep: 0, ahead: 0 })));
+    /// a server that is behind starts a ballot, and has to fetch a command; four messages are lost
+    lost_fetch: verified(8_485, lost_fetch());
     /// half of the servers stop: expects that a command is not answered
     no_quorum: violated(23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1));
 }
@@ -225,4 +231,39 @@ fn timely(quorums: Configuration) -> System<Server, Atomic> {
         .crash_stop(Faults::at_most(1).among([0]))
         .eventually("the command is answered")
         .history(|seen| !seen.writes.is_empty() && seen.judge.is_idle())
+}
+
+/// Two timely servers, each of which is a write quorum. Each message has one command, and one is in flight at a time.
+/// Each server waits this many heartbeats for a leader.
+fn limited(patience: [u32; 2], compaction: Option<Compaction>, scripts: Scripts) -> System<Server, Atomic> {
+    let unit = Duration::from_millis(10);
+    let servers = servers(quorums(2, &[0b11], &[0b01, 0b10]), 0).into_iter().zip(patience).map(|(server, patience)| {
+        let timeout = 2 * unit * patience;
+        let paxos = server.paxos.heartbeat_interval(2 * unit).election_timeout(timeout..timeout);
+        let paxos = compaction.into_iter().fold(paxos.batch_bytes(40).flight_bytes(1), MultiPaxos::snapshots);
+        Server { paxos, timers: &[Timer::Election, Timer::Heartbeat], ..server }
+    });
+    guarantees(servers.collect(), scripts)
+        .timing(Timing::Synchronous { unit })
+        .eventually("both servers apply the command")
+        .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 1))
+}
+
+fn probed(compaction: Option<Compaction>) -> System<Server, Atomic> {
+    let system = limited([3, 5], compaction, &[&[], &[Write(1)]]).omission(Faults::at_most(2).among([1]));
+    system.sometimes("a probe shows a loss").messages(move |messages| {
+        messages.iter().any(|sent| match sent.message.body {
+            Body::Gap(_) => compaction.is_none(),
+            Body::Confirmed(_) => compaction.is_some(),
+            _ => false,
+        })
+    })
+}
+
+/// The second server misses the command and the heartbeats after it, and then the answer to its fetch.
+fn lost_fetch() -> System<Server, Atomic> {
+    limited([3, 3], None, ONE)
+        .omission(Faults::at_most(4).among([1]))
+        .sometimes("a fetch is repeated")
+        .processes(|p| p.states().any(|(_, state)| state.arrival != Default::default()))
 }

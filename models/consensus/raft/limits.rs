@@ -23,7 +23,7 @@ const KEEP: u64 = 3;
 
 pub fn systems() -> Vec<Case> {
     vec![
-        Case::verified("limits", 17_641, limits(limited())),
+        Case::verified("limits", 17_653, limits(limited())),
         Case::verified("limits_of_reads", 2_625, limits_of_reads(one_waits())),
         Case::verified("sessions_make_room", 65, sessions_make_room(two_sessions())),
     ]

@@ -79,6 +79,9 @@
 //! | one_message_is_lost | in step with time, two servers are asked for reads and a command, and answer though a message is lost | 0 |
 //! | asked_before_an_election | in step with time, a server is asked for a command or a read, and answers though the leader stops | 0, 1 or 2 |
 //! | handed_over_or_not | in step with time, who is to lead may stop: the leader says so, and goes on | 0, 1 or 2 |
+//! | entries_are_probed | in step with time, heartbeats repeat no entry, and three messages are lost | 0 |
+//! | parts_are_probed | in step with time, a window of snapshot parts is in flight, and two messages are lost | 0 |
+//! | proposals_are_held_back | in step with time, a learner forwards one command at a time; a message is lost | 0 |
 //!
 //! In all but those from one_server_eventually on, which are of whole runs, a message may be lost, arrive as often as it
 //! likes and in any order; a crash may befall a server in the middle of a step, before it is durable or after. They are cut
@@ -101,6 +104,7 @@ mod asked;
 mod catching_up;
 mod check_quorum;
 mod early;
+mod flow_control;
 mod limits;
 mod linearizable;
 mod live;
@@ -295,6 +299,7 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
         "a leader crashes, and another has what it has forgotten",
     ),
     ("limits", "limits", "a command is refused, because as many wait as may"),
+    ("flow control in bytes", "entries_are_probed", "a probe shows a loss"),
     ("sessions that make room", "sessions_make_room", "each client is told what came of its commands"),
     ("a leader whom one does not hear", "one_is_cut_off", "one that hears of no leader asks for votes"),
     ("requests that outlive their leader", "asked_before_an_election", "whoever leads next has waited for a read"),
@@ -343,6 +348,7 @@ pub fn systems() -> Vec<Case> {
     systems.extend(live::systems());
     systems.extend(catching_up::systems());
     systems.extend(stable::systems());
+    systems.extend(flow_control::systems());
     systems
 }
 

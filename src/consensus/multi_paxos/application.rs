@@ -2,7 +2,8 @@
 
 use super::server::Server;
 use super::{Body, Role};
-use crate::consensus::raft::operations::{carry_out, entries_of, fitting, weight_of, weight_of_entry};
+use crate::consensus::raft::forwarding::{Trigger, forward};
+use crate::consensus::raft::operations::{carry_out, entries_of, weight_of_entry};
 use crate::consensus::raft::{
     Indication, Operation, Payload, Proposal, Refusal, Request, Run, SESSIONS, Sessions, StateMachine, Turn,
 };
@@ -44,7 +45,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
             return (number..).take(operations.len()).for_each(|number| self.refuse(number, Refusal::Full));
         }
         let serial = self.state.proposals.add_all(number, operations);
-        self.submit_all(serial);
+        self.submit_all(serial, Trigger::Added(serial));
     }
 
     /// Notes who leads. A new leader is told all that waits.
@@ -52,39 +53,34 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn follow(&mut self, leader: Id) {
         if self.state.leader.replace(leader).is_none() {
             self.state.transfers.clear();
-            self.submit_all(self.state.proposals.first());
+            self.submit_all(self.state.proposals.first(), Trigger::NewLeader);
             self.ask_to_read();
         }
     }
 
     pub(super) fn ask_leader_again(&mut self) {
-        self.submit(self.state.proposals.first());
+        let (interval, timeout) = (self.paxos.heartbeat_interval, self.paxos.election_timeout.start);
+        self.forward(Trigger::Tick { interval, timeout });
         self.ask_to_read();
     }
 
     /// Gives the leader the waiting proposals, from this number on.
-    fn submit_all(&mut self, mut serial: u64) {
+    fn submit_all(&mut self, serial: u64, trigger: Trigger) {
         let (first, proposals) = (self.turn(serial), &self.state.proposals);
         if let Role::Leader(leader) = &mut self.state.role {
             let operations = proposals.from(serial).map(|(_, operation)| operation.clone());
             let entries = admit(&mut leader.sessions, self.id, first, operations);
             return self.append(entries);
         }
-        while let Some(next) = self.submit(serial) {
-            serial = next;
-        }
+        self.forward(trigger);
     }
 
-    /// Sends the leader as many waiting proposals as fit into a message, from this number on; returns the number after them.
-    fn submit(&mut self, serial: u64) -> Option<u64> {
-        let (leader, waiting) = (self.state.leader?, self.state.proposals.from(serial).map(|(_, operation)| operation));
-        let operations: Vec<_> = fitting(self.paxos.batch_weight, waiting, weight_of::<M>).cloned().collect();
-        if operations.is_empty() {
-            return None;
+    /// Sends the leader the waiting proposals that flow control allows.
+    pub(super) fn forward(&mut self, trigger: Trigger) {
+        let Some(leader) = self.state.leader else { return };
+        for (serial, operations) in forward::<M>(&mut self.state.proposals, trigger, &self.paxos.limits) {
+            self.send(leader, Body::Propose(self.turn(serial), operations));
         }
-        let next = serial + operations.len() as u64;
-        self.send(leader, Body::Propose(self.turn(serial), operations));
-        Some(next)
     }
 
     pub(super) fn on_propose(&mut self, from: Id, first: Turn, operations: Vec<Operation<M::Command>>) {
@@ -101,6 +97,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
             return proposers;
         }
         let state = &mut *self.state;
+        let waited = state.proposals.len();
         for (slot, entry) in slots.clone().zip(state.acceptor.durable.log.entries(slots)) {
             state.uncompacted += weight_of_entry::<M>(&entry);
             let Payload::Command(Proposal { process, turn, operation }) = &entry.payload else { continue };
@@ -115,6 +112,9 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
             }
         }
         state.acceptor.votes.decide(decided);
+        if state.proposals.len() < waited && state.leader != Some(self.id) {
+            self.forward(Trigger::Applied);
+        }
         self.answer_reads();
         self.compact();
         proposers

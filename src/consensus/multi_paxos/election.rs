@@ -2,6 +2,7 @@
 
 use super::server::Server;
 use super::{Body, Follower, Leader, Role, Span, Timer, Votes, source};
+use crate::consensus::raft::limits::probe;
 use crate::consensus::raft::snapshot::Arrival;
 use crate::consensus::raft::{Payload, Rounds, Run, StateMachine};
 use crate::quorum::Quorums;
@@ -48,9 +49,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         let Role::Recovering(promises) = &self.state.role else { return };
         let after = self.state.acceptor.reached();
         let decided = promises.values().map(|votes| votes.decided).fold(0, u64::max);
-        // Its own promise comes last, so that it fetches nothing that it has.
-        let highest = source(promises.iter().chain(promises.get_key_value(&self.id)), after + 1);
-        let highest = highest.map(|(promiser, span)| (*promiser, span.last));
+        let highest = self.source();
         self.apply(decided.min(after));
         match highest {
             Some((promiser, last)) if promiser == self.id => {
@@ -64,11 +63,39 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
+    /// Returns the server whose votes for the next slots a recovering candidate takes over, and the last such slot.
+    fn source(&self) -> Option<(Id, u64)> {
+        let Role::Recovering(promises) = &self.state.role else { return None };
+        let after = self.state.acceptor.reached();
+        // Its own promise comes last, so that it fetches nothing that it has.
+        let highest = source(promises.iter().chain(promises.get_key_value(&self.id)), after + 1);
+        highest.map(|(promiser, span)| (*promiser, span.last))
+    }
+
+    /// Probes whether the last fetch was lost. Its answer may be large, and still in flight.
+    pub(super) fn probe_source(&mut self) {
+        if let Some((promiser, _)) = self.source() {
+            self.send(promiser, Body::Confirm(self.fetch_probe()));
+        }
+    }
+
+    fn fetch_probe(&self) -> u64 {
+        probe(self.state.acceptor.reached(), self.state.arrival.parity)
+    }
+
+    /// Repeats the last fetch if this answer to a probe has arrived in place of its answer.
+    pub(super) fn fetch_again(&mut self, from: Id, round: u64) {
+        if round == self.fetch_probe() && self.source().is_some_and(|(promiser, _)| promiser == from) {
+            self.state.arrival.parity ^= true;
+            self.recover();
+        }
+    }
+
     /// Tells the values of its votes, which cannot change before the candidate leads.
     pub(super) fn on_fetch(&mut self, from: Id, after: u64, last: u64) {
         if self.state.leader.is_none() {
             match self.batch(after, last) {
-                Some(entries) => self.send(from, Body::Fetched(after, entries)),
+                Some((entries, _)) => self.send(from, Body::Fetched(after, entries)),
                 None => self.send_snapshot(from),
             }
         }
@@ -94,7 +121,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         let followers = vec![Follower { voted: 0, sent: decided }; self.paxos.quorums.processes()];
         self.state.role = Role::Leader(Leader { followers, recovered, sessions, rounds: Rounds::default() });
         self.out.cancel_timer(Timer::Election);
-        self.others().for_each(|follower| self.send_entries(follower));
+        self.others().for_each(|follower| _ = self.send_entries(follower));
         self.count_votes(self.id, recovered);
         self.follow(self.id);
     }

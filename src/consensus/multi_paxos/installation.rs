@@ -1,11 +1,13 @@
 //! Snapshots: each server takes its own, and sends it to a follower or a candidate that needs slots which it has forgotten.
 //!
-//! The receiver asks for one part after the other. The sender keeps to the snapshot with which it has begun, or a slow receiver would never
-//! get to the end.
+//! The sender keeps a window of parts in flight. While the transfer makes progress, it keeps to the snapshot with which
+//! it has begun, or a slow receiver would never get to the end.
 
 use super::server::Server;
 use super::{Body, Role, State};
 use crate::consensus::raft::compaction::{Applied, restore};
+use crate::consensus::raft::forwarding::Trigger;
+use crate::consensus::raft::sending::Retry;
 use crate::consensus::raft::snapshot::{Arrived, Header, Part, Transfer};
 use crate::consensus::raft::{Indication, PieceOf, SnapshotOf, StateMachine};
 use crate::event::Emit;
@@ -34,11 +36,20 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         state.acceptor.votes.decide(snapshot.header.last.index);
     }
 
-    /// Begins a transfer to a server, or repeats its current part.
+    /// Begins a transfer to a server, or retries the one in progress.
+    #[cold]
     pub(super) fn send_snapshot(&mut self, to: Id) {
-        let snapshot = self.state.acceptor.durable.snapshot.clone().expect("a snapshot stands for what is forgotten");
-        self.state.transfers.entry(to).or_insert(Transfer { snapshot, number: 0 });
-        self.send_part(to);
+        match self.state.transfers.get_mut(&to).map(|transfer| transfer.retry(&self.paxos.limits)) {
+            Some(Retry::Part(part)) => self.send_part(to, part),
+            Some(Retry::Probe(round)) => self.send(to, Body::Confirm(round)),
+            None => {
+                let snapshot = self.state.acceptor.durable.snapshot.clone();
+                let transfer =
+                    Transfer { snapshot: snapshot.expect("a snapshot stands for what is forgotten"), number: 0 };
+                self.send_part(to, transfer.part(0));
+                self.state.transfers.insert(to, transfer);
+            }
+        }
     }
 
     /// Ends the transfer to a server that has reached its snapshot.
@@ -48,17 +59,14 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    fn send_part(&mut self, to: Id) {
-        let Transfer { snapshot, number } = &self.state.transfers[&to];
-        // A late request may be about an earlier snapshot, which had more parts.
-        let part = snapshot.part(*number).or_else(|| snapshot.part(0)).expect("a snapshot has a part");
+    pub(super) fn send_part(&mut self, to: Id, part: Part<PieceOf<M>>) {
         self.send(to, Body::Part(Box::new(part)));
     }
 
     pub(super) fn on_needs_part(&mut self, from: Id, number: u64) {
-        if let Some(transfer) = self.state.transfers.get_mut(&from).filter(|transfer| transfer.number != number) {
-            transfer.number = number;
-            self.send_part(from);
+        let Some(transfer) = self.state.transfers.get_mut(&from) else { return };
+        for part in transfer.advance(number, &self.paxos.limits) {
+            self.send_part(from, part);
         }
     }
 
@@ -88,6 +96,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         while let Some(covered) = own.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {
             self.out.indicate(self.id, Indication::Covered { number: covered.number });
         }
+        self.forward(Trigger::Applied);
         self.answer_reads();
     }
 }

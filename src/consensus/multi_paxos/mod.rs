@@ -18,6 +18,9 @@
 //! message is in flight travel together. A read takes a round trip and no write; a new ballot one round trip, and more for what the
 //! candidate lacks.
 //!
+//! **Flow control** is that of Raft: messages and the data in flight are bounded in bytes, and more than 1 KiB is
+//! retransmitted only when a probe shows a loss, or with backoff.
+//!
 //! **Deviations.** An acceptor votes for slots in their order, so no log has gaps. A promise tells the ballots of the sender's votes and not
 //! their values; the candidate fetches those that it needs, in messages of bounded size. A server that was cut off comes back with a higher
 //! ballot, and causes an election.
@@ -46,8 +49,9 @@ pub use state::{Follower, Leader, Role, State, Timer};
 pub use votes::{Span, Votes, source};
 
 use crate::consensus::raft::compaction::Compaction;
+use crate::consensus::raft::limits::Limits;
 use crate::consensus::raft::{
-    BATCH, ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, Indication, PieceOf, Request, StateMachine, WINDOW,
+    ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, Indication, PieceOf, Request, StateMachine, WINDOW,
 };
 use crate::event::Event;
 use crate::quorum::Quorums;
@@ -77,7 +81,7 @@ pub struct MultiPaxos<M, Q> {
     machine: M,
     election_timeout: Range<Duration>,
     heartbeat_interval: Duration,
-    batch_weight: u64,
+    limits: Limits,
     window: usize,
     compaction: Option<Compaction>,
 }
@@ -91,7 +95,7 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
             machine,
             election_timeout,
             heartbeat_interval,
-            batch_weight: BATCH,
+            limits: Limits::default(),
             window: WINDOW,
             compaction: None,
         }
@@ -102,14 +106,31 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
         MultiPaxos { election_timeout, ..self }
     }
 
-    /// Sets the time between two heartbeats, after which unanswered messages are repeated too.
+    /// Sets the time between two heartbeats, which also detect lost messages.
     pub fn heartbeat_interval(self, heartbeat_interval: Duration) -> Self {
         MultiPaxos { heartbeat_interval, ..self }
     }
 
-    /// Limits the [weight](StateMachine::weight) of the commands in a message that has several. By default it is [`BATCH`].
+    /// Limits the [weight](StateMachine::weight) of the commands in a message that has several. By default only their
+    /// [size](Self::batch_bytes) is limited.
     pub fn batch_weight(self, batch_weight: u64) -> Self {
-        MultiPaxos { batch_weight, ..self }
+        MultiPaxos { limits: Limits { batch_weight, ..self.limits }, ..self }
+    }
+
+    /// Limits the size of a message with several commands, as [`Raft::batch_bytes`](super::raft::Raft::batch_bytes)
+    /// does.
+    pub fn batch_bytes(self, batch_bytes: u64) -> Self {
+        MultiPaxos { limits: Limits { batch_bytes, ..self.limits }, ..self }
+    }
+
+    /// Limits the unacknowledged bytes to a peer, as [`Raft::flight_bytes`](super::raft::Raft::flight_bytes) does.
+    ///
+    /// # Panics
+    ///
+    /// When `flight_bytes` is 0.
+    pub fn flight_bytes(self, flight_bytes: u64) -> Self {
+        assert!(flight_bytes > 0, "flight_bytes must be at least 1");
+        MultiPaxos { limits: Limits { flight_bytes, ..self.limits }, ..self }
     }
 
     /// Limits the number of proposals, and of reads, that wait at a server. By default it is [`WINDOW`].

@@ -1,10 +1,11 @@
 //! Phase 2: the leader asks for votes, and a slot is decided when a write quorum has voted for it.
 //!
-//! One message with entries is in flight to each follower. Its answer, or that to a heartbeat, sends the next.
+//! One message with entries is in flight to each follower. Its answer, or that to a heartbeat, sends the next. A
+//! follower that lacks several full messages is sent a window of them.
 
 use super::server::Server;
 use super::{Body, Follower, Role};
-use crate::consensus::raft::operations::{fitting, weight_of_entry};
+use crate::consensus::raft::limits::bytes_between;
 use crate::consensus::raft::{Payload, Run, StateMachine};
 use crate::quorum::Quorums;
 use stateright::actor::Id;
@@ -26,25 +27,43 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         self.count_votes(self.id, self.state.acceptor.reached());
     }
 
-    /// Returns the values of as many of these slots as fit into a message; `None` if the first is forgotten.
-    pub(super) fn batch(&self, after: u64, last: u64) -> Option<Run<Payload<M::Command>>> {
+    /// Returns the values of as many of these slots as fit into a message, and their size; `None` if the first is
+    /// forgotten.
+    pub(super) fn batch(&self, after: u64, last: u64) -> Option<(Run<Payload<M::Command>>, u64)> {
         let log = &self.state.acceptor.durable.log;
-        (after >= log.base().index).then(|| {
-            let count = match last.checked_sub(after) {
-                Some(1) => 1,
-                _ => fitting(self.paxos.batch_weight, log.entries(after + 1..=last), weight_of_entry::<M>).count(),
-            };
-            log.run(after + 1, after + count as u64)
-        })
+        (after >= log.base().index).then(|| self.paxos.limits.entries::<M>(log, after, last.min(log.last().index)))
     }
 
-    pub(super) fn send_entries(&mut self, to: Id) {
-        let Some(&mut Follower { sent: after, .. }) = self.progress(to) else { return };
-        let Some(entries) = self.batch(after, self.state.acceptor.reached()) else {
-            return self.send_snapshot(to);
+    /// Sends a follower the next message; returns the size of its entries.
+    pub(super) fn send_entries(&mut self, to: Id) -> u64 {
+        let Some(&mut Follower { sent: after, .. }) = self.progress(to) else { return 0 };
+        let Some((entries, bytes)) = self.batch(after, self.state.acceptor.reached()) else {
+            self.send_snapshot(to);
+            return 0;
         };
         self.progress(to).expect("the server leads").sent += entries.len() as u64;
         self.send(to, Body::Accept { after, entries, decided: self.state.decided() });
+        bytes
+    }
+
+    /// Sends further messages behind full ones, to a follower that has voted up to `reached`.
+    fn fill_window(&mut self, to: Id, reached: u64) {
+        let (log, limits) = (&self.state.acceptor.durable.log, &self.paxos.limits);
+        // The size of forgotten entries is unknown.
+        let Some(sent) = self.unsent_after(to).filter(|_| reached >= log.base().index) else { return };
+        let mut in_flight = bytes_between(log, reached, sent);
+        let mut latest = in_flight;
+        while limits.may_pipeline(latest, in_flight) && self.unsent_after(to).is_some() {
+            latest = self.send_entries(to);
+            in_flight += latest;
+        }
+    }
+
+    /// Returns the last slot that a follower was sent, if the leader has later ones.
+    #[inline]
+    fn unsent_after(&self, follower: Id) -> Option<u64> {
+        let Role::Leader(leader) = &self.state.role else { return None };
+        Some(leader.followers.get(usize::from(follower))?.sent).filter(|sent| *sent < self.state.acceptor.reached())
     }
 
     pub(super) fn send_heartbeat(&mut self, to: Id) {
@@ -71,21 +90,30 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
 
     pub(super) fn on_accepted(&mut self, from: Id, reached: u64) {
         let Some(progress) = self.progress(from) else { return };
+        let is_news = reached > progress.voted;
         if reached >= progress.sent {
             progress.sent = reached;
             self.end_transfer(from, reached);
             if reached < self.state.acceptor.reached() {
                 self.send_entries(from);
+                self.fill_window(from, reached);
             }
+        } else if is_news {
+            self.fill_window(from, reached);
         }
         self.count_votes(from, reached);
     }
 
     /// Goes back to what a follower has. That may be less than it had, if it has forgotten decisions in a crash.
     pub(super) fn on_gap(&mut self, from: Id, reached: u64) {
-        if let Some(progress) = self.progress(from) {
-            *progress = Follower { voted: 0, sent: reached };
+        let Some(progress) = self.progress(from) else { return };
+        *progress = Follower { voted: 0, sent: reached };
+        if self.paxos.limits.is_small_after(&self.state.acceptor.durable.log, reached) {
             self.on_accepted(from, reached);
+        } else {
+            // Every message behind a lost one reports the gap. The answer to this probe follows all those reports, so
+            // the entries are retransmitted once.
+            self.send_heartbeat(from);
         }
     }
 

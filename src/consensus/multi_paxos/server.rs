@@ -1,6 +1,7 @@
 //! A server while it takes a step: the context of its handlers, and their choice by message.
 
 use super::{Body, Message, MultiPaxos, Role, State, Timer};
+use crate::consensus::raft::limits::is_probe;
 use crate::consensus::raft::{PieceOf, StateMachine};
 use crate::event::{Emit, others};
 use crate::quorum::Quorums;
@@ -51,19 +52,23 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
             Body::Read(turn) => self.on_read(from, turn),
             Body::MayRead(turn, slot) => self.on_may_read(turn, slot),
             Body::Confirm(round) => self.send(from, Body::Confirmed(round)),
+            Body::Confirmed(round) if is_probe(round) => self.on_echo(from, round),
             Body::Confirmed(round) => self.on_confirmed(from, round),
         }
     }
 
-    /// Repeats whatever the server waits for an answer to.
+    /// Repeats whatever the server waits for an answer to, or probes whether it was lost.
     pub(super) fn on_heartbeat(&mut self) {
         self.out.set_timer(Timer::Heartbeat, self.paxos.heartbeat_interval..self.paxos.heartbeat_interval);
+        for transfer in self.state.transfers.values_mut() {
+            transfer.on_heartbeat(&self.state.acceptor.durable, &self.paxos.limits);
+        }
         match &self.state.role {
             Role::Follower => self.ask_leader_again(),
             Role::Candidate(_) | Role::Recovering(_) => {
                 // Those that have promised hear it too, so that they do not give up on a candidate that has much to fetch.
                 self.send_to_others(&Body::Prepare);
-                self.recover();
+                self.probe_source();
             }
             Role::Leader(leader) => {
                 if let Some(round) = leader.rounds.current() {
@@ -71,6 +76,14 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
                 }
                 self.others().for_each(|follower| self.send_heartbeat(follower));
             }
+        }
+    }
+
+    /// Retransmits what this answer to a probe shows to be lost.
+    fn on_echo(&mut self, from: Id, round: u64) {
+        match self.state.transfers.get_mut(&from).and_then(|transfer| transfer.on_echo(round)) {
+            Some(part) => self.send_part(from, part),
+            None => self.fetch_again(from, round),
         }
     }
 

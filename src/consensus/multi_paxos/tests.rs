@@ -289,3 +289,117 @@ fn a_candidate_gets_no_more_slots_than_it_fetches() {
     let sent = server.receive(0, Message { ballot: 4, body: Body::Fetch { after: 1, last: 3 } }).sent;
     assert_eq!(sent[0].1.body, Body::Fetched(1, entries(2)));
 }
+
+/// Flow control, message by message.
+mod flow_control {
+    use super::*;
+    use crate::by_hand::Cluster;
+
+    type Sent = Body<u64, PieceOf<Journal>>;
+
+    /// Two commands fill a message, and three messages the window.
+    fn limited() -> Paxos {
+        MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Journal::default()).batch_bytes(80).flight_bytes(240)
+    }
+
+    fn elected(paxos: Paxos) -> Cluster<Paxos> {
+        let mut cluster = Cluster::new(vec![paxos; 3]);
+        cluster.timeout(0, Timer::Election);
+        cluster.settle();
+        cluster
+    }
+
+    fn commands(count: u64) -> Request<u64> {
+        Request::ProposeAll { number: 0, commands: (0..count).collect() }
+    }
+
+    fn commit_without_the_last_server(cluster: &mut Cluster<Paxos>, count: u64) {
+        cluster.request(0, commands(count));
+        cluster.settle_but(|_, to| to == 2);
+    }
+
+    /// Returns what a server sends to another in answer to a message from it.
+    fn answers(cluster: &mut Cluster<Paxos>, at: usize, from: usize, body: Sent) -> Vec<Sent> {
+        let ballot = cluster.processes[at].state.acceptor.promised();
+        let sent = cluster.processes[at].receive(from, Message { ballot, body }).sent;
+        sent.into_iter().filter(|(to, _)| *to == Id::from(from)).map(|(_, message)| message.body).collect()
+    }
+
+    /// Returns the slot before the entries, and their number, of each message with which the leader answers server 2.
+    fn accepts(cluster: &mut Cluster<Paxos>, body: Sent) -> Vec<(u64, usize)> {
+        let accept = |body| match body {
+            Body::Accept { after, entries, .. } => (after, entries.len()),
+            other => panic!("{other:?}"),
+        };
+        answers(cluster, 0, 2, body).into_iter().map(accept).collect()
+    }
+
+    #[test]
+    fn a_follower_that_is_behind_gets_a_probe_and_then_a_window() {
+        let mut cluster = elected(limited());
+        commit_without_the_last_server(&mut cluster, 10);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(0)), [], "an old answer");
+        assert_eq!(accepts(&mut cluster, Body::Gap(0)), [(0, 0)]);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(0)), [(0, 2), (2, 2), (4, 2)]);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(2)), [(6, 2)]);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(6)), [(8, 2)]);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(8)), []);
+    }
+
+    #[test]
+    fn a_small_gap_is_filled_at_once() {
+        let mut cluster = elected(limited().batch_bytes(1 << 20));
+        commit_without_the_last_server(&mut cluster, 3);
+        assert_eq!(accepts(&mut cluster, Body::Gap(0)), [(0, 3)]);
+    }
+
+    #[test]
+    fn nothing_is_sent_behind_forgotten_entries() {
+        let mut cluster = elected(limited().snapshots(Compaction { after: 12, keep: 8, ahead: 0 }));
+        commit_without_the_last_server(&mut cluster, 10);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(2)), [(2, 2), (4, 2), (6, 2)]);
+        commit_without_the_last_server(&mut cluster, 3);
+        assert_eq!(cluster.processes[0].state.acceptor.durable.log.base().index, 4);
+        assert_eq!(accepts(&mut cluster, Body::Accepted(3)), []);
+    }
+
+    #[test]
+    fn a_stalled_transfer_switches_to_the_latest_snapshot() {
+        let mut cluster = elected(limited().snapshots(Compaction { after: 4, keep: 0, ahead: 0 }));
+        commit_without_the_last_server(&mut cluster, 4);
+        assert!(matches!(answers(&mut cluster, 0, 2, Body::Accepted(2))[..], [Body::Part(_)]));
+        commit_without_the_last_server(&mut cluster, 4);
+        (0..200).for_each(|_| cluster.timeout(0, Timer::Heartbeat));
+        assert_eq!(cluster.processes[0].state.transfers[&Id::from(2)].snapshot.header.last.index, 8);
+    }
+
+    #[test]
+    fn a_candidate_repeats_a_fetch_once_when_its_source_answers_a_probe() {
+        let mut cluster = elected(limited());
+        commit_without_the_last_server(&mut cluster, 2);
+        cluster.timeout(2, Timer::Election);
+        let votes = cluster.processes[0].state.acceptor.votes.clone();
+        let fetch = answers(&mut cluster, 2, 0, Body::Promise(votes.into()));
+        assert_eq!(fetch, [Body::Fetch { after: 0, last: 2 }]);
+        cluster.timeout(2, Timer::Heartbeat);
+        let Some((2, 0, Message { body: Body::Confirm(round), .. })) = cluster.in_flight.pop_back() else { panic!() };
+        assert_eq!(answers(&mut cluster, 2, 1, Body::Confirmed(round)), []);
+        assert_eq!(answers(&mut cluster, 2, 0, Body::Confirmed(round)), fetch);
+        assert_eq!(answers(&mut cluster, 2, 0, Body::Confirmed(round)), []);
+    }
+
+    #[test]
+    fn lost_proposals_are_repeated_after_an_election_timeout_while_others_are_applied() {
+        let mut cluster = elected(limited());
+        cluster.request(1, commands(10));
+        assert_eq!(cluster.in_flight.drain(..).count(), 3);
+        // One timeout of five heartbeats, and one for each message in flight.
+        for _ in 0..20 {
+            assert!(cluster.told[1].is_empty());
+            cluster.request(0, commands(1));
+            cluster.timeout(1, Timer::Heartbeat);
+            cluster.settle();
+        }
+        assert_eq!(cluster.told[1].len(), 10);
+    }
+}

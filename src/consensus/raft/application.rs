@@ -2,9 +2,10 @@
 
 use super::client_sessions::Operation;
 use super::durable::{Payload, Proposal};
+use super::forwarding::{Trigger, forward};
 use super::log::{Entry, Run};
 use super::message::Body;
-use super::operations::{carry_out, entries_of, fitting, weight_of, weight_of_entry};
+use super::operations::{carry_out, entries_of, weight_of_entry};
 use super::proposal_order::{Sessions, Turn};
 use super::server::Server;
 use super::state::{Role, State, Timer};
@@ -34,43 +35,35 @@ impl<M: StateMachine> Server<'_, M> {
                 } else if leader == self.id {
                     self.append_own(serial)
                 } else {
-                    self.propose_to_leader(leader, serial)
+                    self.forward(Trigger::Added(serial))
                 };
             }
         };
         (number..).take(count).for_each(|number| self.refuse(number, reason));
     }
 
-    /// Sends the leader the waiting proposals, from this number on.
-    pub(super) fn propose_to_leader(&mut self, leader: Id, serial: u64) {
-        let mut next = Some(serial);
-        while let Some(serial) = next {
-            next = self.propose_some(leader, serial);
+    /// Sends the leader the waiting proposals that flow control allows.
+    pub(super) fn forward(&mut self, trigger: Trigger) {
+        let Some(leader) = self.state.leader else { return };
+        let messages = forward::<M>(&mut self.state.proposals, trigger, &self.raft.limits);
+        match trigger {
+            Trigger::Applied if self.state.proposals.is_empty() => self.cancel_timer(Timer::Propose),
+            Trigger::Tick { .. } if !self.state.proposals.is_empty() => self.set_timer(Timer::Propose),
+            _ if !messages.is_empty() => self.set_timer(Timer::Propose),
+            _ => {}
+        }
+        for (serial, operations) in messages {
+            let first = Turn { incarnation: self.state.durable.incarnation, serial };
+            self.send(leader, Body::Propose { first, operations });
         }
     }
 
-    /// Sends the leader as many waiting proposals as fit into a message, from this number on; returns the number after
-    /// them.
-    fn propose_some(&mut self, leader: Id, serial: u64) -> Option<u64> {
-        let first = serial.max(self.state.proposals.first());
-        let waiting = self.state.proposals.from(first).map(|(_, operation)| operation);
-        let operations: Vec<_> = fitting(self.raft.batch_weight, waiting, weight_of::<M>).cloned().collect();
-        let next = first + operations.len() as u64;
-        if operations.is_empty() {
-            return None;
-        }
-        let first = Turn { incarnation: self.state.durable.incarnation, serial: first };
-        self.send(leader, Body::Propose { first, operations });
-        self.set_timer(Timer::Propose);
-        Some(next)
-    }
-
-    /// Sends the waiting proposals again, which may not have reached the leader. Those that do not fit into a message
-    /// follow when the first ones are applied.
+    /// Sends the first waiting proposals again if that is due, since they may not have reached the leader.
     pub(super) fn propose_again(&mut self) {
-        if let Some(leader) = self.state.leader {
-            self.propose_some(leader, 0);
-        }
+        self.forward(Trigger::Tick {
+            interval: self.raft.heartbeat_interval,
+            timeout: self.raft.election_timeout.start,
+        });
     }
 
     /// Appends the leader's own proposals, from this number on.
@@ -139,7 +132,7 @@ impl<M: StateMachine> Server<'_, M> {
             return others;
         }
         let state = &mut *self.state;
-        let waited = !state.proposals.is_empty();
+        let waited = state.proposals.len();
         let mut configuration = None;
         let entries = state.durable.log.entries(state.commit + 1..=commit);
         for (index, entry) in (state.commit + 1..).zip(entries) {
@@ -165,8 +158,8 @@ impl<M: StateMachine> Server<'_, M> {
         }
         self.state.commit = commit;
         // A leader sends its own proposals to no other server, and has no such timer.
-        if waited && self.state.proposals.is_empty() && !self.state.is_leader() {
-            self.cancel_timer(Timer::Propose);
+        if self.state.proposals.len() < waited && !self.state.is_leader() {
+            self.forward(Trigger::Applied);
         }
         if let Some(configuration) = configuration {
             self.end_change(configuration);

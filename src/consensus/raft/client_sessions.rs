@@ -16,7 +16,8 @@
 use super::Refusal;
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 
 /// An operation that a process proposes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
@@ -61,27 +62,53 @@ pub struct Client<O> {
 }
 
 /// The open sessions.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
-#[serde(bound(serialize = "O: Serialize", deserialize = "O: Deserialize<'de>"))]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
+#[serde(from = "Stored<O>", bound(serialize = "O: Serialize", deserialize = "O: Deserialize<'de>"))]
 pub struct Clients<O> {
     open: BTreeMap<u64, Client<O>>,
+    /// The [`Client::index`] and the number of each session: the least recently used one is first.
+    #[serde(skip)]
+    by_use: BTreeSet<(u64, u64)>,
+}
+
+/// The serialized form of [`Clients`].
+#[derive(Deserialize)]
+#[serde(rename = "Clients")]
+struct Stored<O> {
+    open: BTreeMap<u64, Client<O>>,
+}
+
+impl<O> From<Stored<O>> for Clients<O> {
+    fn from(Stored { open }: Stored<O>) -> Self {
+        let by_use = open.iter().map(|(session, client)| (client.index, *session)).collect();
+        Clients { open, by_use }
+    }
 }
 
 impl<O> Default for Clients<O> {
     fn default() -> Self {
-        Clients { open: BTreeMap::new() }
+        Clients { open: BTreeMap::new(), by_use: BTreeSet::new() }
+    }
+}
+
+impl<O: fmt::Debug> fmt::Debug for Clients<O> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Clients").field("open", &self.open).finish()
     }
 }
 
 impl<O> Clients<O> {
-    /// Opens a session by the entry at `index`, and closes others until there are at most `limit`. Closing one takes
-    /// time in proportion to the number of sessions.
+    /// Opens a session by the entry at `index`, and closes the least recently used ones until there are at most `limit`.
     pub fn open(&mut self, index: u64, limit: u64) {
-        while !self.open.is_empty() && self.open.len() as u64 >= limit {
-            let unused = self.open.iter().min_by_key(|(_, client)| client.index).map(|(session, _)| *session);
-            unused.map(|session| self.open.remove(&session));
+        while self.open.len() as u64 >= limit
+            && let Some((_, unused)) = self.by_use.pop_first()
+        {
+            self.open.remove(&unused);
         }
-        self.open.insert(index, Client { index, serial: 0, output: None });
+        if let Some(replaced) = self.open.insert(index, Client { index, serial: 0, output: None }) {
+            self.by_use.remove(&(replaced.index, index));
+        }
+        self.by_use.insert((index, index));
     }
 
     /// Applies a command by the entry at `index`, unless it was applied before. Returns the index at which it was
@@ -103,6 +130,8 @@ impl<O> Clients<O> {
             return Err(Refusal::Superseded);
         }
         if serial > client.serial {
+            self.by_use.remove(&(client.index, session));
+            self.by_use.insert((index, session));
             *client = Client { index, serial, output: None };
         }
         Ok((client.index, client.output.get_or_insert_with(apply)))
@@ -122,7 +151,7 @@ impl<O> Clients<O> {
 
 impl<O> FromIterator<(u64, Client<O>)> for Clients<O> {
     fn from_iter<I: IntoIterator<Item = (u64, Client<O>)>>(clients: I) -> Self {
-        Clients { open: clients.into_iter().collect() }
+        Stored { open: clients.into_iter().collect() }.into()
     }
 }
 

@@ -2,13 +2,14 @@
 
 use super::client_sessions::Clients;
 use super::entry::Position;
-use super::operations::weight_of_entry;
+use super::operations::{fitting, weight_of_entry};
 use super::snapshot::{Header, Piece, Snapshot};
-use super::{DurableOf, SnapshotOf, StateMachine};
+use super::{BATCH_BYTES, DurableOf, SnapshotOf, StateMachine};
+use crate::size;
 use stateright::actor::Id;
 use std::sync::Arc;
 
-/// The number of client sessions in one part of a snapshot.
+/// The largest number of client sessions in one part of a snapshot.
 const CLIENTS: usize = 256;
 
 /// A snapshot that is taken ahead counts once entries of this part of the machine's size were applied after it, at least. The smaller the
@@ -119,8 +120,14 @@ impl Compaction {
 
 impl<M: StateMachine> Applied<'_, M> {
     fn snapshot(&self, header: Header) -> SnapshotOf<M> {
-        let clients: Vec<_> = self.clients.iter().map(|(session, client)| (session, client.clone())).collect();
-        let clients: Vec<_> = clients.chunks(CLIENTS).map(|some| Piece::Clients(some.to_vec())).collect();
+        let sessions: Vec<_> = self.clients.iter().collect();
+        let (mut rest, mut clients) = (&sessions[..], Vec::new());
+        while !rest.is_empty() {
+            let some = fitting(BATCH_BYTES, rest.iter().take(CLIENTS), size::of);
+            let some: Vec<_> = some.map(|&(session, client)| (session, client.clone())).collect();
+            rest = &rest[some.len()..];
+            clients.push(Piece::Clients(some));
+        }
         let mut pieces = clients.into_iter().chain(self.machine.parts().map(Piece::Machine)).peekable();
         match pieces.peek() {
             Some(_) => Snapshot::made_by(header, pieces),

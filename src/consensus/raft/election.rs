@@ -1,5 +1,6 @@
 //! The handlers of elections: time-outs, pre-votes, votes, and the end of a term.
 
+use super::forwarding::Trigger;
 use super::log::Position;
 use super::message::Body;
 use super::pending_reads::Rounds;
@@ -155,7 +156,7 @@ impl<M: StateMachine> Server<'_, M> {
         if self.state.leader != Some(leader) {
             self.state.leader = Some(leader);
             self.end_handover(leader);
-            self.propose_to_leader(leader, 0);
+            self.forward(Trigger::NewLeader);
             self.ask_to_read(leader);
         }
     }

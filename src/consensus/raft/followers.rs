@@ -1,5 +1,6 @@
 //! The progress of all followers of a leader.
 
+use super::limits::Load;
 use super::progress::Progress;
 use crate::rename::Rename;
 use stateright::actor::Id;
@@ -10,7 +11,7 @@ use std::fmt;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Followers {
     #[rename(sorted)]
-    all: Vec<(Id, Progress)>,
+    all: Vec<(Id, Progress, Load)>,
 }
 
 impl Followers {
@@ -21,40 +22,47 @@ impl Followers {
 
     /// Returns the progress of a follower, to be changed.
     pub fn get_mut(&mut self, follower: &Id) -> Option<&mut Progress> {
-        self.all.iter_mut().find(|(id, _)| id == follower).map(|(_, progress)| progress)
+        self.with_load(*follower).map(|(progress, _)| progress)
+    }
+
+    /// Returns the progress of a follower, and the size of the messages that the progress counts as in flight.
+    #[inline]
+    pub(super) fn with_load(&mut self, follower: Id) -> Option<(&mut Progress, &mut Load)> {
+        self.all.iter_mut().find(|(id, ..)| *id == follower).map(|(_, progress, load)| (progress, load))
     }
 
     /// Returns the progress of every follower, with its id.
     pub fn iter(&self) -> impl Iterator<Item = (&Id, &Progress)> {
-        self.all.iter().map(|(id, progress)| (id, progress))
+        self.all.iter().map(|(id, progress, _)| (id, progress))
     }
 
     /// Returns the ids of the followers.
     pub fn ids(&self) -> impl Iterator<Item = Id> {
-        self.all.iter().map(|(id, _)| *id)
+        self.all.iter().map(|(id, ..)| *id)
     }
 
     /// Returns the progress of every follower.
     pub fn values(&self) -> impl Iterator<Item = &Progress> {
-        self.all.iter().map(|(_, progress)| progress)
+        self.all.iter().map(|(_, progress, _)| progress)
     }
 
     /// Returns the progress of every follower, to be changed.
     pub fn values_mut(&mut self) -> impl Iterator<Item = &mut Progress> {
-        self.all.iter_mut().map(|(_, progress)| progress)
+        self.all.iter_mut().map(|(_, progress, _)| progress)
     }
 
     /// Replaces the followers. Those that stay keep their progress, the others begin with the entry at `next`.
     pub fn become_these(&mut self, others: impl Iterator<Item = Id>, next: u64) {
-        let progress = |id| self.get(&id).cloned().unwrap_or_else(|| Progress::new(next));
-        *self = others.map(|id| (id, progress(id))).collect();
+        let known = |id| self.all.iter().find(|(other, ..)| *other == id).cloned();
+        self.all = others.map(|id| known(id).unwrap_or_else(|| (id, Progress::new(next), Load::default()))).collect();
+        self.all.sort_unstable_by_key(|(id, ..)| *id);
     }
 }
 
 impl FromIterator<(Id, Progress)> for Followers {
     fn from_iter<I: IntoIterator<Item = (Id, Progress)>>(followers: I) -> Self {
-        let mut all: Vec<_> = followers.into_iter().collect();
-        all.sort_unstable_by_key(|(id, _)| *id);
+        let mut all: Vec<_> = followers.into_iter().map(|(id, progress)| (id, progress, Load::default())).collect();
+        all.sort_unstable_by_key(|(id, ..)| *id);
         Followers { all }
     }
 }

@@ -10,20 +10,21 @@
 //! 6. and 7. the entries after it stay if the log has its last entry, and are removed if not;
 //! 8. the machine, its last applied proposals, and the sessions of clients are replaced by those of the snapshot.
 //!
-//! A leader sends one part after the other, each when the one before is acknowledged, and repeats a part with every
-//! heartbeat until then. It keeps sending the snapshot with which it has begun: a later one would begin anew, and a
-//! slow follower would never get to its end.
+//! A leader keeps a window of parts in flight. While the transfer makes progress, it keeps sending
+//! the snapshot with which it has begun: a later one would begin anew, and a slow follower would never get to its end.
 //!
 //! Source: Rudder §2.3.5 and §2.3.6; Ongaro's dissertation (2014), chapter 5.
 
 use super::client_sessions::Operation;
 use super::compaction::{Applied, Compaction, restore};
+use super::forwarding::Trigger;
 use super::message::Body;
 use super::progress::Flow;
+use super::sending::Retry;
 use super::server::Server;
 use super::snapshot::{Arrival, Arrived, Header, Part, Transfer};
-use super::state::{State, Timer};
-use super::{BodyOf, Indication, PieceOf, SnapshotOf, StateMachine};
+use super::state::State;
+use super::{Indication, PieceOf, SnapshotOf, StateMachine};
 use stateright::actor::Id;
 use std::sync::Arc;
 
@@ -50,26 +51,52 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.uncompacted = 0;
     }
 
-    /// Returns the next part for a follower that needs forgotten entries; it counts as sent. Returns `None` while a
-    /// part is in flight.
-    pub(super) fn next_part(&mut self, to: Id) -> Option<BodyOf<M>> {
-        let progress = self.state.role.progress_mut(to)?;
-        let snapshot = self.state.durable.snapshot.as_ref()?;
-        let transfer =
-            self.state.transfers.entry(to).or_insert_with(|| Transfer { snapshot: snapshot.clone(), number: 0 });
+    /// Starts sending a snapshot to a follower that needs forgotten entries, or retries the transfer in progress.
+    #[cold]
+    pub(super) fn send_snapshot(&mut self, to: Id) {
+        let Some(progress) = self.state.role.progress_mut(to) else { return };
+        let Some(snapshot) = &self.state.durable.snapshot else { return };
         progress.flow = Flow::Snapshot { awaiting: true };
-        transfer.snapshot.part(transfer.number).map(|part| Body::InstallSnapshot(Box::new(part)))
+        let Some(transfer) = self.state.transfers.get_mut(&to) else {
+            let transfer = Transfer { snapshot: snapshot.clone(), number: 0 };
+            self.send_part(to, transfer.part(0));
+            self.state.transfers.insert(to, transfer);
+            return;
+        };
+        let last = transfer.snapshot.header.last;
+        match transfer.retry(&self.raft.limits) {
+            Retry::Part(part) => self.send_part(to, part),
+            Retry::Probe(round) => {
+                // A learner in a later term answers only this message, and so does a follower that has the snapshot.
+                self.send_empty(to, last);
+                self.send(to, Body::Confirm { round });
+            }
+        }
+    }
+
+    fn send_part(&mut self, to: Id, part: Part<PieceOf<M>>) {
+        self.send(to, Body::InstallSnapshot(Box::new(part)));
+    }
+
+    /// Returns the transfer to a follower that waits for a snapshot.
+    fn transfer_to(&mut self, follower: Id) -> Option<&mut Transfer<PieceOf<M>>> {
+        let is_sent = matches!(self.state.role.progress(follower)?.flow, Flow::Snapshot { .. });
+        self.state.transfers.get_mut(&follower).filter(|_| is_sent)
     }
 
     /// Notes that a follower has some parts, and needs this one next.
     pub(super) fn on_needs(&mut self, from: Id, last: u64, number: u64) {
-        let Some(progress) = self.state.role.progress_mut(from) else { return };
-        let Some(transfer) = self.state.transfers.get_mut(&from) else { return };
-        let is_sent = matches!(progress.flow, Flow::Snapshot { .. }) && transfer.snapshot.header.last.index == last;
-        if is_sent && transfer.number != number {
-            transfer.number = number;
-            progress.flow = Flow::Snapshot { awaiting: false };
-            self.replicate(from);
+        let limits = self.raft.limits;
+        let transfer = self.transfer_to(from).filter(|transfer| transfer.snapshot.header.last.index == last);
+        for part in transfer.map(|transfer| transfer.advance(number, &limits)).unwrap_or_default() {
+            self.send_part(from, part);
+        }
+    }
+
+    /// Retransmits a part if this answer to a probe shows that it was lost.
+    pub(super) fn on_echo(&mut self, from: Id, round: u64) {
+        if let Some(part) = self.transfer_to(from).and_then(|transfer| transfer.on_echo(round)) {
+            self.send_part(from, part);
         }
     }
 
@@ -111,7 +138,7 @@ impl<M: StateMachine> Server<'_, M> {
     /// is known if they belong to a session.
     fn tell_covered(&mut self) {
         let last = self.state.applied.last(self.id).filter(|turn| turn.incarnation == self.state.durable.incarnation);
-        let waited = !self.state.proposals.is_empty();
+        let waited = self.state.proposals.len();
         while let Some(waiting) = last.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {
             let number = waiting.number;
             let outcome = match waiting.command {
@@ -124,8 +151,8 @@ impl<M: StateMachine> Server<'_, M> {
             };
             self.indicate(indication);
         }
-        if waited && self.state.proposals.is_empty() {
-            self.cancel_timer(Timer::Propose);
+        if self.state.proposals.len() < waited {
+            self.forward(Trigger::Applied);
         }
     }
 }

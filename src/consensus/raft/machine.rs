@@ -36,7 +36,8 @@ pub trait StateMachine: Data {
     type Command: Data;
     /// The output of a command, which is told to the process that proposed it.
     type Output: Data;
-    /// A part of the state, of a size that fits into a message.
+    /// A part of the state, which travels in one message. The slowest link must carry a part in less than the election
+    /// timeout; up to 1 MiB suits the default settings.
     type Part: Data;
 
     /// Applies a command; returns the output.
@@ -50,7 +51,8 @@ pub trait StateMachine: Data {
 
     /// Returns the weight of a command where the size of [messages](super::Raft::batch_weight) and of the
     /// [log](super::Raft::snapshots) is bounded. By default all commands weigh 1; a machine whose commands differ much
-    /// in size should return their bytes.
+    /// in size should return their bytes. Messages are also [bounded in bytes](super::Raft::batch_bytes), whatever the
+    /// weight.
     fn weight(command: &Self::Command) -> u64 {
         let _ = command;
         1

@@ -31,6 +31,11 @@
 //! Commands that come while messages are in flight travel together. An election takes 4(n-1) messages, two round trips,
 //! and one write at each server. Reads take 2(n-1) messages and one round trip for all that wait together, and no write.
 //!
+//! **Flow control.** Messages and the data in flight to a peer are bounded in bytes ([`Raft::batch_bytes`],
+//! [`Raft::flight_bytes`]). A heartbeat retransmits unacknowledged entries or snapshot parts only if they amount to at
+//! most 1 KiB. Otherwise it is an empty probe, and the leader retransmits when the answer shows a loss. A follower
+//! retransmits larger proposals after an election timeout without progress, with exponential backoff.
+//!
 //! # Structure
 //!
 //! | module | contents |
@@ -39,6 +44,7 @@
 //! | [`configuration`] | voters and learners; quorums, also of joint configurations; the index that a quorum has reached |
 //! | [`vote`] | terms, votes and tallies; which of two logs is more up to date |
 //! | [`progress`], `followers` | the leader's knowledge of a follower's log, and the number of messages in flight there; the same for all followers |
+//! | `limits`, `sending`, `forwarding` | flow control in bytes: for entries, snapshot parts and forwarded proposals |
 //! | [`proposal_order`] | the numbers of proposals, by process, and the last of each in a log |
 //! | [`client_sessions`] | sessions of clients: what they ask for again is applied once |
 //! | [`snapshot`], `parts` | what stands for the beginning of a log, and comes to a follower in parts, which are created lazily |
@@ -104,6 +110,14 @@ pub mod proposal_order;
 pub mod snapshot;
 pub mod vote;
 
+// Shared with Multi-Paxos, whose mutants are compiled outside this crate. Not part of the stable interface.
+#[doc(hidden)]
+pub mod forwarding;
+#[doc(hidden)]
+pub mod limits;
+#[doc(hidden)]
+pub mod sending;
+
 mod application;
 mod check_quorum;
 mod durable;
@@ -158,6 +172,7 @@ pub mod session {
 }
 
 use crate::event::Event;
+use limits::Limits;
 use server::Server;
 use snapshot::Arrival;
 use stateright::actor::{Actor, Id, Out};
@@ -175,6 +190,10 @@ pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(30);
 pub const BATCH: u64 = 1024;
 /// The largest number of messages with entries in flight to a follower, unless [`Raft::flight`] sets another.
 pub const FLIGHT: usize = 16;
+/// The largest size in bytes of a message with several commands, unless [`Raft::batch_bytes`] sets another.
+pub const BATCH_BYTES: u64 = 512 << 10;
+/// The number of bytes in flight to a peer at which sending pauses, unless [`Raft::flight_bytes`] sets another.
+pub const FLIGHT_BYTES: u64 = 4 << 20;
 /// The largest number of proposals of a server that wait, unless [`Raft::window`] sets another.
 pub const WINDOW: usize = 4096;
 /// The largest number of client sessions, unless [`Raft::sessions`] sets another.
@@ -188,7 +207,7 @@ pub struct Raft<M> {
     election_timeout: Range<Duration>,
     heartbeat_interval: Duration,
     batch: u64,
-    batch_weight: u64,
+    limits: Limits,
     flight: usize,
     window: usize,
     sessions: u64,
@@ -209,7 +228,7 @@ impl<M> Raft<M> {
             election_timeout: ELECTION_TIMEOUT,
             heartbeat_interval: HEARTBEAT_INTERVAL,
             batch: BATCH,
-            batch_weight: u64::MAX,
+            limits: Limits::default(),
             flight: FLIGHT,
             window: WINDOW,
             sessions: SESSIONS,
@@ -226,8 +245,8 @@ impl<M> Raft<M> {
         Raft { election_timeout: range, ..self }
     }
 
-    /// Sets the time between two heartbeats of a leader, which also sends again what was not acknowledged since the
-    /// last one.
+    /// Sets the time between two heartbeats of a leader. Heartbeats also detect lost messages, which are then
+    /// retransmitted.
     pub fn heartbeat_interval(self, interval: Duration) -> Self {
         Raft { heartbeat_interval: interval, ..self }
     }
@@ -243,9 +262,32 @@ impl<M> Raft<M> {
     }
 
     /// Sets the largest [weight](StateMachine::weight) of the commands in a message together. A single heavier command
-    /// is still sent. By default, only the number of entries is bounded.
+    /// is still sent. By default, only the number of entries and their [size](Self::batch_bytes) are bounded.
     pub fn batch_weight(self, weight: u64) -> Self {
-        Raft { batch_weight: weight, ..self }
+        Raft { limits: Limits { batch_weight: weight, ..self.limits }, ..self }
+    }
+
+    /// Sets the largest size of a message with several commands, as [`size::of`](crate::size::of) estimates it. A
+    /// single larger command is still sent. The default is [`BATCH_BYTES`].
+    ///
+    /// A heartbeat waits behind the message before it, so the slowest link must carry a message of this size, and a
+    /// [part](StateMachine::Part) of a snapshot, in less than the election timeout.
+    pub fn batch_bytes(self, bytes: u64) -> Self {
+        Raft { limits: Limits { batch_bytes: bytes, ..self.limits }, ..self }
+    }
+
+    /// Pauses sending entries, snapshot parts or forwarded proposals to a peer while this many bytes of them are
+    /// unacknowledged. The last message may exceed the limit. The default is [`FLIGHT_BYTES`].
+    ///
+    /// The limit should be above the link's bandwidth times its round-trip time, and must be well below the capacity of
+    /// the transport's queue.
+    ///
+    /// # Panics
+    ///
+    /// When `bytes` is 0.
+    pub fn flight_bytes(self, bytes: u64) -> Self {
+        assert!(bytes > 0, "flight_bytes must be at least 1");
+        Raft { limits: Limits { flight_bytes: bytes, ..self.limits }, ..self }
     }
 
     /// Sets the largest number of messages with entries that are in flight to a follower. Entries that come meanwhile

@@ -5,12 +5,16 @@
 //! compared, hashed and serialised like any list.
 
 use crate::rename::{Rename, Renaming};
+use crate::size;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::cmp::Ordering;
 use std::fmt::{self, Debug, Formatter};
 use std::hash::{Hash, Hasher};
-use std::mem;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::{iter, mem};
+
+/// The estimated bytes of a message apart from its part.
+const HEADER_BYTES: u64 = 64;
 
 /// The parts of a snapshot. Clones share them.
 pub(super) struct Parts<P>(Arc<Making<P>>);
@@ -19,6 +23,8 @@ struct Making<P> {
     /// All parts, once they are created. Set only under the lock of `begun`.
     all: OnceLock<Vec<Arc<P>>>,
     begun: Mutex<Begun<P>>,
+    /// The result of [`Parts::offsets`], once it is known.
+    offsets: OnceLock<Vec<u64>>,
 }
 
 struct Begun<P> {
@@ -29,7 +35,8 @@ struct Begun<P> {
 
 impl<P> From<Vec<Arc<P>>> for Parts<P> {
     fn from(all: Vec<Arc<P>>) -> Self {
-        Parts(Arc::new(Making { all: all.into(), begun: Mutex::new(Begun { made: Vec::new(), rest: None }) }))
+        let begun = Mutex::new(Begun { made: Vec::new(), rest: None });
+        Parts(Arc::new(Making { all: all.into(), begun, offsets: OnceLock::new() }))
     }
 }
 
@@ -37,7 +44,7 @@ impl<P> Parts<P> {
     /// Creates parts that the iterator gives when they are needed.
     pub fn made_by(rest: impl Iterator<Item = P> + Send + 'static) -> Self {
         let begun = Begun { made: Vec::new(), rest: Some(Box::new(rest)) };
-        Parts(Arc::new(Making { all: OnceLock::new(), begun: Mutex::new(begun) }))
+        Parts(Arc::new(Making { all: OnceLock::new(), begun: Mutex::new(begun), offsets: OnceLock::new() }))
     }
 
     /// Returns the part with this number. Creates this part and those before it, and no other.
@@ -59,9 +66,24 @@ impl<P> Parts<P> {
         self.0.all.get().expect("all parts are created")
     }
 
+    /// Returns the estimated bytes of the messages before each part, and then those of all messages.
+    pub fn offsets(&self) -> &[u64]
+    where
+        P: Hash,
+    {
+        self.0.offsets.get_or_init(|| {
+            let ends = self.all().iter().scan(0, |end, part| {
+                *end += HEADER_BYTES + size::of(part);
+                Some(*end)
+            });
+            iter::once(0).chain(ends).collect()
+        })
+    }
+
     /// Adds a part at the end.
     pub fn push(&mut self, part: Arc<P>) {
-        match Arc::get_mut(&mut self.0).and_then(|making| making.all.get_mut()) {
+        let unshared = Arc::get_mut(&mut self.0).filter(|making| making.offsets.get().is_none());
+        match unshared.and_then(|making| making.all.get_mut()) {
             Some(all) => all.push(part),
             None => *self = self.all().iter().cloned().chain([part]).collect::<Vec<_>>().into(),
         }

@@ -59,8 +59,10 @@ impl<C> Reads<C> {
     pub fn confirm(&mut self, serial: u64, index: u64) {
         let first = self.last + 1 - self.waiting.len() as u64;
         let confirmed = serial.min(self.last).saturating_sub(first.saturating_sub(1)) as usize;
-        for read in self.waiting.iter_mut().take(confirmed) {
-            read.index = Some(read.index.map_or(index, |other| other.min(index)));
+        // Earlier reads never wait for a later index, so the first one that needs no change ends the search.
+        let reads = self.waiting.range_mut(..confirmed).rev();
+        for read in reads.take_while(|read| read.index.is_none_or(|other| other > index)) {
+            read.index = Some(index);
         }
     }
 

@@ -1,14 +1,17 @@
 //! The proposals of a server's application that wait for their outcome.
 
+use super::forwarding::Forwarding;
 use crate::rename::Rename;
 use std::collections::VecDeque;
+use std::fmt;
 
 /// The waiting proposals of a server, in order. Their numbers follow one another.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Proposals<C> {
     /// The number of the last proposal.
     last: u64,
     waiting: VecDeque<Waiting<C>>,
+    pub(super) forwarding: Forwarding,
 }
 
 /// A command that waits to be applied.
@@ -22,7 +25,19 @@ pub struct Waiting<C> {
 
 impl<C> Default for Proposals<C> {
     fn default() -> Self {
-        Proposals { last: 0, waiting: VecDeque::new() }
+        Proposals { last: 0, waiting: VecDeque::new(), forwarding: Forwarding::default() }
+    }
+}
+
+impl<C: fmt::Debug> fmt::Debug for Proposals<C> {
+    /// Leaves out the flow control state while it is idle.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut fields = f.debug_struct("Proposals");
+        fields.field("last", &self.last).field("waiting", &self.waiting);
+        if self.forwarding != Forwarding::default() {
+            fields.field("forwarding", &self.forwarding);
+        }
+        fields.finish()
     }
 }
 

@@ -5,8 +5,7 @@ use super::durable::Payload;
 use super::log::{Conflict, Log, Position, Run};
 use super::membership::configurations_named;
 use super::message::Body;
-use super::operations::{fitting, weight_of_entry};
-use super::progress::Progress;
+use super::progress::Flow;
 use super::server::Server;
 use super::state::{Role, Timer};
 use super::{BodyOf, StateMachine};
@@ -42,13 +41,19 @@ impl<M: StateMachine> Server<'_, M> {
         self.advance_commit();
     }
 
-    /// Sends heartbeats, and sends again what was not acknowledged since the last ones.
+    /// Sends heartbeats. They repeat what is unacknowledged if that is small, and are probes otherwise.
     pub(super) fn send_heartbeats(&mut self) {
-        let Role::Leader { followers, .. } = &mut self.state.role else { return };
-        followers.values_mut().for_each(Progress::expire);
+        if !self.state.is_leader() {
+            return;
+        }
         self.set_timer(Timer::Heartbeat);
+        for transfer in self.state.transfers.values_mut() {
+            transfer.on_heartbeat(&self.state.durable, &self.raft.limits);
+        }
         for follower in self.followers() {
-            if !self.replicate(follower) {
+            if let Some(previous) = self.probe_or_expire(follower) {
+                self.send_empty(follower, previous);
+            } else if !self.replicate(follower) {
                 self.tell_commit(follower);
             }
         }
@@ -56,6 +61,22 @@ impl<M: StateMachine> Server<'_, M> {
         if let Some(to) = self.state.handover.as_ref().map(|handover| handover.to) {
             self.hand_over(to);
         }
+    }
+
+    /// Returns the position at which to probe a follower that lacks much: the one before its next entry. The follower
+    /// rejects the probe if a message was lost. For any other follower, counts the messages in flight as lost.
+    fn probe_or_expire(&mut self, follower: Id) -> Option<Position> {
+        let (progress, load) = self.state.role.progress_and_load(follower)?;
+        let log = &self.state.durable.log;
+        let repeated_after =
+            if let Flow::Replicate { .. } = progress.flow { progress.matched } else { progress.next - 1 };
+        let is_small = load.is_empty() && self.raft.limits.is_small_after(log, repeated_after);
+        let previous = log.position_at(progress.next - 1).filter(|_| !is_small);
+        if previous.is_none() {
+            progress.expire();
+            load.clear();
+        }
+        previous
     }
 
     pub(super) fn replicate_to_all(&mut self) {
@@ -77,27 +98,27 @@ impl<M: StateMachine> Server<'_, M> {
     }
 
     /// Returns the next message for a follower, which counts as sent, if there are entries for it and they may be sent.
-    /// If the entries are forgotten, the message is the next part of a snapshot.
+    /// If the entries are forgotten, sends a snapshot instead.
     #[inline(always)]
     fn next_entries(&mut self, to: Id) -> Option<BodyOf<M>> {
-        let progress = self.state.role.progress_mut(to)?;
-        let log = &self.state.durable.log;
+        let (progress, load) = self.state.role.progress_and_load(to)?;
+        let (log, limits) = (&self.state.durable.log, &self.raft.limits);
         let end = log.last().index;
-        if !progress.may_send(self.raft.flight) || progress.next > end {
+        if progress.next > end || !progress.may_send(self.raft.flight) || load.is_full(limits) {
             return None;
         }
-        let Some(previous) = log.position_at(progress.next - 1) else { return self.next_part(to) };
-        let last = end.min(previous.index + self.raft.batch);
-        // A single entry fits, whatever its weight.
-        let last = match last - previous.index {
-            1 => last,
-            _ => {
-                let fitting = fitting(self.raft.batch_weight, log.entries(progress.next..=last), weight_of_entry::<M>);
-                previous.index + fitting.count() as u64
-            }
+        let Some(previous) = log.position_at(progress.next - 1) else {
+            load.clear();
+            self.send_snapshot(to);
+            return None;
         };
-        let entries = log.run(progress.next, last);
+        let last = end.min(previous.index.saturating_add(self.raft.batch));
+        let (entries, bytes) = limits.entries::<M>(log, previous.index, last);
+        let last = previous.index + entries.len() as u64;
         progress.sent(last);
+        if let Flow::Replicate { .. } = progress.flow {
+            load.add(last, bytes, limits);
+        }
         Some(Body::AppendEntries { previous, entries, commit: self.state.commit })
     }
 
@@ -105,8 +126,13 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn tell_commit(&mut self, to: Id) {
         let Some(progress) = self.state.role.progress(to) else { return };
         if let Some(previous) = self.state.durable.log.position_at(progress.matched) {
-            self.send(to, Body::AppendEntries { previous, entries: Run::default(), commit: self.state.commit });
+            self.send_empty(to, previous);
         }
+    }
+
+    /// Sends a message without entries, which a follower accepts if it has the entry at `previous`.
+    pub(super) fn send_empty(&mut self, to: Id, previous: Position) {
+        self.send(to, Body::AppendEntries { previous, entries: Run::default(), commit: self.state.commit });
     }
 
     /// Takes entries from the leader: makes the log agree with the leader's, and applies the committed part.
@@ -143,8 +169,9 @@ impl<M: StateMachine> Server<'_, M> {
 
     /// Notes that a follower agrees with the leader's log up to this index.
     pub(super) fn on_appended(&mut self, from: Id, matched: u64) {
-        let Some(progress) = self.state.role.progress_mut(from) else { return };
+        let Some((progress, load)) = self.state.role.progress_and_load(from) else { return };
         let (before, commit) = (progress.matched, self.state.commit);
+        load.release(matched);
         if progress.acknowledged(matched) {
             if self.state.transfers.get(&from).is_some_and(|transfer| transfer.snapshot.header.last.index <= matched) {
                 self.state.transfers.remove(&from);
@@ -162,10 +189,11 @@ impl<M: StateMachine> Server<'_, M> {
 
     /// Notes that a follower's log does not go on where the leader thought.
     pub(super) fn on_rejected(&mut self, from: Id, previous: u64, conflict: Conflict) {
-        let Some(progress) = self.state.role.progress_mut(from) else { return };
+        let Some((progress, load)) = self.state.role.progress_and_load(from) else { return };
         // The entries before the rejected one may be forgotten.
         let agreeing = self.state.durable.log.retreat(previous, conflict).min(previous.saturating_sub(1));
         if progress.rejected(previous, agreeing) {
+            load.clear();
             self.replicate(from);
         }
     }

@@ -1,6 +1,7 @@
 //! A server while it takes a step: the context of its handlers, and their choice by event.
 
 use super::client_sessions::Operation;
+use super::limits::is_probe;
 use super::message::{Body, Message};
 use super::state::Timer;
 use super::{BodyOf, Indication, MessageOf, Outputs, Raft, Refusal, Request, StateMachine, StateOf};
@@ -76,6 +77,7 @@ impl<M: StateMachine> Server<'_, M> {
             Body::Propose { first, operations } => self.on_propose(from, first, operations),
             Body::Read { turn } => self.on_read(from, turn),
             Body::Confirm { round } => self.on_confirm(from, round),
+            Body::Confirmed { round } if is_probe(round) => self.on_echo(from, round),
             Body::Confirmed { round } => self.on_confirmed(from, round),
             Body::MayRead { turn, index } => self.on_may_read(turn, index),
         }

@@ -10,9 +10,11 @@ use super::entry::Position;
 use super::log::Log;
 use super::parts::Parts;
 use super::proposal_order::Sessions;
+use super::sending::{Cursor, window};
 use crate::rename::{Rename, Renaming};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Formatter};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -59,6 +61,9 @@ pub struct Snapshot<P> {
     parts: Parts<P>,
     #[serde(skip)]
     next: Next<P>,
+    /// Used only in the copy that a [`Transfer`] owns, because that type cannot get a field without breaking its users.
+    #[serde(skip)]
+    pub(super) cursor: Cursor,
 }
 
 /// The next snapshot, if one is taken that does not count yet: a store that knows of it writes it in advance.
@@ -90,12 +95,12 @@ impl<P> Snapshot<P> {
     pub fn new(header: Header, parts: impl IntoIterator<Item = P>) -> Self {
         let parts: Vec<_> = parts.into_iter().map(Arc::new).collect();
         assert!(!parts.is_empty(), "a snapshot has at least one part");
-        Snapshot { header, parts: parts.into(), next: Next::default() }
+        Snapshot { header, parts: parts.into(), next: Next::default(), cursor: Cursor::default() }
     }
 
     /// Creates a snapshot whose parts, at least one, are created when they are needed.
     pub(super) fn made_by(header: Header, parts: impl Iterator<Item = P> + Send + 'static) -> Self {
-        Snapshot { header, parts: Parts::made_by(parts), next: Next::default() }
+        Snapshot { header, parts: Parts::made_by(parts), next: Next::default(), cursor: Cursor::default() }
     }
 
     /// Returns the parts, in order.
@@ -115,9 +120,22 @@ impl<P> Snapshot<P> {
         self.parts.get(number)
     }
 
+    /// Returns the estimated bytes before each part, and then those of all parts.
+    pub(super) fn offsets(&self) -> &[u64]
+    where
+        P: Hash,
+    {
+        self.parts.offsets()
+    }
+
     /// Returns the snapshot without its parts, which can be [added](Self::add) again.
     pub(super) fn without_parts(&self) -> Self {
-        Snapshot { header: self.header.clone(), parts: Vec::new().into(), next: Next::default() }
+        Snapshot {
+            header: self.header.clone(),
+            parts: Vec::new().into(),
+            next: Next::default(),
+            cursor: Cursor::default(),
+        }
     }
 
     /// Adds a part at the end.
@@ -127,7 +145,7 @@ impl<P> Snapshot<P> {
 
     /// Returns the same snapshot, which knows the next one.
     pub(super) fn followed_by(&self, next: Arc<Self>) -> Self {
-        Snapshot { header: self.header.clone(), parts: self.parts.clone(), next: Next(Some(next)) }
+        Snapshot { parts: self.parts.clone(), next: Next(Some(next)), ..self.without_parts() }
     }
 
     /// Returns the next snapshot, if it is taken.
@@ -179,9 +197,29 @@ impl<P: Rename + Ord> Rename for Next<P> {
 }
 
 /// A snapshot that is arriving: all its parts up to some number.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Arrival<P> {
     snapshot: Option<Snapshot<P>>,
+    /// The parts that have overtaken an earlier one, by number.
+    early: BTreeMap<u64, Arc<P>>,
+    /// The parity of the probes of a Multi-Paxos candidate that waits for entries or parts.
+    #[doc(hidden)]
+    pub parity: bool,
+}
+
+impl<P: Debug> Debug for Arrival<P> {
+    /// Leaves out the fields that are idle.
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let mut fields = f.debug_struct("Arrival");
+        fields.field("snapshot", &self.snapshot);
+        if !self.early.is_empty() {
+            fields.field("early", &self.early);
+        }
+        if self.parity {
+            fields.field("parity", &self.parity);
+        }
+        fields.finish()
+    }
 }
 
 /// The result of taking a part.
@@ -195,21 +233,28 @@ pub enum Arrived<P> {
 
 impl<P> Default for Arrival<P> {
     fn default() -> Self {
-        Arrival { snapshot: None }
+        Arrival { snapshot: None, early: BTreeMap::new(), parity: false }
     }
 }
 
 impl<P> Arrival<P> {
-    /// Takes a part that is next in order. The first part of a later snapshot takes the place of what has arrived of an
-    /// earlier one; any other part says nothing new.
+    /// Takes a part that is next in order, or within the sender's window after that. The first part of a later snapshot
+    /// takes the place of what has arrived of an earlier one; any other part says nothing new.
     pub fn take(&mut self, part: Part<P>) -> Arrived<P> {
         let Part { header, number, of, part } = part;
         if number == 0 && self.snapshot.as_ref().is_none_or(|begun| begun.header.last < header.last) {
-            self.snapshot = Some(Snapshot { header: header.clone(), parts: Vec::new().into(), next: Next::default() });
+            let (next, cursor) = Default::default();
+            self.snapshot = Some(Snapshot { header: header.clone(), parts: Vec::new().into(), next, cursor });
+            self.early.clear();
         }
         let arrived = |begun: &Snapshot<P>| begun.parts.all().len() as u64;
-        if let Some(begun) = self.snapshot.as_mut().filter(|begun| begun.header == header && arrived(begun) == number) {
-            begun.add(part);
+        if let Some(begun) = self.snapshot.as_mut().filter(|begun| begun.header == header) {
+            if number.checked_sub(arrived(begun)).is_some_and(|ahead| ahead < window(arrived(begun))) {
+                self.early.insert(number, part);
+            }
+            while let Some(part) = self.early.remove(&arrived(begun)) {
+                begun.add(part);
+            }
         }
         match self.snapshot.take_if(|begun| begun.header == header && arrived(begun) == of) {
             Some(whole) => Arrived::Whole(whole),

@@ -5,6 +5,7 @@ use super::configuration::Configuration;
 use super::configurations::Configurations;
 use super::durable::{Durable, Payload};
 use super::followers::Followers;
+use super::limits::Load;
 use super::pending_reads::{Reads, Rounds};
 use super::progress::Progress;
 use super::proposal_order::Sessions;
@@ -130,6 +131,13 @@ impl Role {
     pub(super) fn progress_mut(&mut self, follower: Id) -> Option<&mut Progress> {
         let Role::Leader { followers, .. } = self else { return None };
         followers.get_mut(&follower)
+    }
+
+    /// Returns the progress of this follower and the bytes in flight to it, on a leader.
+    #[inline]
+    pub(super) fn progress_and_load(&mut self, follower: Id) -> Option<(&mut Progress, &mut Load)> {
+        let Role::Leader { followers, .. } = self else { return None };
+        followers.with_load(follower)
     }
 }
 

@@ -1,0 +1,83 @@
+//! Flow control where the limits in bytes bind: one command fills a message, and nothing is small enough to be
+//! repeated on a heartbeat. So every loss must be repaired by a probe, or by a follower's backoff.
+
+use super::asked::answered_eventually;
+use super::catching_up::beside_a_learner;
+use super::live::{everyone_applies, in_step, in_turn};
+use super::*;
+use synod::consensus::raft::Flow;
+use synod::system::Faults;
+
+/// Less than two entries, and less than one part of a snapshot.
+const BATCH_BYTES: u64 = 40;
+
+pub(super) fn systems() -> Vec<Case> {
+    vec![
+        Case::verified("entries_are_probed", 637, entries_are_probed()),
+        Case::verified("parts_are_probed", 1_644, parts_are_probed()),
+        Case::verified("proposals_are_held_back", 410, proposals_are_held_back()),
+    ]
+}
+
+/// A leader that needs nobody to commit, and a learner.
+fn limited(flight_bytes: u64) -> Vec<Server> {
+    let limit = |server: Server| server.flight(8).batch_bytes(BATCH_BYTES).flight_bytes(flight_bytes);
+    beside_a_learner().into_iter().map(limit).collect()
+}
+
+fn at_once(commands: &[u8]) -> Script<Request<u8>, Indication<usize>> {
+    Script::at_any_time([Request::ProposeAll { number: 1, commands: commands.to_vec() }])
+}
+
+/// The leader is asked for two commands. Three messages may be lost, and the others overtake one another.
+fn entries_are_probed() -> System<Server, Answers> {
+    let system = answered(in_turn(limited(1))).script(0, at_once(&[1, 2])).omission(Faults::at_most(3).among([1]));
+    everyone_applies(in_step(system))
+        .always("a message has one entry")
+        .messages(|messages| {
+            let is_long = |body: &_| matches!(body, Body::AppendEntries { entries, .. } if entries.len() > 1);
+            !messages.iter().any(|envelope| is_long(&envelope.message.body))
+        })
+        .always("one message is in flight")
+        .processes(|p| {
+            let flow = p.states().find_map(|(_, state)| match &state.role {
+                Role::Leader { followers, .. } => followers.values().next().map(|progress| &progress.flow),
+                _ => None,
+            });
+            !matches!(flow, Some(Flow::Replicate { in_flight }) if in_flight.len() > 1)
+        })
+        .sometimes("a probe shows a loss")
+        .messages(|messages| messages.iter().any(|envelope| matches!(envelope.message.body, Body::Rejected { .. })))
+}
+
+/// The snapshot has four parts, of which the last two are in flight together. Two messages may be lost.
+fn parts_are_probed() -> System<Server, Answers> {
+    let mut servers = in_turn(limited(100));
+    servers[0] = servers[0].clone().snapshots(5, 0);
+    let system = answered(servers).script(0, at_once(&[1, 2, 3, 4])).omission(Faults::at_most(2).among([1]));
+    everyone_applies(in_step(system.network(Network::fifo())))
+        .sometimes("two parts are in flight")
+        .messages(|messages| {
+            let is_sent = |number| {
+                let mut bodies = messages.iter().map(|envelope| &envelope.message.body);
+                bodies.any(|body| matches!(body, Body::InstallSnapshot(part) if part.number == number))
+            };
+            is_sent(2) && is_sent(3)
+        })
+        .sometimes("a probe is answered")
+        .messages(|messages| messages.iter().any(|envelope| matches!(envelope.message.body, Body::Confirmed { .. })))
+}
+
+/// The learner is asked for two commands, and may forward one at a time. One message may be lost.
+fn proposals_are_held_back() -> System<Server, Answers> {
+    let system = answered(in_turn(limited(1))).script(1, at_once(&[1, 2])).omission(Faults::at_most(1).among([1]));
+    answered_eventually(in_step(system))
+        .always("the second command waits for the first")
+        .everything(|view| {
+            let is_second = |body: &_| matches!(body, Body::Propose { first, .. } if first.serial == 2);
+            let has_first = view.processes.states().all(|(_, state)| !state.machine.0.is_empty());
+            has_first || !view.messages.iter().any(|envelope| is_second(&envelope.message.body))
+        })
+        .sometimes("the learner has both commands")
+        .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 2))
+}
