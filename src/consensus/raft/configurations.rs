@@ -22,11 +22,13 @@ impl Configurations {
         Configurations { all: vec![(index, configuration)] }
     }
 
+    #[inline]
     fn last(&self) -> (u64, Configuration) {
         *self.all.last().expect("there is at least one")
     }
 
     /// Returns the configuration that the server uses.
+    #[inline]
     pub fn current(&self) -> Configuration {
         self.last().1
     }

@@ -16,6 +16,7 @@ pub struct Followers {
 
 impl Followers {
     /// Returns the progress of a follower.
+    #[inline]
     pub fn get(&self, follower: &Id) -> Option<&Progress> {
         self.iter().find(|(id, _)| *id == follower).map(|(_, progress)| progress)
     }

@@ -92,10 +92,11 @@ impl Limits {
         after: u64,
         last: u64,
     ) -> (Run<Payload<M::Command>>, u64) {
-        if last == after + 1 {
-            let run = log.run(last, last);
-            let bytes = bytes_of(command_of(&run[0]));
-            return (run, bytes);
+        // The usual case: the entries of one append, which are shared.
+        if let Some(run) = log.whole_run(after + 1, last) {
+            let Batch { count, bytes } = self.batch::<M>(run.iter().map(command_of));
+            let count = count as usize;
+            return (if count == run.len() { run.clone() } else { run[..count].into() }, bytes);
         }
         // Creating the iterator takes time in proportion to its range.
         let last = last.min(after.saturating_add(self.batch_bytes / ENTRY_BYTES + 1));

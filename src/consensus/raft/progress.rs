@@ -57,6 +57,7 @@ impl Progress {
     }
 
     /// Notes that a message was sent whose last entry is at `last`, or that has none after `next - 1`.
+    #[inline]
     pub fn sent(&mut self, last: u64) {
         match &mut self.flow {
             Flow::Probe { awaiting } | Flow::Snapshot { awaiting } => *awaiting = true,
@@ -77,8 +78,9 @@ impl Progress {
         self.next = self.next.max(index + 1);
         match &mut self.flow {
             Flow::Replicate { in_flight } => {
-                let acknowledged = in_flight.iter().take_while(|last| **last <= index).count();
-                in_flight.drain(..acknowledged);
+                while in_flight.front().is_some_and(|last| *last <= index) {
+                    in_flight.pop_front();
+                }
             }
             // Where a probe has found the end, there may be nothing to send; an older answer tells nothing about it.
             Flow::Probe { .. } if is_news || index + 1 == self.next => {

@@ -132,11 +132,16 @@ impl<T: Clone> Log<T> {
     /// When the log does not have the entries.
     #[inline]
     pub fn run(&self, first: u64, last: u64) -> Run<T> {
-        let top = self.chain.as_ref().and_then(|top| top.reaching(last));
-        match top.and_then(|top| top.whole(first, last)) {
+        match self.whole_run(first, last) {
             Some(run) => run.clone(),
             None => self.entries(first..=last).cloned().collect(),
         }
+    }
+
+    /// Returns the entries from `first` to `last`, if they were appended together and without others.
+    #[inline]
+    pub(super) fn whole_run(&self, first: u64, last: u64) -> Option<&Run<T>> {
+        self.chain.as_ref()?.reaching(last)?.whole(first, last)
     }
 
     /// Removes all entries after `last`.
