@@ -142,14 +142,16 @@ async fn a_broken_transfer_begins_again() {
     .await
 }
 
-/// All machines fail at once, so only the logs have the last commands.
+/// All machines fail before they flush, so only the logs have the last commands.
 async fn unflushed_commands_survive_compaction_and_a_failure(engine: Engine) {
     let (mut cluster, disks) = started(engine).await;
-    for round in 0..3 {
+    for round in 0..4 {
         let end = (round + 1) * 100;
-        cluster.fill(0, end - 100..end - 1, 100).await;
-        disks.iter().for_each(|disk| disk.is_broken.store(true, SeqCst));
+        cluster.fill(0, end - 100..end - 1, 30).await;
+        // The others must stay up until replica 0 has learned that the command is committed.
+        disks[0].is_broken.store(true, SeqCst);
         let error = cluster[0].propose(push(end - 1)).await.unwrap_err();
+        disks.iter().for_each(|disk| disk.is_broken.store(true, SeqCst));
         assert!(error.to_string().contains("the disk is broken"), "{error}");
         for replica in std::mem::take(&mut cluster.replicas).into_values() {
             assert!(matches!(replica.shutdown().await, Err(Error::Machine(_))));
