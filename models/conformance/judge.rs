@@ -23,16 +23,30 @@ impl Specification {
     ///
     /// When it cannot be read, or its `Next` is not a disjunction of named actions.
     pub(super) fn read(name: &str) -> Self {
-        let text = Library.source(name).unwrap_or_else(|| panic!("no family has a specification {name}"));
-        let module = parse_module(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        let next = module.definition("Next").unwrap_or_else(|| panic!("{name} defines no Next"));
+        Specification::parse(name, &source(name), "Next")
+    }
+
+    /// Reads `NAME.tla` with further definitions, of which `next` takes the place of `Next`.
+    pub(super) fn extended(name: &str, definitions: &str, next: &str) -> Self {
+        let text = source(name);
+        let (module, _) = text.split_once("\n====").unwrap_or_else(|| panic!("{name} has no end"));
+        Specification::parse(name, &format!("{module}\n{definitions}\n====\n"), next)
+    }
+
+    fn parse(name: &str, text: &str, next: &str) -> Self {
+        let module = parse_module(text).unwrap_or_else(|error| panic!("{name}: {error}"));
+        let next = module.definition(next).unwrap_or_else(|| panic!("{name} defines no {next}"));
         let mut actions = Vec::new();
         if !collect_disjuncts(&next.body, &mut actions) {
             panic!("Next of {name} is not a disjunction of named actions without parameters");
         }
-        let spec = Spec::load(&text, &Library).unwrap_or_else(|error| panic!("{name}: {error}"));
+        let spec = Spec::load(text, &Library).unwrap_or_else(|error| panic!("{name}: {error}"));
         Specification { name: name.to_string(), spec, actions }
     }
+}
+
+fn source(name: &str) -> String {
+    Library.source(name).unwrap_or_else(|| panic!("no family has a specification {name}"))
 }
 
 fn collect_disjuncts(expression: &Expr, actions: &mut Vec<String>) -> bool {

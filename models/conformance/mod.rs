@@ -60,6 +60,7 @@ mod manifest;
 mod report;
 #[cfg(test)]
 mod tests;
+mod trace;
 pub mod value;
 mod visited;
 
@@ -67,6 +68,7 @@ pub use follow::NotAStep;
 pub use manifest::{Manifest, Run};
 pub use report::{Refusal, Report};
 pub use synod::check::Walks;
+pub use trace::Trace;
 
 use stateright::Model;
 use std::collections::BTreeMap;

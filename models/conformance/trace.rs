@@ -1,0 +1,91 @@
+//! Checks a sequence of states against a specification, without a system.
+
+use super::judge::{Judge, Specification};
+use super::report::{Refusal, Report, changes, listed};
+use std::collections::BTreeMap;
+use std::time::Instant;
+use tla_eval::{State, Value};
+
+/// A behavior in the terms of a specification, such as the requests and indications of a record.
+pub struct Trace {
+    spec: &'static str,
+    actions: Option<&'static str>,
+    constants: BTreeMap<String, Value>,
+    first: State,
+    steps: Vec<(usize, String, State)>,
+}
+
+impl Trace {
+    /// Creates a trace of `SPEC.tla` that begins in this state.
+    pub fn new(spec: &'static str, first: State) -> Self {
+        Trace { spec, actions: None, constants: BTreeMap::new(), first, steps: Vec::new() }
+    }
+
+    /// Sets a constant.
+    pub fn constant(mut self, name: &str, value: Value) -> Self {
+        self.constants.insert(name.to_string(), value);
+        self
+    }
+
+    /// Checks steps against `Traced` instead of `Next`. The definitions extend the specification. They are for a `Next`
+    /// that searches all subsets for the arguments of an action, when these can be read from the next state.
+    pub fn traced_by(self, definitions: &'static str) -> Self {
+        Trace { actions: Some(definitions), ..self }
+    }
+
+    /// Adds a step to this state. If it is refused, the [`Refusal`] has this place and this description.
+    pub fn step(&mut self, place: usize, description: String, state: State) {
+        self.steps.push((place, description, state));
+    }
+
+    /// Checks the steps, up to the first that the specification does not allow.
+    ///
+    /// # Panics
+    ///
+    /// When the states do not have the variables of the specification, or it cannot be evaluated.
+    pub fn check(&self) -> Report {
+        let start = Instant::now();
+        let specification = match self.actions {
+            Some(definitions) => Specification::extended(self.spec, definitions, "Traced"),
+            None => Specification::read(self.spec),
+        };
+        let mut judge = Judge::new(&specification, self.constants.clone());
+        judge.in_haste();
+        let mut last = judge.keep(self.first.clone());
+        assert!(judge.allows_first(last), "Init of {} does not allow {:?}", self.spec, listed(&self.first));
+        let (mut transitions, mut unchanged, mut refusal) = (0, 0, None);
+        for (index, (place, description, state)) in self.steps.iter().enumerate() {
+            let next = judge.keep(state.clone());
+            transitions += 1;
+            unchanged += u64::from(next == last);
+            if next != last && !judge.allows(last, next) {
+                let run =
+                    self.steps[..=index].iter().zip(1..).map(|((_, step, _), number)| format!("{number}. {step}\n"));
+                refusal = Some(Refusal {
+                    kind: "event",
+                    place: *place,
+                    step: description.clone(),
+                    run: run.collect(),
+                    changes: changes(judge.state(last), judge.state(next)),
+                    closest: judge.why_not(last, next),
+                    seed: None,
+                });
+                break;
+            }
+            last = next;
+        }
+        Report {
+            spec: self.spec,
+            config: "a trace",
+            states: transitions + 1,
+            transitions,
+            unchanged,
+            mapped: judge.state_count(),
+            pairs: judge.step_count(),
+            actions: judge.taken(),
+            elapsed: start.elapsed(),
+            evaluating: judge.evaluating(),
+            refusal,
+        }
+    }
+}
