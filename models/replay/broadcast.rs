@@ -2,7 +2,7 @@
 //!
 //! The specs tell what a process broadcasts apart by the payloads: each is the number of its broadcast among those of the process.
 
-use crate::lossy::above_links;
+use crate::lossy::{above_links, is_own_initiative};
 use crate::retold::Ordinal;
 use crate::specification::follow;
 use crate::{Actor, Either, Held, Json, Judge, Unheld};
@@ -60,7 +60,10 @@ where
     M: Module<Request = Broadcast<Payload>, Wire = Frame<B::Wire>, Timer = L::Timer, Random = L::Random>,
     B: Broadcasting,
 {
-    let spec = move |run: &Merged<M>| hold(&above_links(run), actor, spec);
+    let spec = move |run: &Merged<M>| match run.steps.iter().any(is_own_initiative::<M>) {
+        true => Err(Unheld::unknown("the actor over the links has timers or random choices of its own")),
+        false => hold(&above_links(run), actor, spec),
+    };
     Actor::new(algorithm, make).with_any_durations().with_numbered_spec(numbered, number, spec)
 }
 

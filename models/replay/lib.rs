@@ -1,6 +1,14 @@
-//! Judges records of nodes: each by its actor, and all together by the TLA+ specification.
+//! Checks records of nodes: each against its actor, and all together against a TLA+ specification.
 //!
-//! [`judges`] is the table of the algorithms whose records can be judged. That is what `synod replay` reads.
+//! [`judges`] has an entry for every algorithm in [`synod_nodes::deployments`], and is what `synod replay` reads. A
+//! record is replayed with the actor of that table, with or without perfect links below it. Its requests and
+//! indications are then checked against the specification of the algorithm's [problem].
+//!
+//! The table fixes what a record does not contain: quorum systems, keys, the placement of shards, and state machines.
+//! Records of an actor with other settings differ from the replay; [`Actor`] checks those in a program of your own.
+//!
+//! For the following algorithms, messages are checked too, against the specification of the protocol. A record with
+//! something that this specification does not know is checked against that of the problem instead.
 //!
 //! | name | the actor that is run again | what its spec does not know |
 //! | --- | --- | --- |
@@ -20,12 +28,14 @@
 pub mod abd;
 mod actor;
 pub mod broadcast;
+mod deployed;
 mod either;
 mod json;
 mod judgement;
 mod lossy;
 pub mod paxos;
 pub mod perfect;
+pub mod problem;
 pub mod raft;
 mod retold;
 mod specification;
@@ -43,12 +53,13 @@ use synod::service::key_value::{keyspace_server, paxos_server, replica};
 
 /// Every algorithm whose records can be judged, in the order of the library's own table; then the services.
 pub fn judges() -> Vec<Box<dyn Judge>> {
-    let mut judges: Vec<Box<dyn Judge>> = vec![Box::new(perfect::judge())];
-    judges.extend(broadcast::judges());
-    judges.push(Box::new(paxos::judge()));
-    judges.push(Box::new(raft::judge()));
-    judges.push(Box::new(abd::judge()));
-    judges.push(Box::new(two_phase::judge()));
+    let mut protocols: Vec<Box<dyn Judge>> = vec![Box::new(perfect::judge())];
+    protocols.extend(broadcast::judges());
+    protocols.push(Box::new(paxos::judge()));
+    protocols.push(Box::new(raft::judge()));
+    protocols.push(Box::new(abd::judge()));
+    protocols.push(Box::new(two_phase::judge()));
+    let mut judges = deployed::judges(protocols);
     judges.push(Box::new(Actor::new("raft_key_value", keyspace_server).by_changes().with_newcomers()));
     judges.push(Box::new(Actor::new("paxos_key_value", paxos_server).by_changes()));
     judges.push(Box::new(Actor::new("key_value", |n| replica(Majority::new(n))).by_changes()));

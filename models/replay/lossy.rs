@@ -20,6 +20,17 @@ where
     without_timers(run, |envelope| deliver(ends.entry(envelope.to).or_insert_with(nothing), envelope))
 }
 
+/// Returns whether a step is a choice or a timeout of the actor over the links, which [`above_links`] would drop.
+pub fn is_own_initiative<L: Module>(step: &Action<L>) -> bool {
+    let Step::Act { local, .. } = step else { return false };
+    match &**local {
+        // The links are at the bottom of a stack of any depth, so only their timers are in no `Part::Layer`.
+        Local::Timeout(timer) => format!("{timer:?}").contains("Layer("),
+        Local::Random(..) => true,
+        Local::Request(_) | Local::Recover => false,
+    }
+}
+
 /// What a process's links know at first.
 fn nothing<M>() -> State<M> {
     State { incarnation: 0, outgoing: BTreeMap::new(), incoming: BTreeMap::new() }

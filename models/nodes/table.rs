@@ -1,0 +1,256 @@
+//! The table of deployments.
+
+use crate::application::{Counting, Head, Ledger};
+use crate::deployment::{AsWhole, ByChanges, Probe};
+use crate::problem::{Cells, Consistency, Crdt, Machine, Order, Problem, Reach, SERVER};
+use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
+use stateright::actor::Id;
+use std::time::Duration;
+use synod::broadcast::{
+    agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, gossip::Gossip, logged::Logged,
+    rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
+};
+use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
+use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
+use synod::consensus::{
+    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::Impatient, multi_paxos::MultiPaxos,
+    paxos::Paxos,
+};
+use synod::crdt::{
+    Replica, last_writer::LastWriter, merged::Merged, multi_value::MultiValue, text::Text, transformation::Transformed,
+};
+use synod::detector::{eventually_perfect::EventuallyPerfect, ping::Ping};
+use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
+use synod::event::{Data, processes};
+use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages};
+use synod::link::{
+    call::Calls, handshake::Handshake, hmac::SharedKeys, once::Once, perfect::PerfectLinks, plain::PlainLinks,
+    sealed::Sealed, stubborn::StubbornLinks,
+};
+use synod::mutex::{
+    central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue, ricart_agrawala::RicartAgrawala,
+    token::Token,
+};
+use synod::quorum::Majority;
+use synod::register::abd::{Abd, Stubborn};
+use synod::register::{
+    announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
+    many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
+};
+use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup, view::View};
+use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
+use synod::signature::Ed25519;
+use synod::snapshot::chandy_lamport::ChandyLamport;
+use synod::stack::{Both, Many, Stack, linked};
+use synod::transaction::locking::{Locking, Sharded};
+use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
+
+/// The bound on delays that synchronous algorithms are given, and the unit of the other timeouts in the table.
+pub const DELAY: Duration = Duration::from_millis(100);
+
+/// Crash-stop on fair-loss links: a minority may stop.
+const STOPS: Faults =
+    Faults { loss: Tolerance::Live, stops: Tolerance::Live, stopped: 2, restarts: false, synchronous: false };
+/// The same, where one process that stops may block the others.
+const BLOCKS: Faults = Faults { stops: Tolerance::Safe, stopped: 1, ..STOPS };
+/// Crash-recovery on fair-loss links.
+const RECOVERS: Faults = Faults { restarts: true, ..STOPS };
+/// Crash-recovery, where a process that stays down may block the others.
+const WAITS: Faults = Faults { restarts: true, ..BLOCKS };
+/// Crash-stop with a bound on delays, which a lost message would exceed.
+const TIMED: Faults = Faults { loss: Tolerance::None, synchronous: true, ..STOPS };
+
+type P = Payload;
+
+macro_rules! table {
+    (|$n:ident, $id:ident| $($algorithm:ident: $problem:expr, $links:ident, $faults:expr => $actor:expr;)*) => {
+        vec![$({
+            #[allow(unused_variables)]
+            let probe = Probe::of(&|$n: usize, $id: usize| $actor);
+            #[allow(unused_variables, clippy::needless_borrow)]
+            Deployment {
+                algorithm: stringify!($algorithm),
+                problem: $problem,
+                links: Links::$links,
+                faults: $faults,
+                source: stringify!($actor),
+                actor: |$n, $id| Erased::new($actor),
+                types: (&probe).types(),
+            }
+        }),*]
+    };
+}
+
+/// Returns a deployment of every algorithm but `oracle`, which exists only in models. Some have several.
+pub fn deployments() -> Vec<Deployment> {
+    use Cells::{Keyed, OneWriter, Scanned};
+    use Consistency::{Atomic, Regular, Safe};
+    use Problem::{Commit, Detector, Election, Generals, Memory, Mutex, StateMachine, Transaction};
+    let link = |once, order| Problem::Link { once, order };
+    let broadcast = |order, reach| Problem::Broadcast { order, reach, logged: false };
+    let consensus = Problem::Consensus { binary: false, retried: false };
+    let atomic = Memory(Cells::ManyWriters, Atomic);
+    table! { |n, id|
+        plain: link(true, Order::None), Transport, Faults { loss: Tolerance::Safe, ..RECOVERS } =>
+            PlainLinks::<P>::new();
+        stubborn: link(false, Order::None), Transport, RECOVERS => StubbornLinks::<P>::new();
+        once: link(true, Order::None), Transport, STOPS => Stack::new(Once::<P>::new(), StubbornLinks::new());
+        perfect: link(true, Order::None), Transport, RECOVERS => PerfectLinks::<P>::new();
+        ordered: link(true, Order::Fifo), Transport, RECOVERS => PerfectLinks::<P>::new().in_order();
+        call: StateMachine(Machine::Calls), Transport, RECOVERS => Calls::exactly_once(Head::default(), Head::apply);
+        handshake: Problem::Handshake, Transport, RECOVERS => Handshake::new();
+        sealed: link(true, Order::None), Transport, RECOVERS =>
+            Stack::new(Sealed::<P, _>::new(SharedKeys::deal(&[0; 32], Id::from(id), n)), PerfectLinks::new());
+
+        best_effort: broadcast(Order::None, Reach::Validity), Perfect, RECOVERS => BestEffort::<P>::new(n);
+        eager: broadcast(Order::None, Reach::Agreement), Perfect, STOPS => Eager::<P>::new(n);
+        gossip: broadcast(Order::None, Reach::Probable), Perfect, STOPS => Gossip::<P>::new(n, 2);
+        uniform: broadcast(Order::None, Reach::Uniform), Perfect, STOPS => Uniform::<P>::new(Majority::new(n));
+        fifo: broadcast(Order::Fifo, Reach::Agreement), Perfect, STOPS => Stack::new(Fifo::<P>::new(), Eager::new(n));
+        causal: broadcast(Order::Causal, Reach::Agreement), Transport, STOPS =>
+            Stack::new(Causal::<P>::new(), linked(Eager::new(n), PerfectLinks::new()));
+        sequencer: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS => Sequencer::<P>::new(n);
+        stamped: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS => Stamped::<P>::new(n);
+        agreed: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Agreed::<P>::new(n);
+        rounds: broadcast(Order::Total, Reach::Uniform), Perfect, STOPS =>
+            Stack::new(Rounds::<P>::new(n), Both::new(Eager::new(n), Many::new(impatient_paxos(n)).forgetting()));
+        logged: Problem::Broadcast { order: Order::Causal, reach: Reach::Agreement, logged: true }, Transport,
+            RECOVERS => Logged::<P>::new(n);
+
+        arbiter: consensus, Perfect, STOPS => Arbiter::<P>::new(n);
+        first_delivered: consensus, Ordered, STOPS => Stack::new(FirstDelivered::<P>::new(), Sequencer::new(n));
+        paxos: Problem::Consensus { binary: false, retried: true }, Transport, RECOVERS =>
+            Paxos::<P, _>::new(Majority::new(n));
+        multi_paxos: StateMachine(Machine::Log), Transport, RECOVERS =>
+            MultiPaxos::new(Majority::new(n), Ledger::default());
+        multi_paxos: StateMachine(Machine::Log), Transport, RECOVERS =>
+            MultiPaxos::new(Majority::new(n), Ledger::default())
+                .snapshots(Compaction { after: 32, keep: 4, ahead: 0 });
+        raft: StateMachine(Machine::Log), Transport, RECOVERS => Raft::new(voters(n), Ledger::default());
+        raft: StateMachine(Machine::Log), Transport, RECOVERS =>
+            Raft::new(voters(n), Ledger::default()).snapshots(32, 4).check_quorum();
+        ben_or: Problem::Consensus { binary: true, retried: false }, Perfect, STOPS => BenOr::new(n);
+
+        oral_messages: Generals, Transport, Faults { stopped: 1, ..TIMED } =>
+            OralMessages::<P>::new(n, 1, 3 * DELAY).expect("there are more than three generals");
+        signed_messages: Generals, Transport, TIMED => SignedMessages::<P, _>::new(n, 2, 3 * DELAY, keys(n, id));
+
+        abd: atomic, Transport, RECOVERS => Stubborn::new(Abd::<P, _>::many_writers(Majority::new(n)));
+        announcing: atomic, Perfect, RECOVERS => Announcing::<P, _>::many_writers(Majority::new(n));
+        many_readers: Memory(OneWriter, Atomic), Perfect, STOPS =>
+            Stack::new(ManyReaders::<P>::new(n, Id::from(SERVER)), cells(n));
+        many_writers: atomic, Perfect, STOPS => Stack::new(ManyWriters::<P>::new(n), cells(n));
+        read_one: Memory(OneWriter, Regular), Perfect, TIMED =>
+            Stack::new(ReadOne::<P>::new(n, Id::from(SERVER)), Both::new(Ping::new(n, DELAY), PlainLinks::new()));
+        invalidation: atomic, Ordered, BLOCKS => Invalidation::<P>::new(Id::from(SERVER));
+        locked: atomic, Perfect, BLOCKS => Locked::<P, _>::new(Majority::new(n));
+        signed: Memory(OneWriter, Regular), Perfect, Faults { stopped: 1, ..RECOVERS } =>
+            Signed::<P, _>::new(n, 1, Id::from(SERVER), keys(n, id)).expect("there are more than three replicas");
+        masking: Memory(OneWriter, Safe), Perfect, Faults { stopped: 1, ..RECOVERS } =>
+            Masking::<P>::new(n, 1, Id::from(SERVER)).expect("there are more than four replicas");
+
+        single_copy: atomic, Perfect, STOPS => single_copy::Register::<P>::register(Id::from(SERVER));
+        atomic_snapshot: Memory(Scanned, Atomic), Perfect, STOPS => Stack::new(AtomicSnapshot::<P>::new(n), cells(n));
+        ownership: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
+
+        two_phase: Commit, Transport, WAITS => two_phase();
+        three_phase: Commit, Perfect, TIMED =>
+            Stack::new(ThreePhase, Both::new(Ping::new(n, DELAY), PlainLinks::new()));
+        first_vote: Commit, Ordered, STOPS =>
+            Stack::new(FirstVote, Both::new(eventually_perfect(n), Sequencer::new(n)));
+        paxos_commit: Commit, Transport, RECOVERS => Stack::new(
+            PaxosCommit::new(n, 5 * DELAY..10 * DELAY),
+            Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
+        );
+
+        locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
+            Sharded::<P, P, _>::new(by_number(n), Locking::InOrder),
+            Both::new(PerfectLinks::new(), two_phase()),
+        );
+        optimistic: Transaction { clocked: false }, Transport, WAITS => Stack::new(
+            Sharded::<P, P, _>::new(by_number(n), Optimistic::new()),
+            Both::new(PerfectLinks::new(), two_phase()),
+        );
+        commit_wait: Transaction { clocked: true }, Perfect, BLOCKS =>
+            CommitWait::<P, P>::new(by_number(n), Duration::from_secs(60));
+
+        ping: Detector { perfect: true }, Transport, TIMED => Ping::new(n, DELAY);
+        eventually_perfect: Detector { perfect: false }, Perfect, RECOVERS => eventually_perfect(n);
+
+        monarch: Election { orderly: true }, Transport, TIMED => Stack::new(Monarch::new(n), Ping::new(n, DELAY));
+        monarch: Election { orderly: false }, Perfect, STOPS => Stack::new(Monarch::new(n), eventually_perfect(n));
+        ring: Election { orderly: true }, Perfect, TIMED =>
+            Stack::new(Ring::new(n), Both::new(Ping::new(n, DELAY), PlainLinks::new()));
+        bully: Election { orderly: true }, Transport, TIMED => Bully::new(n, 2 * DELAY);
+
+        central: Mutex, Perfect, BLOCKS => Central::new();
+        token: Mutex, Perfect, BLOCKS => Token::new(n);
+        ricart_agrawala: Mutex, Perfect, BLOCKS => RicartAgrawala::new(n);
+        lamport: Mutex, Ordered, BLOCKS => Lamport::new(n);
+        queue: Mutex, Ordered, BLOCKS => Stack::new(Queue, Sequencer::new(n));
+        evicting_queue: Mutex, Ordered, TIMED =>
+            Stack::new(EvictingQueue, Both::new(Ping::new(n, DELAY), Sequencer::new(n)));
+
+        active: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS =>
+            Stack::new(Active::new(Head::default(), apply_and_echo), Sequencer::new(n));
+        active: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS =>
+            Stack::new(Active::new(Head::default(), apply_and_echo), Agreed::new(n));
+        primary_backup: StateMachine(Machine::Views), Transport, RECOVERS => Stack::new(
+            PrimaryBackup::new(n, View::new(0, 0..n), Ledger::default()).expect("the view has all processes"),
+            PerfectLinks::new().in_order(),
+        );
+        chain: StateMachine(Machine::Views), Transport, RECOVERS => Stack::new(
+            Chain::new(n, View::new(0, 0..n), Ledger::default()).expect("the view has all processes"),
+            PerfectLinks::new().in_order(),
+        );
+
+        last_writer: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+            Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
+        multi_value: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
+            Stack::new(Replica::on_log(MultiValue::<P, P>::default()), Logged::new(n));
+        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+            Merged::new(n, LastWriter::<P, P>::default(), DELAY);
+        text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
+            Stack::new(Replica::on_log(Text::default()), Logged::new(n));
+        transformation: Problem::Crdt(Crdt::Transformed), Ordered, STOPS =>
+            Stack::new(Replica::on_broadcast(Transformed::new(Id::from(id), n, "")), Sequencer::new(n));
+
+        chandy_lamport: Problem::Snapshot, Transport, Faults { stops: Tolerance::None, stopped: 0, ..STOPS } =>
+            Stack::new(ChandyLamport::new(n, Counting(n)), PerfectLinks::new().in_order());
+    }
+}
+
+fn impatient_paxos<V: Data>(n: usize) -> Stack<Impatient<V>, Paxos<V, Majority>> {
+    Stack::new(Impatient::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
+}
+
+fn voters(n: usize) -> Configuration {
+    Configuration::new(processes(n).collect()).expect("there is a process, and not too many")
+}
+
+fn cells<K, V>(n: usize) -> Many<K, Abd<V, Majority>> {
+    Many::new(Abd::many_writers(Majority::new(n)))
+}
+
+fn two_phase() -> TwoPhase {
+    TwoPhase::new(5 * DELAY, DELAY)
+}
+
+fn eventually_perfect(n: usize) -> EventuallyPerfect {
+    EventuallyPerfect::new(n, DELAY, 600 * DELAY)
+}
+
+fn by_number(n: usize) -> Placement<Payload> {
+    Placement::new(n, move |key: &Payload| Id::from(key.number() as usize % n))
+}
+
+fn apply_and_echo(head: &mut Head, command: &Payload) -> Payload {
+    head.apply(command);
+    command.clone()
+}
+
+/// Returns keys that are no secret.
+fn keys(n: usize, id: usize) -> Ed25519 {
+    let secret = |id: usize| [id as u8; 32];
+    Ed25519::new("synod-nodes", &secret(id), (0..n).map(|id| Ed25519::public_key(&secret(id))).collect::<Vec<_>>())
+}

@@ -1,0 +1,201 @@
+//! Registers and shared memory.
+
+use super::{Checks, Workload, value};
+use crate::clients::Clients;
+use crate::cluster::NODES;
+use std::collections::{BTreeMap, HashMap, HashSet};
+use synod::consistency::recorded::{self, Judgement, Outcome, Recorder};
+use synod::consistency::{self, Call, Judge, Linearizable, Object, Operation, Regular, Safe, linearizable};
+use synod::register;
+use synod::runtime::replay::Observed::{Indication, Request, Stop};
+use synod::stack::Keyed;
+use synod_nodes::problem::{Cells, Consistency, SERVER};
+use synod_nodes::{Payload, value};
+use synod_replay::problem::Entry;
+use synod_replay::problem::memory::{self, Access, Answer};
+
+pub struct Accesses {
+    pub cells: Cells,
+    pub consistency: Consistency,
+}
+
+impl Workload for Accesses {
+    fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
+        if clients.open_at(node).is_some() {
+            return false;
+        }
+        let number = clients.begin(node, [node]);
+        let writes = if self.cells == Cells::OneWriter { node == SERVER } else { clients.random.below(2) == 0 };
+        let request = match writes {
+            true => register::Request::Write { number, value: clients.payload(number) },
+            false => register::Request::Read { number },
+        };
+        if self.cells == Cells::Keyed {
+            let key = value(clients.random.below(2) as u64);
+            clients.request(node, Keyed { key, what: request });
+        } else {
+            clients.request(node, request);
+        }
+        true
+    }
+
+    fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
+        match memory::answer(self.cells, NODES, indication) {
+            Answer(number, Some(_)) => clients.reach(number, node),
+            Answer(number, None) => clients.refuse(number),
+        }
+    }
+
+    fn check(&self, history: &[Entry]) -> Result<(), String> {
+        check(self.consistency, &memory::history(self.cells, NODES, history))
+    }
+}
+
+/// The sequential specification of an object with cells, which hold the numbers of payloads.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Memory(Vec<Option<u64>>);
+
+impl Object for Memory {
+    type Operation = Option<(usize, u64)>;
+    type Answer = Vec<Option<u64>>;
+
+    fn apply(&mut self, write: &Self::Operation) -> Self::Answer {
+        let Some((cell, value)) = write else { return self.0.clone() };
+        self.0[*cell] = Some(*value);
+        Vec::new()
+    }
+
+    fn changes_nothing(write: &Self::Operation) -> bool {
+        write.is_none()
+    }
+}
+
+fn check(consistency: Consistency, history: &[Entry<Access, Answer>]) -> Result<(), String> {
+    let operation = |write: Option<(usize, u64)>| write.map_or(Operation::Read, |(_, value)| Operation::Write(value));
+    let answer = |found: Vec<Option<u64>>| {
+        found.first().map_or(consistency::Answer::Written, |value| consistency::Answer::Value(*value))
+    };
+    match consistency {
+        Consistency::Safe => judged("safety", |_| Safe::default(), operation, answer, history),
+        Consistency::Regular => judged("regularity", |_| Regular::default(), operation, answer, history),
+        Consistency::Atomic if !history.iter().any(is_scanned) => check_registers(history),
+        Consistency::Atomic => {
+            let judge = |cells| Linearizable::new(Memory(vec![None; cells]));
+            judged("atomicity", judge, |write| write, |found| found, history)
+        }
+    }
+}
+
+fn is_scanned(entry: &Entry<Access, Answer>) -> bool {
+    matches!(entry.event, Request(Access { cells: 2.., .. }))
+}
+
+/// Unlike a [`Judge`], the checker of recorded histories stays fast when crashes have left many writes open.
+fn check_registers(history: &[Entry<Access, Answer>]) -> Result<(), String> {
+    let (mut recorder, mut tickets) = (Recorder::<_, _>::default(), HashMap::new());
+    for entry in history {
+        match &entry.event {
+            Request(Access { number, key, write, .. }) => {
+                let access = write.as_ref().map_or(recorded::Access::Read, |(_, value)| recorded::Access::Write(value));
+                tickets.insert(*number, recorder.call(*number, key, access));
+            }
+            Indication(Answer(number, outcome)) => {
+                let Some(ticket) = tickets.remove(number) else {
+                    return Err(super::violated("no answer without a request", entry));
+                };
+                match outcome.as_ref().map(|found| found.first()) {
+                    None => recorder.refuse(ticket),
+                    Some(None) => recorder.answer(ticket, Outcome::Done { version: None }),
+                    Some(Some(None)) => recorder.answer(ticket, Outcome::Nothing),
+                    Some(Some(Some(value))) => recorder.answer(ticket, Outcome::Found { value, version: None }),
+                }
+            }
+            _ => {}
+        }
+    }
+    match linearizable(&recorder.records()) {
+        Ok(Judgement::Linearizable) => Ok(()),
+        other => Err(format!("atomicity is violated, or undecided: {other:?}")),
+    }
+}
+
+fn judged<J: Judge>(
+    property: &str,
+    judge: impl Fn(usize) -> J,
+    operation: impl Fn(Option<(usize, u64)>) -> J::Operation,
+    answer: impl Fn(Vec<Option<u64>>) -> J::Answer,
+    history: &[Entry<Access, Answer>],
+) -> Result<(), String> {
+    let (mut judges, mut keys, mut written) = (BTreeMap::new(), HashMap::new(), HashSet::new());
+    for entry @ Entry { node, event, .. } in history {
+        let process = (*node).into();
+        match event {
+            Request(Access { number, key, cells, write }) => {
+                keys.insert(*number, key);
+                written.extend(write.iter().map(|(_, value)| value));
+                let write = write.as_ref().map(|(cell, value)| (*cell, value.number()));
+                let judge = judges.entry(key).or_insert_with(|| judge(*cells));
+                judge.call(Call { process, number: *number }, operation(write));
+            }
+            Indication(Answer(number, outcome)) => {
+                require!(outcome.iter().flatten().flatten().all(|value| written.contains(value)), entry, "no creation");
+                let Some(judge) = keys.remove(number).and_then(|key| judges.get_mut(key)) else {
+                    return Err(super::violated("no answer without a request", entry));
+                };
+                let call = Call { process, number: *number };
+                match outcome {
+                    Some(found) => judge.answer(call, answer(found.iter().map(number_of).collect())),
+                    None => judge.refuse(call),
+                }
+                if !judge.is_satisfied() {
+                    return Err(super::violated(property, entry));
+                }
+            }
+            Stop => judges.values_mut().for_each(|judge| judge.crash(process)),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn number_of(value: &Option<Payload>) -> Option<u64> {
+    value.as_ref().map(Payload::number)
+}
+
+type Event = (usize, synod::runtime::replay::Observed<Access, Answer>);
+
+fn reject(consistency: Consistency, property: &str, events: &[Event]) {
+    let checks = Checks {
+        oracle: &|history| check(consistency, history),
+        spec: Some(&|history| Ok(memory::map(consistency, history))),
+    };
+    checks.reject(property, events);
+}
+
+fn access(node: usize, number: u64, cells: usize, cell: Option<usize>) -> Event {
+    (node, Request(Access { number, key: Payload::default(), cells, write: cell.map(|cell| (cell, value(number))) }))
+}
+
+fn find(node: usize, number: u64, found: &[Option<u64>]) -> Event {
+    (node, Indication(Answer(number, Some(found.iter().map(|number| number.map(value)).collect()))))
+}
+
+pub fn rejects_registers() {
+    let (write, read) = (|number| access(0, number, 1, Some(0)), |number| access(1, number, 1, None));
+    let written = |number| find(0, number, &[]);
+    reject(Consistency::Safe, "safety", &[write(1), written(1), read(2), find(1, 2, &[None])]);
+    reject(Consistency::Regular, "regularity", &[write(1), written(1), write(2), read(3), find(1, 3, &[None])]);
+    reject(
+        Consistency::Atomic,
+        "atomicity",
+        &[write(1), read(2), find(1, 2, &[Some(1)]), read(3), find(1, 3, &[None])],
+    );
+    reject(Consistency::Regular, "no creation", &[read(1), find(1, 1, &[Some(7)])]);
+}
+
+pub fn rejects_scans() {
+    // Two scans that see concurrent writes in different orders.
+    let calls = [access(0, 1, 2, Some(0)), access(1, 2, 2, Some(1)), access(2, 3, 2, None), access(3, 4, 2, None)];
+    let answers = [find(2, 3, &[Some(1), None]), find(3, 4, &[None, Some(2)])];
+    reject(Consistency::Atomic, "atomicity", &[&calls[..], &answers].concat());
+}

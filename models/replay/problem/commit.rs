@@ -1,0 +1,50 @@
+//! Atomic commitment, checked against `tla/commit/Commit.tla` for each transaction.
+
+use super::{Entry, Mapped, step};
+use std::collections::{BTreeMap, BTreeSet};
+use synod::commit::{Decision, Indication, Request, Transaction, Vote};
+use synod::quorum::ProcessSet;
+use synod::runtime::replay::Observed;
+use synod_models::conformance::Trace;
+use synod_models::conformance::value::{by_process, number, process, set, string, variables};
+use tla_eval::Value;
+
+/// Maps a history.
+pub fn map(n: usize, history: &[Entry<Request, Indication>]) -> Mapped {
+    let mut begun = BTreeMap::new();
+    for Entry { node, event, .. } in history {
+        if let Observed::Request(Request::Commit { number, participants }) = event {
+            begun.entry(Transaction { coordinator: (*node).into(), number: *number }).or_insert(*participants);
+        }
+    }
+    let traces = begun.into_iter().map(|(transaction, participants)| trace(n, transaction, participants, history));
+    Mapped { traces: traces.collect(), end: None }
+}
+
+fn trace(n: usize, this: Transaction, participants: ProcessSet, history: &[Entry<Request, Indication>]) -> Trace {
+    let words = |all: &[BTreeSet<&str>]| by_process(all.iter().map(|own| set(own.iter().copied().map(string))));
+    let state = |asked, votes: &[BTreeSet<&str>], decided: &[BTreeSet<&str>]| {
+        variables([("asked", Value::Bool(asked)), ("votes", words(votes)), ("decided", words(decided))])
+    };
+    let (mut asked, mut votes, mut decided) = (false, vec![BTreeSet::new(); n], vec![BTreeSet::new(); n]);
+    let mut trace = Trace::new("Commit", state(asked, &votes, &decided));
+    for entry in history {
+        let (node, id) = (entry.node, entry.node.into());
+        match entry.event {
+            Observed::Request(Request::Commit { number, .. }) if (id, number) == (this.coordinator, this.number) => {
+                asked = true;
+            }
+            Observed::Request(Request::Vote { transaction, vote })
+                if transaction == this && participants.contains(id) && votes[node].is_empty() =>
+            {
+                votes[node].insert(if vote == Vote::Yes { "yes" } else { "no" });
+            }
+            Observed::Indication(Indication::Decided { transaction, decision }) if transaction == this => {
+                decided[node].insert(if decision == Decision::Commit { "commit" } else { "abort" });
+            }
+            _ => continue,
+        }
+        step(&mut trace, entry, state(asked, &votes, &decided));
+    }
+    trace.constant("N", number(n)).constant("Participants", set(participants.iter().map(process)))
+}

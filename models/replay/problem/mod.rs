@@ -1,0 +1,222 @@
+//! Requests and indications, checked against the specification of their problem.
+//!
+//! Each module puts the interfaces of its algorithms into one form, and maps a history in that form to states of the
+//! specification.
+//!
+//! | problem | specification | the check ends |
+//! | --- | --- | --- |
+//! | links, broadcast, active replication | `Delivery.tla` | at a restart, or a snapshot of `logged` |
+//! | handshake | `Handshake.tla` | at a restart |
+//! | consensus | `Consensus.tla` | at a restart |
+//! | generals | `Generals.tla` | at a restart |
+//! | registers, shared memory, state machines | `Histories.tla` | after 14 operations, or 6 concurrent ones |
+//! | commit | `Commit.tla`, for each transaction | |
+//! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
+//! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
+//! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
+//!
+//! The specifications with a limit search all orders or all subsets. Records of `commit_wait` and `chandy_lamport` are
+//! not checked; the verdict gives the reason.
+
+pub mod commit;
+pub mod consensus;
+pub mod crdt;
+pub mod delivery;
+pub mod detector;
+pub mod election;
+pub mod generals;
+pub mod handshake;
+pub mod machine;
+pub mod memory;
+pub mod mutex;
+pub mod transaction;
+
+use std::any::Any;
+use std::collections::BTreeSet;
+use std::fmt::Debug;
+use synod::runtime::replay::Observed;
+use synod_models::conformance::value::{by_process, number, set};
+use synod_models::conformance::{Report, Trace};
+use synod_nodes::problem::Problem;
+use synod_nodes::value::{Indication, Request};
+use tla_eval::{State, Value};
+
+/// An event of a history.
+#[derive(Clone, Debug)]
+pub struct Entry<R = Request, I = Indication> {
+    /// The event's index in the original history.
+    pub at: usize,
+    /// The node's id.
+    pub node: usize,
+    /// The event.
+    pub event: Observed<R, I>,
+}
+
+/// The reason why a history is not mapped to a specification.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Unmapped {
+    /// The specification cannot be evaluated for it.
+    Unknown(&'static str),
+    /// The event with this index has no counterpart in the specification.
+    Impossible(usize, &'static str),
+}
+
+/// The result of checking a history.
+#[derive(Debug)]
+pub struct Checked {
+    /// The report of the specification.
+    pub report: Report,
+    /// The number of events that were checked.
+    pub events: usize,
+}
+
+/// A history as behaviors of a specification.
+pub struct Mapped {
+    traces: Vec<Trace>,
+    /// The index of the first event that is left out.
+    end: Option<usize>,
+}
+
+impl Mapped {
+    fn whole(trace: Trace) -> Self {
+        Mapped { traces: vec![trace], end: None }
+    }
+
+    /// Checks all behaviors, up to the first that is refused. Returns `None` if there is none.
+    pub fn check(&self) -> Option<Report> {
+        let mut reports = self.traces.iter().map(Trace::check);
+        let mut all = reports.next()?;
+        while all.refusal.is_none()
+            && let Some(report) = reports.next()
+        {
+            all.transitions += report.transitions;
+            all.pairs += report.pairs;
+            all.actions.iter_mut().zip(report.actions).for_each(|((_, sum), (_, steps))| *sum += steps);
+            all.refusal = report.refusal;
+        }
+        Some(all)
+    }
+}
+
+/// Specifications enumerate sets of processes.
+const PROCESSES_MAX: usize = 9;
+/// The number of operations, and of concurrent ones, whose orders a specification may have to search.
+const OPERATIONS_MAX: usize = 14;
+const CONCURRENT_MAX: usize = 6;
+
+/// Checks at most `events` events of a history of `n` nodes.
+///
+/// # Errors
+///
+/// When the history is not mapped to the specification.
+pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Result<Checked, Unmapped> {
+    if n > PROCESSES_MAX {
+        return Err(Unmapped::Unknown("the spec is evaluated for 9 processes at most"));
+    }
+    let knows_restarts = matches!(
+        problem,
+        Problem::StateMachine(_) | Problem::Memory(..) | Problem::Commit | Problem::Transaction { .. }
+    );
+    let restart = (0..history.len()).find(|at| !knows_restarts && is_crash(history, *at, true));
+    let history = &history[..restart.unwrap_or(history.len()).min(events)];
+    let mapped = match problem {
+        Problem::Link { once, order } => delivery::map(n, once, order, &delivery::of_links(history))?,
+        Problem::Broadcast { order, logged, .. } => {
+            let merge = history.iter().position(|entry| logged && delivery::is_merge(entry));
+            let before = delivery::of_broadcast(logged, &history[..merge.unwrap_or(history.len())]);
+            Mapped { end: merge, ..delivery::map(n, true, order, &before)? }
+        }
+        Problem::Handshake => handshake::map(&typed(history))?,
+        Problem::Consensus { binary, .. } => consensus::map(n, &consensus::history(binary, history))?,
+        Problem::StateMachine(machine) => machine::map(&machine::history(machine, history)),
+        Problem::Generals => generals::map(n, &typed(history))?,
+        Problem::Memory(cells, consistency) => memory::map(consistency, &memory::history(cells, n, history)),
+        Problem::Commit => commit::map(n, &typed(history)),
+        Problem::Transaction { clocked: false } => transaction::map(&transaction::history(false, history)),
+        Problem::Transaction { clocked: true } => {
+            return Err(Unmapped::Unknown(
+                "a transaction begins when its application reads the clock, and a record has no event for that",
+            ));
+        }
+        Problem::Detector { perfect } => detector::map(n, perfect, &typed(history)),
+        Problem::Election { orderly } => election::map(n, orderly, &typed(history)),
+        Problem::Mutex => mutex::map(n, &typed(history)),
+        Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
+        Problem::Snapshot => {
+            return Err(Unmapped::Unknown("Snapshot.tla is about one application, which passes coins around a ring"));
+        }
+    };
+    let report = mapped.check().ok_or(Unmapped::Unknown("there is no request that the spec knows"))?;
+    Ok(Checked { report, events: mapped.end.unwrap_or(history.len()) })
+}
+
+/// Returns whether an event stops a node; if `restarted`, one that starts again.
+fn is_crash(history: &[Entry], at: usize, restarted: bool) -> bool {
+    let Entry { node, event, .. } = &history[at];
+    matches!(event, Observed::Stop) && (!restarted || history[at + 1..].iter().any(|later| later.node == *node))
+}
+
+/// Returns the number of crashes among the first events. As for protocols, these are the stops before a restart.
+pub(crate) fn crashes(history: &[Entry], events: usize) -> usize {
+    (0..events).filter(|at| is_crash(history, *at, true)).count()
+}
+
+/// Returns a history with the types of its actor.
+pub fn typed<R: Any + Clone, I: Any + Clone>(history: &[Entry]) -> Vec<Entry<R, I>> {
+    translated(history, |_, request| Some(request.get::<R>().clone()), |indication| Some(indication.get::<I>().clone()))
+}
+
+/// Translates the requests and indications of a history. `request` is also given the node.
+fn translated<R, I, S, J, Js: IntoIterator<Item = J>>(
+    history: &[Entry<R, I>],
+    request: impl Fn(usize, &R) -> Option<S>,
+    indication: impl Fn(&I) -> Js,
+) -> Vec<Entry<S, J>> {
+    let mut entries = Vec::new();
+    for Entry { at, node, event } in history {
+        let mut push = |event| entries.push(Entry { at: *at, node: *node, event });
+        match event {
+            Observed::Request(asked) => request(*node, asked).map(Observed::Request).into_iter().for_each(push),
+            Observed::Indication(told) => indication(told).into_iter().map(Observed::Indication).for_each(push),
+            Observed::Restart => push(Observed::Restart),
+            _ => push(Observed::Stop),
+        }
+    }
+    entries
+}
+
+/// Adds the state after an event to a trace.
+fn step<R: Debug, I: Debug>(trace: &mut Trace, entry: &Entry<R, I>, state: State) {
+    trace.step(entry.at, format!("node {}: {:?}", entry.node, entry.event), state);
+}
+
+/// Numbers values from 1 on, in the order in which they first occur.
+struct Numbering<T>(Vec<T>);
+
+impl<T> Default for Numbering<T> {
+    fn default() -> Self {
+        Numbering(Vec::new())
+    }
+}
+
+impl<T: PartialEq + Clone> Numbering<T> {
+    fn of(&mut self, value: &T) -> usize {
+        let known = self.0.iter().position(|known| known == value);
+        1 + known.unwrap_or_else(|| {
+            self.0.push(value.clone());
+            self.0.len() - 1
+        })
+    }
+
+    fn len(&self) -> usize {
+        self.0.len()
+    }
+}
+
+fn numbers(members: impl IntoIterator<Item = usize>) -> Value {
+    set(members.into_iter().map(number))
+}
+
+fn numbers_by_process(sets: &[BTreeSet<usize>]) -> Value {
+    by_process(sets.iter().map(|members| numbers(members.iter().copied())))
+}
