@@ -62,8 +62,11 @@ async fn main() -> Fallible<()> {
             Owner { cluster: "bank".into(), node: id.into(), algorithm: "accounts".into() },
         );
         let store = if is_new { Disk::<_, Changes>::create(folder, &owner) } else { Disk::open(folder, &owner) };
-        let below = Both::new(PerfectLinks::new(), TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)));
-        let node = Node::builder(Stack::new(Sharded::new(placement.clone(), Locking::InOrder), below));
+        let below = Both::new(
+            PerfectLinks::new(),
+            TwoPhase::new(Duration::from_secs(5), Duration::from_millis(100)).scalable(),
+        );
+        let node = Node::builder(Stack::new(Sharded::new(placement.clone(), Locking::InOrder).scalable(), below));
         Ok(Teller {
             node: node.id(id).processes(3).transport(hub.transport()).store(store?).start().await?,
             requests: 0,

@@ -134,7 +134,7 @@ The configuration, of which each node has its own with another id:
   parts = 16                        # files that are kept
 
   [transport]                       # the same on all nodes; in bytes and milliseconds
-  frame_limit = 4194304             # of one message
+  frame_limit = 4194304             # of one frame; larger messages are fragmented
   queue_messages = 16384            # that wait for a peer
   queue_bytes = 16777216
   handshake = 5000
