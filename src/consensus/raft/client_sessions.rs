@@ -98,7 +98,7 @@ impl<O: fmt::Debug> fmt::Debug for Clients<O> {
 }
 
 impl<O> Clients<O> {
-    /// Opens a session by the entry at `index`, and closes the least recently used ones until there are at most `limit`.
+    /// Opens a session by the entry at `index`, and closes the least recently used until there are at most `limit`.
     pub fn open(&mut self, index: u64, limit: u64) {
         while self.open.len() as u64 >= limit
             && let Some((_, unused)) = self.by_use.pop_first()
