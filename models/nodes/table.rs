@@ -154,6 +154,7 @@ pub fn deployments() -> Vec<Deployment> {
         ownership: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
 
         two_phase: Commit, Transport, WAITS => two_phase();
+        two_phase: Commit, Transport, WAITS => two_phase().scalable();
         three_phase: Commit, Perfect, TIMED =>
             Stack::new(ThreePhase, Both::new(Ping::new(n, DELAY), PlainLinks::new()));
         first_vote: Commit, Ordered, STOPS =>
@@ -162,14 +163,26 @@ pub fn deployments() -> Vec<Deployment> {
             PaxosCommit::new(n, 5 * DELAY..10 * DELAY),
             Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
         );
+        paxos_commit: Commit, Transport, RECOVERS => Stack::new(
+            PaxosCommit::new(n, 5 * DELAY..10 * DELAY).scalable(),
+            Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(n))).forgetting()),
+        );
 
         locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
             Sharded::<P, P, _>::new(by_number(n), Locking::InOrder),
             Both::new(PerfectLinks::new(), two_phase()),
         );
+        locking: Transaction { clocked: false }, Transport, WAITS => Stack::new(
+            Sharded::<P, P, _>::new(by_number(n), Locking::InOrder).scalable(),
+            Both::new(PerfectLinks::new(), two_phase().scalable()),
+        );
         optimistic: Transaction { clocked: false }, Transport, WAITS => Stack::new(
             Sharded::<P, P, _>::new(by_number(n), Optimistic::new()),
             Both::new(PerfectLinks::new(), two_phase()),
+        );
+        optimistic: Transaction { clocked: false }, Transport, WAITS => Stack::new(
+            Sharded::<P, P, _>::new(by_number(n), Optimistic::new()).scalable(),
+            Both::new(PerfectLinks::new(), two_phase().scalable()),
         );
         commit_wait: Transaction { clocked: true }, Perfect, BLOCKS =>
             CommitWait::<P, P>::new(by_number(n), Duration::from_secs(60));
@@ -210,6 +223,8 @@ pub fn deployments() -> Vec<Deployment> {
             Stack::new(Replica::on_log(MultiValue::<P, P>::default()), Logged::new(n));
         merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY);
+        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+            Merged::new(n, LastWriter::<P, P>::default(), DELAY).probing();
         text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
             Stack::new(Replica::on_log(Text::default()), Logged::new(n));
         transformation: Problem::Crdt(Crdt::Transformed), Ordered, STOPS =>

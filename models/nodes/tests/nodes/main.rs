@@ -58,6 +58,11 @@ fn main() {
         for (&row, number) in rows.iter().zip(1..) {
             let name = if number == 1 { row.algorithm.to_string() } else { format!("{}::{number}", row.algorithm) };
             trials.push(trial(format!("short::{name}"), row, plan::short(&row), SHORT));
+            // The other forms of these algorithms are documented not to scale.
+            let scales = |row: &Deployment| row.source.contains("scalable") || row.source.contains("probing");
+            if !scales(&row) && rows.iter().any(scales) {
+                continue;
+            }
             for kind in [Long::Large, Long::Crowd, Long::Endurance] {
                 let (name, runs) = (format!("long::{name}::{kind:?}").to_lowercase(), plan::long(&row, kind));
                 long.extend((!runs.is_empty()).then(|| trial(name, row, runs, LONG).with_ignored_flag(true)));
