@@ -290,9 +290,9 @@ exit code is 1. The records of all nodes, from their first start, are put into o
 against the TLA+ spec too; of fewer, the spec is not judged, which is no failure. If something is
 left out, the exit code is 3: a life whose beginning was removed, or steps beyond --steps.
 
-A record does not say how its actor was made. It is replayed with the actor in models/nodes/table.rs.
-One with other quorums, keys, shards or layers may differ for that reason alone: check it with a
-program of your own (synod_replay::Actor).")]
+A record does not say how its actor was made. It is replayed with the actor in
+models/nodes/table.rs. One with other quorums, keys, shards or layers may differ for that reason
+alone: check it with a program of your own (synod_replay::Actor).")]
 pub struct Replay {
     /// The algorithm
     pub name: String,

@@ -26,7 +26,7 @@ impl Interface {
         let implied = methods_of_trait_impls(&whole);
         let described = items.items().filter(|item| !implied.contains(&item.id())).map(|item| {
             let members = whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item));
-            (without_details(item.to_string()), members)
+            (with_sorted_bounds(without_details(item.to_string())), members)
         });
         Ok(Interface(described.filter(|(signature, _)| is_promise(signature)).collect()))
     }
@@ -67,6 +67,20 @@ fn without_details(signature: String) -> String {
         head.contains("pub struct ").then(|| [head, rest].concat())
     });
     private.unwrap_or(signature).replace("'de", "'d")
+}
+
+/// Sorts the bounds of an impl. For an auto trait, their order depends on that of private fields.
+fn with_sorted_bounds(signature: String) -> String {
+    let Some((head, clauses)) = signature.split_once(" where ").filter(|_| signature.starts_with("impl")) else {
+        return signature;
+    };
+    let sorted = |clause: &str| match clause.split_once(": ") {
+        Some((subject, bounds)) => {
+            format!("{subject}: {}", Vec::from_iter(BTreeSet::from_iter(bounds.split(" + "))).join(" + "))
+        }
+        None => clause.to_string(),
+    };
+    format!("{head} where {}", Vec::from_iter(BTreeSet::from_iter(clauses.split(", ").map(sorted))).join(", "))
 }
 
 /// Returns `false` for what no program can rely on: the absence of an auto trait, and unstable auto traits.

@@ -56,6 +56,11 @@ fn compatible_changes_pass() {
             "#[derive(Hash)] pub struct Hashed;",
             "pub struct Hashed; impl std::hash::Hash for Hashed { fn hash<H>(&self, _: &mut H) {} }",
         ),
+        (
+            "Reordered",
+            "pub struct Reordered<T>(T, std::sync::Arc<T>);",
+            "pub struct Reordered<T>(std::sync::Arc<T>, T);",
+        ),
         ("added", "", "pub fn added() {}"),
     ];
     assert_eq!(breaks(&changes), [""; 0]);

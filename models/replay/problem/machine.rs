@@ -82,6 +82,21 @@ pub fn answer(machine: Machine, indication: &Indication) -> Option<Answer> {
     Some(Answer(*number, outcome))
 }
 
+/// Returns the length of the prefix that has `events` events besides refused requests and their refusals. Before the
+/// first leader is elected, a history has nothing else.
+pub fn with_refusals(machine: Machine, history: &[Entry], events: usize) -> usize {
+    let is_refusal = |entry: &Entry| match &entry.event {
+        Observed::Indication(indication) => matches!(answer(machine, indication), Some(Answer(_, Outcome::Refused))),
+        _ => false,
+    };
+    let (mut end, mut at) = (events, 0);
+    while at < end.min(history.len()) {
+        end = end.saturating_add(2 * usize::from(is_refusal(&history[at])));
+        at += 1;
+    }
+    end
+}
+
 /// Maps a history.
 pub fn map(history: &[Entry<Command, Answer>]) -> Mapped {
     let is_query = |request: u64, node: usize, index: usize| {

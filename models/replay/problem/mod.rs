@@ -104,7 +104,7 @@ const PROCESSES_MAX: usize = 9;
 const OPERATIONS_MAX: usize = 14;
 const CONCURRENT_MAX: usize = 6;
 
-/// Checks at most `events` events of a history of `n` nodes.
+/// Checks at most `events` events of a history of `n` nodes, besides the requests that a state machine refuses.
 ///
 /// # Errors
 ///
@@ -118,6 +118,10 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::StateMachine(_) | Problem::Memory(..) | Problem::Commit | Problem::Transaction { .. }
     );
     let restart = (0..history.len()).find(|at| !knows_restarts && is_crash(history, *at, true));
+    let events = match problem {
+        Problem::StateMachine(machine) => machine::with_refusals(machine, history, events),
+        _ => events,
+    };
     let history = &history[..restart.unwrap_or(history.len()).min(events)];
     let mapped = match problem {
         Problem::Link { once, order } => delivery::map(n, once, order, &delivery::of_links(history))?,

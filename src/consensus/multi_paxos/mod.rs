@@ -64,7 +64,7 @@ use std::time::Duration;
 /// A server that replicates the state machine `M` over the quorum system `Q`. A new leader needs a read quorum, and a command a write
 /// quorum. Requests wait while there is no leader.
 ///
-/// It runs on nodes as Raft does in `examples/counter.rs`. Here five servers decide with two votes, and elect with four:
+/// `runtime::replica` runs it on nodes. Here five servers decide with two votes, and elect with four:
 ///
 /// ```
 /// use synod::consensus::multi_paxos::MultiPaxos;
@@ -117,13 +117,14 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
         MultiPaxos { limits: Limits { batch_weight, ..self.limits }, ..self }
     }
 
-    /// Limits the size of a message with several commands, as [`Raft::batch_bytes`](super::raft::Raft::batch_bytes)
-    /// does.
+    /// Limits the size of a message with several commands, as
+    /// [`Raft::batch_bytes`](crate::consensus::raft::Raft::batch_bytes) does.
     pub fn batch_bytes(self, batch_bytes: u64) -> Self {
         MultiPaxos { limits: Limits { batch_bytes, ..self.limits }, ..self }
     }
 
-    /// Limits the unacknowledged bytes to a peer, as [`Raft::flight_bytes`](super::raft::Raft::flight_bytes) does.
+    /// Limits the unacknowledged bytes to a peer, as
+    /// [`Raft::flight_bytes`](crate::consensus::raft::Raft::flight_bytes) does.
     ///
     /// # Panics
     ///

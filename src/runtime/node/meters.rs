@@ -106,6 +106,7 @@ pub fn describe() {
     describe_counter!("synod_peer_messages_received_total", "What has arrived");
     describe_counter!("synod_peer_bytes_received_total", "What has arrived");
     describe_counter!("synod_peer_messages_dropped_total", "Messages that never left");
+    describe_counter!("synod_peer_copies_dropped_total", "Retransmissions of messages that were still in flight");
     describe_gauge!("synod_peer_messages_queued", "Messages that wait for the peer");
     describe_gauge!("synod_peer_connected", "1 while messages can leave");
     describe_counter!("synod_connections_refused_total", "Connections that were refused or given up");

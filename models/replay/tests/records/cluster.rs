@@ -35,6 +35,8 @@ impl<'f, A: Runnable> Cluster<'f, A> {
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_time().build().unwrap();
         let node = Node::builder((self.make)(3)).id(id).processes(3).transport(self.hub.transport());
         let node = node.store(self.stores[id].clone()).recorded_as(self.algorithm).record_in(self.folder);
+        // Earlier releases restarted crash-stop algorithms, so records of that exist.
+        let node = node.allow_restart();
         let handle = runtime.block_on(node.start()).unwrap();
         (runtime, handle)
     }
