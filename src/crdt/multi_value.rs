@@ -136,4 +136,15 @@ mod tests {
         here.edit(0.into(), Put { key: 'x', value: None }).unwrap();
         assert_eq!((here.merge(&there), here.value), (vec![], MultiValue::default()));
     }
+
+    #[test]
+    fn a_change_leads_to_the_edited_map() {
+        let mut copy = Versioned::new(MultiValue::default());
+        let [mut patched, mut follower] = [copy.value.clone(), copy.value.clone()];
+        copy.edit(0.into(), Put { key: 'x', value: Some(1) }).unwrap();
+        let change = copy.value.change_since(&patched).unwrap();
+        follower.follow(&copy.value, change.clone());
+        Patch::apply(&mut patched, change);
+        assert_eq!((&patched, &follower), (&copy.value, &copy.value));
+    }
 }

@@ -171,5 +171,6 @@ mod tests {
         });
         assert_eq!(texts, ["ABDC", "ABCD", "ABCD"]);
         assert_eq!(transform(Operation::Delete(usize::MAX), a).apply_to(&mut vec!['x']), None);
+        assert_eq!(a.apply_to(&mut vec!['x']), Some(Splice::insert(0, 'A')));
     }
 }

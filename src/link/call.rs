@@ -491,6 +491,27 @@ mod tests {
     }
 
     #[test]
+    fn a_change_leaves_out_idle_callers_and_has_the_change_of_the_machine() {
+        let callers = BTreeMap::from([(Id::from(1), Caller::<char>::of(0, 0))]);
+        let mut saved = Saved { incarnation: 0, machine: BTreeMap::from([(1, 1)]), callers };
+        let now = Saved { machine: BTreeMap::from([(1, 1), (2, 2)]), ..saved.clone() };
+        let change = now.change_since(&saved).expect("a call can cause it");
+        assert!(change.callers.is_empty());
+        saved.apply(change);
+        assert_eq!(saved, now);
+        assert!(Saved { callers: BTreeMap::new(), ..now }.change_since(&saved).is_none());
+    }
+
+    #[test]
+    fn a_timeout_repeats_its_own_call_whichever_process_it_is_to() {
+        let mut cluster = Cluster::new(vec![Calls::exactly_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 3]);
+        (1..3).for_each(|to| cluster.request(0, Call { to: Id::from(to), number: to as u64, command: 1 }));
+        cluster.in_flight.clear();
+        cluster.timeout(0, Unanswered(1));
+        assert_eq!(Vec::from_iter(cluster.in_flight.iter().map(|(_, to, _)| *to)), [2]);
+    }
+
+    #[test]
     fn answers_that_the_caller_has_are_forgotten() {
         let mut caller = Caller::of(1, 0);
         caller.answers.extend([(0, 'a'), (1, 'b'), (2, 'c')]);

@@ -13,3 +13,4 @@ mod parts;
 mod stamping;
 mod steps;
 mod toy_layer;
+mod views;

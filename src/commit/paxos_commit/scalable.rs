@@ -143,6 +143,9 @@ mod tests {
         let mut compare = |state: &State| {
             let change = state.saved.change_since(&disk).unwrap();
             assert_eq!(Some(&change), state.process.log.change_since(&plain_disk).as_ref());
+            let mut follower = plain_disk.clone();
+            follower.follow(&state.process.log, change.clone());
+            assert_eq!(follower, state.process.log);
             disk.apply(change.clone());
             plain_disk.apply(change);
             assert_eq!((&disk, &plain_disk), (&state.saved, &state.process.log));
@@ -158,8 +161,21 @@ mod tests {
         }
         transactions.into_iter().for_each(|transaction| cluster.timeout(0, Part::Layer(transaction)));
         assert_eq!(cluster.in_flight, [(0, 1, Either::First(Message::Prepare(transactions[0], participants)))]);
+        let unrelated = cluster.processes[0].receive(2, Either::First(Message::Applied(transactions[0])));
+        assert_eq!(unrelated.sent, []);
         cluster.settle();
         compare(&cluster.processes[0].state.layer);
         assert!(cluster.processes.iter().all(|process| process.state.layer.saved.records.is_empty()));
+    }
+
+    #[test]
+    fn an_undecided_transaction_times_out_behind_an_older_one() {
+        let below = Both::new(PlainLinks::new(), Many::new(Paxos::new(Majority::new(3))).forgetting());
+        let layer = PaxosCommit::new(3, Duration::ZERO..Duration::ZERO).scalable();
+        let mut cluster = Cluster::new(vec![Stack::new(layer, below); 3]);
+        (0..2).for_each(|number| cluster.request(0, Request::Commit { number, participants: ProcessSet::all(2) }));
+        cluster.in_flight.clear();
+        cluster.timeout(0, Part::Layer(Transaction { coordinator: Id::from(0), number: 1 }));
+        assert!(cluster.in_flight.iter().any(|(.., message)| matches!(message, Either::Second(_))));
     }
 }

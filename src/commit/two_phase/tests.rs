@@ -106,12 +106,11 @@ fn an_empty_window_is_refused() {
 }
 
 #[test]
-#[cfg(feature = "runtime")]
-fn a_scalable_process_has_the_same_effects_and_writes_the_same_bytes() {
+fn a_scalable_process_has_the_same_effects_and_saves_the_same_log() {
     use crate::{patch::Patch, random::Random, step::Change};
 
-    fn bytes(value: &impl Serialize) -> Vec<u8> {
-        postcard::to_stdvec(value).unwrap()
+    fn digest(value: &impl std::hash::Hash) -> u64 {
+        std::hash::BuildHasher::hash_one(&std::hash::BuildHasherDefault::<std::hash::DefaultHasher>::new(), value)
     }
     let (mut plain, mut scalable, mut random) = (cluster().processes, scalable(usize::MAX).processes, Random::new(1));
     let mut disks = vec![scalable::Log::default(); 4];
@@ -138,7 +137,7 @@ fn a_scalable_process_has_the_same_effects_and_writes_the_same_bytes() {
             }
         };
         assert_eq!((&effects.sent, &effects.indications), (&expected.sent, &expected.indications));
-        assert_eq!(bytes(&effects.saved), bytes(&expected.saved));
+        assert_eq!(digest(&effects.saved), digest(&expected.saved));
         if let Some(saved) = &effects.saved {
             let (change, mut follower) = (saved.change_since(&disks[id]).unwrap(), disks[id].clone());
             assert!(change.3.len() <= 1, "a step concerns one coordinator");

@@ -108,3 +108,49 @@ fn an_edit_beyond_the_end_is_refused() {
         assert_eq!(Text::from("né").prepare(Dot::default(), splice), Err(Refusal::BeyondTheEnd(2)));
     }
 }
+
+#[test]
+fn only_a_deleted_anchor_leaves_a_tombstone() {
+    let tombstones = |text: &Text| text.parts().concat().iter().filter(|run| run.text.is_empty()).count();
+    let mut copy = Versioned::new(Text::default());
+    (0..DEPTH + 4).for_each(|index| drop(copy.edit(0.into(), Splice::insert(index, "()")).unwrap()));
+    assert_eq!(tombstones(&copy.value), 0);
+    copy.edit(0.into(), Splice::delete(DEPTH + 3, 2)).unwrap();
+    assert_eq!(tombstones(&copy.value), 1);
+}
+
+#[test]
+fn an_insertion_within_a_run_is_unmarked_and_is_all_of_the_change() {
+    let mut copy = Versioned::new(Text::from("abcdef"));
+    let mut before = copy.value.clone();
+    let (update, _) = copy.edit(0.into(), Splice::insert(3, "x")).unwrap();
+    assert_eq!(level(&update.inserted.as_ref().unwrap().first), 0);
+    let change = copy.value.change_since(&before).unwrap();
+    assert_eq!(change, (vec![], Vec::from_iter(update.inserted)));
+    before.follow(&copy.value, change);
+    assert_eq!(before, copy.value);
+}
+
+/// Three authors type into one gap below a marked position, until digits run out and stems grow.
+#[test]
+fn a_crowded_gap_below_a_marked_position_keeps_its_order() {
+    for seed in 0..6 {
+        let mut copy = Versioned::new(Text::default());
+        let depth = DEPTH - 1 + seed as usize % 3;
+        let nest = |index| copy.edit(0.into(), Splice::insert(index, "()")).unwrap().0.inserted.unwrap().first;
+        let mut edits = Vec::from_iter((0..depth).map(nest));
+        let (mut plain, mut random) = (Vec::from_iter(copy.value.to_string().chars()), Random::new(seed));
+        let mut cursor = depth;
+        for typed in 0..600 {
+            let letter = char::from_u32(0x100 + typed).unwrap();
+            let splice = Splice::insert(cursor, letter);
+            splice.apply_to(&mut plain).unwrap();
+            edits.push(copy.edit(random.below(3).into(), splice).unwrap().0.inserted.unwrap().first);
+            cursor += if typed < 300 { usize::from(seed < 3) } else { random.below(2) };
+        }
+        assert_eq!(copy.value.to_string(), String::from_iter(plain), "seed {seed}");
+        let positions = Vec::from_iter(copy.value.characters.iter_from(0).map(|(position, _)| position));
+        assert!(positions.is_sorted_by(|one, other| copy.value.anchors.compare(one, other).is_lt()), "seed {seed}");
+        assert!(positions.iter().map(|position| path(position, &edits)).is_sorted(), "seed {seed}");
+    }
+}

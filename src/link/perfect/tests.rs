@@ -128,7 +128,7 @@ where
 #[test]
 fn an_absent_peer_gets_probes_and_catches_up_after_one_timeout() {
     for (count, size, window, probe) in [(100, 60_000, 35, 1), (5_000, 7, 1_024, 102)] {
-        let mut cluster = backlog(PerfectLinks::new().in_order(), count, size);
+        let mut cluster = backlog(PerfectLinks::new(), count, size);
         assert_eq!(cluster.in_flight.len(), window);
         for _ in 0..3 {
             cluster.in_flight.clear();
@@ -145,4 +145,24 @@ fn an_absent_peer_gets_probes_and_catches_up_after_one_timeout() {
 fn a_message_larger_than_the_window_is_sent_alone() {
     let mut cluster = backlog(PerfectLinks::new().window_bytes(100), 3, 1_000);
     assert_eq!((cluster.in_flight.len(), cluster.settle()), (1, 6));
+}
+
+#[test]
+fn the_limits_are_exact() {
+    let weight = crate::size::of(&" ".repeat(8)) + 32;
+    let mut cluster = backlog(PerfectLinks::new().window_bytes(2 * weight), 5, 8);
+    assert_eq!(cluster.in_flight.len(), 3);
+    cluster = backlog(PerfectLinks::new().window_bytes(512 * 2 * weight), 5, 8);
+    cluster.in_flight.clear();
+    cluster.timeout(ME, Retransmit);
+    assert_eq!(cluster.in_flight.len(), 2);
+}
+
+#[test]
+fn an_acknowledgement_admits_no_more_than_a_window() {
+    let mut cluster = backlog(PerfectLinks::new().window(2).window_bytes(512), 9, 8);
+    cluster.in_flight.clear();
+    cluster.timeout(ME, Retransmit);
+    (0..2).for_each(|_| cluster.deliver(0));
+    assert_eq!(cluster.processes[ME].state.outgoing[&PEER.into()].next, 3);
 }

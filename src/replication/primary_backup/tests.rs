@@ -107,35 +107,3 @@ fn a_read_that_comes_before_the_copy_waits_for_it() {
     let sent = joiner.receive(0, Message(view.clone(), Body::Install(Some(7), vec![]))).sent;
     assert!(sent.contains(&(1.into(), Message(view, Body::Answer(turn, 2)))));
 }
-
-/// Process 2 restarts, becomes the reader of a view of three, and is then left out without hearing of it.
-fn a_restarted_reader_answers_only_while_its_view_is_current<S: Scheme<List>>(members: [usize; 3]) {
-    let layer = InViews::<List, S>::new(3, View::new(0, [0, 1]), List::default()).unwrap();
-    let mut cluster = Cluster::new(vec![Stack::new(layer, PlainLinks::new()); 3]);
-    cluster.restart(2);
-    for view in [View::new(1, [0, 1, 2]), View::new(2, members)] {
-        cluster.request(0, Request::View(view));
-        cluster.settle();
-    }
-    for client in 0..3 {
-        cluster.request(client, Request::Read { number: 1, query: 0 });
-        assert!(cluster.settle() >= 3, "the query passes every member");
-        assert_eq!(cluster.told[client].last(), Some(&Indication::Answered(1, 1)));
-    }
-    for request in [Request::View(View::new(3, [1])), apply(7)] {
-        cluster.request(1, request);
-        cluster.settle_but(|_, _| true);
-    }
-    cluster.request(2, Request::Read { number: 2, query: 0 });
-    cluster.settle();
-    assert_eq!(cluster.told[2].last(), Some(&Indication::Answered(1, 1)));
-    cluster.request(1, Request::View(View::new(3, [1])));
-    cluster.settle();
-    assert_eq!(cluster.told[2].last(), Some(&Indication::Answered(2, 2)));
-}
-
-#[test]
-fn a_restarted_primary_or_tail_never_returns_a_stale_value() {
-    a_restarted_reader_answers_only_while_its_view_is_current::<Primary<List>>([2, 0, 1]);
-    a_restarted_reader_answers_only_while_its_view_is_current::<crate::replication::chain::Link>([0, 1, 2]);
-}

@@ -289,6 +289,15 @@ mod tests {
     }
 
     #[test]
+    fn a_transaction_whose_expectation_fails_is_aborted() {
+        let mut cluster = shards(10);
+        let transaction = Transaction::default().expect(1, Some(9)).write(1, None);
+        cluster.request(0, Request::Submit(Submit { number: 1, transaction }));
+        cluster.settle();
+        assert_eq!(status(&mut cluster, 1), Status::Aborted);
+    }
+
+    #[test]
     fn only_the_largest_numbers_are_retained() {
         let (mut cluster, mut disk) = (shards(2), Outcomes::default());
         // The first transaction waits for the other shard, and ends last.
