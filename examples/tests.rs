@@ -134,7 +134,7 @@ fn programs_on_pages_are_those_that_run() {
     assert!(shown > 0);
     // What a search says that is compiled without optimisation stands wherever somebody may look for it.
     let profile = "[profile.dev.package.synod]\nopt-level = 3";
-    for place in ["docs/checking.md", "docs/protocols.md", "examples/Cargo.toml", "src/check/remarks.rs"] {
+    for place in ["docs/checking.md", "docs/protocols.md", "examples/Cargo.toml", "src/verify/check/remarks.rs"] {
         let text = fs::read_to_string(root.join(place)).expect("text").replace("\n# ", "\n");
         assert!(text.contains(profile), "{place} does not have {profile}");
     }

@@ -79,40 +79,31 @@ extern crate self as synod;
 pub use stateright;
 
 pub mod broadcast;
-pub mod by_hand;
-pub mod bytes;
-pub mod check;
 pub mod commit;
 pub mod consensus;
-pub mod consistency;
-pub mod copies;
-pub mod crash_stop;
 pub mod crdt;
 pub mod detector;
 pub mod election;
-pub mod event;
 pub mod generals;
-pub mod in_order;
 pub mod link;
 pub mod mutex;
-pub mod patch;
-pub mod quorum;
-pub mod random;
-pub mod received;
 pub mod register;
-pub mod rename;
 pub mod replication;
 #[cfg(feature = "runtime")]
 pub mod runtime;
 pub mod service;
-pub mod sharding;
-pub mod shared_map;
 pub mod shared_memory;
-pub mod signature;
-pub mod size;
 pub mod snapshot;
-pub mod stack;
-pub mod step;
-pub mod system;
 pub mod time;
 pub mod transaction;
+
+// These directories only group the source. Each of their modules has one public path, at the root.
+mod actor;
+mod util;
+mod verify;
+
+pub use actor::{by_hand, crash_stop, event, stack, step};
+pub use util::{
+    bytes, copies, in_order, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
+};
+pub use verify::{check, consistency, system};

@@ -1,0 +1,7 @@
+//! The actor interface: events, steps, and compositions of actors.
+
+pub mod by_hand;
+pub mod crash_stop;
+pub mod event;
+pub mod stack;
+pub mod step;
