@@ -89,7 +89,7 @@ pub mod link;
 pub mod mutex;
 pub mod register;
 pub mod replication;
-#[cfg(feature = "runtime")]
+#[cfg(feature = "nodes")]
 pub mod runtime;
 pub mod service;
 pub mod shared_memory;
@@ -100,10 +100,12 @@ pub mod transaction;
 // These directories only group the source. Each of their modules has one public path, at the root.
 mod actor;
 mod util;
+#[cfg(checkers)]
 mod verify;
 
 pub use actor::{by_hand, crash_stop, event, stack, step};
 pub use util::{
     bytes, copies, in_order, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
 };
+#[cfg(checkers)]
 pub use verify::{check, consistency, system};

@@ -22,7 +22,7 @@ use stateright::actor::Id;
 
 pub mod call;
 pub mod handshake;
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 pub mod hmac;
 pub mod once;
 pub mod ordered;

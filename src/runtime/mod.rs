@@ -20,9 +20,11 @@ pub mod core;
 pub mod node;
 mod one_line;
 pub mod record;
+#[cfg(checkers)]
 pub mod replay;
 pub mod replica;
 pub mod round_trip;
+#[cfg(checkers)]
 pub mod simulation;
 pub mod store;
 pub mod transport;

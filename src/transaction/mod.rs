@@ -21,9 +21,11 @@
 pub mod commit_wait;
 pub mod locking;
 pub mod optimistic;
+#[cfg(checkers)]
 mod tables;
 pub mod versions;
 
+#[cfg(checkers)]
 pub use tables::Tables;
 
 use crate::quorum::ProcessSet;

@@ -26,7 +26,7 @@ pub fn varying<S: Serializer>(number: &u64, serializer: S) -> Result<S::Ok, S::E
 }
 
 /// Returns whether the bytes that are being serialized belong to a [`varying`] field.
-#[cfg(feature = "runtime")]
+#[cfg(feature = "nodes")]
 #[inline]
 pub(crate) fn is_varying() -> bool {
     IS_VARYING.get()

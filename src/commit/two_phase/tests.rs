@@ -175,7 +175,7 @@ fn a_scalable_process_has_the_same_effects_and_saves_the_same_log() {
 
 /// The bytes were written by an earlier version, in which the change of a composition held the whole log.
 #[test]
-#[cfg(feature = "runtime")]
+#[cfg(feature = "nodes")]
 fn a_value_and_a_change_in_the_earlier_format_are_read() {
     use crate::patch::Patch;
     use std::sync::Arc;

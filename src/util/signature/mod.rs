@@ -7,12 +7,12 @@
 use crate::event::Data;
 use stateright::actor::Id;
 
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 pub(crate) mod canonical;
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 mod ed25519;
 
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 pub use ed25519::Ed25519;
 
 /// The keys of one process for messages `M`: its own to sign, and those of all to verify. Both must depend on their arguments alone.

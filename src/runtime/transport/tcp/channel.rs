@@ -7,7 +7,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::net::tcp::OwnedWriteHalf;
 
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 use super::tls::Secured;
 
 /// Bytes both ways.
@@ -23,7 +23,7 @@ impl Stream for TcpStream {
     }
 }
 
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 impl Stream for tokio_rustls::TlsStream<TcpStream> {
     fn halves(self: Box<Self>) -> (Box<dyn AsyncRead + Send + Unpin>, Writer) {
         let (reader, writer) = tokio::io::split(self);
@@ -36,7 +36,7 @@ pub(super) enum Writer {
     /// Bytes can also be handed to the operating system by somebody who cannot wait.
     Clear(OwnedWriteHalf),
     /// Bytes pass through TLS.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     Secured(Box<dyn AsyncWrite + Send + Unpin>),
 }
 
@@ -45,7 +45,7 @@ impl Writer {
     pub(super) fn waiting(&mut self) -> &mut (dyn AsyncWrite + Send + Unpin) {
         match self {
             Writer::Clear(writer) => writer,
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Writer::Secured(writer) => writer,
         }
     }
@@ -57,7 +57,7 @@ pub(super) enum Protection {
     /// Not at all: whoever reaches the port is believed.
     None,
     /// By TLS with certificates on both sides.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     Tls(Secured),
 }
 
@@ -72,7 +72,7 @@ pub(super) enum Proof {
     /// Nothing, and nothing is asked.
     None,
     /// That it has the key of this certificate, which our authority has signed.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     Certificate(tokio_rustls::rustls::pki_types::CertificateDer<'static>),
 }
 
@@ -81,7 +81,7 @@ impl Protection {
     pub(super) async fn accept(&self, stream: TcpStream) -> Result<Channel, Failure> {
         match self {
             Protection::None => Ok(Channel { stream: Box::new(stream), proof: Proof::None }),
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Protection::Tls(secured) => secured.accept(stream).await,
         }
     }
@@ -93,7 +93,7 @@ impl Protection {
                 let _ = (identity, peer);
                 Ok(Channel { stream: Box::new(stream), proof: Proof::None })
             }
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Protection::Tls(secured) => secured.connect(stream, identity, peer).await,
         }
     }
@@ -107,7 +107,7 @@ impl Proof {
                 let _ = (identity, peer);
                 true
             }
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Proof::Certificate(certificate) => super::tls::names(certificate, identity, peer),
         }
     }

@@ -26,13 +26,13 @@ pub enum Error {
         name: String,
     },
     /// The cluster's name cannot stand in a certificate.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     Name {
         /// The name that this node's certificate would have.
         name: String,
     },
     /// A file of certificates or keys cannot be read.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     Pem {
         /// The kind of file.
         what: String,
@@ -40,7 +40,7 @@ pub enum Error {
         source: tokio_rustls::rustls::pki_types::pem::Error,
     },
     /// Certificates and keys do not go together.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     Certificate {
         /// The error.
         source: Box<dyn error::Error + Send + Sync>,
@@ -53,16 +53,16 @@ impl Display for Error {
             Error::Bind { address, source } => write!(f, "cannot listen on {address}: {source}"),
             Error::Settings { rule } => write!(f, "the settings of the transport cannot be: {rule}"),
             Error::Cluster { name } => write!(f, "the cluster's name {name:?} must have from 1 to 200 bytes"),
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Error::Name { name } => {
                 write!(
                     f,
                     "{name:?} is no name for a certificate: with TLS a cluster is named in letters, digits and hyphens"
                 )
             }
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Error::Pem { what, source } => write!(f, "cannot read {what}: {source}"),
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Error::Certificate { source } => write!(f, "cannot use the certificates: {source}"),
         }
     }
@@ -73,11 +73,11 @@ impl error::Error for Error {
         match self {
             Error::Bind { source, .. } => Some(source),
             Error::Settings { .. } | Error::Cluster { .. } => None,
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Error::Name { .. } => None,
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Error::Pem { source, .. } => Some(source),
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             Error::Certificate { source } => Some(source.as_ref()),
         }
     }

@@ -78,7 +78,7 @@ mod queue;
 mod receive;
 mod send;
 mod settings;
-#[cfg(feature = "tls")]
+#[cfg(feature = "nodes-tls")]
 pub mod tls;
 
 pub use acquaintances::{Acquaintances, StoreNumber};
@@ -107,7 +107,7 @@ pub struct Tcp {
     settings: Settings,
     counters: Arc<Counters>,
     known: Option<Known>,
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     tls: Option<tls::Tls>,
 }
 
@@ -132,7 +132,7 @@ impl Tcp {
             settings: Settings::default(),
             counters: Arc::default(),
             known: None,
-            #[cfg(feature = "tls")]
+            #[cfg(feature = "nodes-tls")]
             tls: None,
         })
     }
@@ -150,7 +150,7 @@ impl Tcp {
     }
 
     /// Uses TLS only, with these certificates in place of those that the [`Settings`] name.
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     #[must_use]
     pub fn with_tls(mut self, tls: tls::Tls) -> Self {
         self.tls = Some(tls);
@@ -158,7 +158,7 @@ impl Tcp {
     }
 
     fn protection(&self, identity: &Identity) -> Result<Protection, Error> {
-        #[cfg(feature = "tls")]
+        #[cfg(feature = "nodes-tls")]
         if let Some(tls) = &self.tls {
             return Ok(Protection::Tls(tls.secure(identity)?));
         }
@@ -168,7 +168,7 @@ impl Tcp {
 
 /// How connections are protected, as the settings say.
 fn protection(settings: &Settings, identity: &Identity) -> Result<Protection, Error> {
-    #[cfg(feature = "tls")]
+    #[cfg(feature = "nodes-tls")]
     if let Some(TlsFiles { authorities, certificate, key }) = &settings.tls {
         return Ok(Protection::Tls(tls::Tls::load(authorities, certificate, key)?.secure(identity)?));
     }

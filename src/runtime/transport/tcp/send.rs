@@ -126,7 +126,7 @@ fn lend(peer: &Peer, writer: Writer) -> Option<Writer> {
             peer.queue.lend(connection);
             None
         }
-        #[cfg(feature = "tls")]
+        #[cfg(feature = "nodes-tls")]
         Writer::Secured(_) => Some(writer),
     }
 }

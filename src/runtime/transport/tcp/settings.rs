@@ -101,7 +101,7 @@ impl Settings {
             (self.backoff.is_zero(), "backoff is not zero"),
             (self.backoff_limit < self.backoff, "backoff_limit is at least backoff"),
             (
-                self.tls.is_some() && cfg!(not(feature = "tls")),
+                self.tls.is_some() && cfg!(not(feature = "nodes-tls")),
                 "tls needs a program that is built with the feature tls",
             ),
         ];

@@ -258,7 +258,7 @@ proptest! {
     }
 }
 
-#[cfg(feature = "runtime")]
+#[cfg(feature = "nodes")]
 mod written {
     use super::super::super::Part;
     use super::*;
