@@ -22,6 +22,7 @@ pub mod link;
 pub mod live;
 mod mutant;
 pub mod mutex;
+mod names;
 pub mod register;
 pub mod replication;
 pub mod share;

@@ -1,0 +1,36 @@
+//! The registry of algorithms: their names.
+
+use synod_models::{Algorithm, algorithms};
+
+#[test]
+fn every_algorithm_has_a_usual_name_of_its_own() {
+    let all = algorithms();
+    for algorithm in &all {
+        let usual = algorithm.usual_name();
+        assert_ne!(usual, algorithm.name, "add a row to models/names.rs");
+        assert_eq!(all.iter().filter(|other| other.usual_name() == usual).count(), 1, "{usual}");
+    }
+}
+
+#[test]
+fn a_name_or_alias_selects_one_algorithm_and_no_family() {
+    let all = algorithms();
+    for algorithm in &all {
+        for name in algorithm.aliases().into_iter().chain([algorithm.name]) {
+            let selected: Vec<_> = all.iter().filter(|other| other.is_called(name)).map(|other| other.name).collect();
+            assert_eq!(selected, [algorithm.name], "{name}");
+        }
+        assert!(all.iter().all(|other| !algorithm.is_called(other.family)), "{}", algorithm.name);
+    }
+}
+
+#[test]
+fn lookup_ignores_case_and_the_kind_of_separator() {
+    let all = algorithms();
+    let find = |name| Algorithm::find(&all, name).map(|algorithm| algorithm.name);
+    assert_eq!(find("RPC"), Some("call"));
+    assert_eq!(find("Multi-Paxos"), Some("multi_paxos"));
+    assert_eq!(find("total_order"), Some("agreed"));
+    assert_eq!(find("two phase locking"), Some("locking"));
+    assert_eq!([find(""), find("2"), find("pbft")], [None; 3]);
+}
