@@ -21,6 +21,7 @@ pub mod impatient;
 pub mod multi_paxos;
 pub mod paxos;
 pub mod raft;
+pub mod replicated_log;
 
 /// Request: proposes a value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

@@ -20,7 +20,7 @@
 //! `tla/replication/Chain.tla`; errors put into its source, each of which must be noticed. `docs/runs/chain.md` shows what it does not
 //! guarantee.
 
-use crate::consensus::raft::StateMachine;
+use crate::consensus::replicated_log::StateMachine;
 use crate::replication::primary_backup::{Body, Call, InViews, Member, Scheme};
 use crate::replication::view::View;
 use stateright::actor::Id;

@@ -11,7 +11,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 use synod::consensus::multi_paxos::{Body, MultiPaxos, State, Timer};
 use synod::consensus::raft;
-use synod::consensus::raft::compaction::Compaction;
+use synod::consensus::replicated_log::compaction::Compaction;
 use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Emit, Event, Module};

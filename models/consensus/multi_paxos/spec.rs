@@ -7,7 +7,7 @@ use crate::register::{Value, numbered};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use synod::consensus::raft::{Operation, Payload, Proposal};
+use synod::consensus::replicated_log::{Operation, Payload, Proposal};
 use synod::stack::inner;
 use synod::system::{Limit, Network, Script, System};
 

@@ -1,7 +1,7 @@
 //! The durable state of a server: its promise, and its votes.
 
 use super::votes::{Span, Votes};
-use crate::consensus::raft::{Change, Durable, Payload, Run};
+use crate::consensus::replicated_log::{Change, Durable, Payload, Run};
 use crate::patch::Patch;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize};

@@ -2,9 +2,9 @@
 
 use super::server::Server;
 use super::{Body, Role};
-use crate::consensus::raft::forwarding::{Trigger, forward};
-use crate::consensus::raft::operations::{carry_out, entries_of, weight_of_entry};
-use crate::consensus::raft::{
+use crate::consensus::replicated_log::forwarding::{Trigger, forward};
+use crate::consensus::replicated_log::operations::{carry_out, entries_of, weight_of_entry};
+use crate::consensus::replicated_log::{
     Indication, Operation, Payload, Proposal, Refusal, Request, Run, SESSIONS, Sessions, StateMachine, Turn,
 };
 use crate::event::Emit;

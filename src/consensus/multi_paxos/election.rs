@@ -2,9 +2,9 @@
 
 use super::server::Server;
 use super::{Body, Follower, Leader, Role, Span, Timer, Votes, source};
-use crate::consensus::raft::limits::probe;
-use crate::consensus::raft::snapshot::Arrival;
-use crate::consensus::raft::{Payload, Rounds, Run, StateMachine};
+use crate::consensus::replicated_log::limits::probe;
+use crate::consensus::replicated_log::snapshot::Arrival;
+use crate::consensus::replicated_log::{Payload, Rounds, Run, StateMachine};
 use crate::quorum::Quorums;
 use stateright::actor::Id;
 use std::collections::BTreeMap;

@@ -5,11 +5,11 @@
 
 use super::server::Server;
 use super::{Body, Role, State};
-use crate::consensus::raft::compaction::{Applied, restore};
-use crate::consensus::raft::forwarding::Trigger;
-use crate::consensus::raft::sending::Retry;
-use crate::consensus::raft::snapshot::{Arrived, Header, Part, Transfer};
-use crate::consensus::raft::{Indication, PieceOf, SnapshotOf, StateMachine};
+use crate::consensus::replicated_log::compaction::{Applied, restore};
+use crate::consensus::replicated_log::forwarding::Trigger;
+use crate::consensus::replicated_log::sending::Retry;
+use crate::consensus::replicated_log::snapshot::{Arrived, Header, Part, Transfer};
+use crate::consensus::replicated_log::{Indication, PieceOf, SnapshotOf, StateMachine};
 use crate::event::Emit;
 use crate::quorum::Quorums;
 use stateright::actor::Id;

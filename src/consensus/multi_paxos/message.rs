@@ -1,8 +1,8 @@
 //! The messages between servers.
 
 use super::votes::Votes;
-use crate::consensus::raft::snapshot::Part;
-use crate::consensus::raft::{Operation, Payload, Run, Turn};
+use crate::consensus::replicated_log::snapshot::Part;
+use crate::consensus::replicated_log::{Operation, Payload, Run, Turn};
 use serde::{Deserialize, Serialize};
 
 /// A message with commands `C` or parts of snapshots `P`.

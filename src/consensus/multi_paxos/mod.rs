@@ -48,9 +48,9 @@ pub use message::{Body, Message};
 pub use state::{Follower, Leader, Role, State, Timer};
 pub use votes::{Span, Votes, source};
 
-use crate::consensus::raft::compaction::Compaction;
-use crate::consensus::raft::limits::Limits;
-use crate::consensus::raft::{
+use crate::consensus::replicated_log::compaction::Compaction;
+use crate::consensus::replicated_log::limits::Limits;
+use crate::consensus::replicated_log::{
     ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, Indication, PieceOf, Request, StateMachine, WINDOW,
 };
 use crate::event::Event;

@@ -3,7 +3,7 @@
 
 use super::server::Server;
 use super::{Body, Role};
-use crate::consensus::raft::{Indication, Refusal, StateMachine, Turn};
+use crate::consensus::replicated_log::{Indication, Refusal, StateMachine, Turn};
 use crate::event::Emit;
 use crate::quorum::Quorums;
 use stateright::actor::Id;

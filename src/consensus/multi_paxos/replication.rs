@@ -5,8 +5,8 @@
 
 use super::server::Server;
 use super::{Body, Follower, Role};
-use crate::consensus::raft::limits::bytes_between;
-use crate::consensus::raft::{Payload, Run, StateMachine};
+use crate::consensus::replicated_log::limits::bytes_between;
+use crate::consensus::replicated_log::{Payload, Run, StateMachine};
 use crate::quorum::Quorums;
 use stateright::actor::Id;
 

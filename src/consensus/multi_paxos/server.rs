@@ -1,8 +1,8 @@
 //! A server while it takes a step: the context of its handlers, and their choice by message.
 
 use super::{Body, Message, MultiPaxos, Role, State, Timer};
-use crate::consensus::raft::limits::is_probe;
-use crate::consensus::raft::{PieceOf, StateMachine};
+use crate::consensus::replicated_log::limits::is_probe;
+use crate::consensus::replicated_log::{PieceOf, StateMachine};
 use crate::event::{Emit, others};
 use crate::quorum::Quorums;
 use stateright::actor::{Id, Out};

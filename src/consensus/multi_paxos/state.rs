@@ -2,8 +2,8 @@
 
 use super::acceptor::Acceptor;
 use super::votes::Votes;
-use crate::consensus::raft::snapshot::{Arrival, Transfer};
-use crate::consensus::raft::{
+use crate::consensus::replicated_log::snapshot::{Arrival, Transfer};
+use crate::consensus::replicated_log::{
     Clients, Configuration, Operation, PieceOf, Proposals, Reads, Rounds, Sessions, StateMachine,
 };
 use crate::quorum::ProcessSet;

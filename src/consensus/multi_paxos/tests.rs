@@ -1,7 +1,7 @@
 //! Runs that are too long for a search: servers with all features and all faults, at random, and then in peace.
 
 use super::*;
-use crate::consensus::raft::Refusal;
+use crate::consensus::replicated_log::Refusal;
 use crate::patch::Patch;
 use crate::quorum::ReadWrite;
 use crate::random::Random;
@@ -280,7 +280,7 @@ fn votes_are_written_and_read_in_their_order() {
 
 #[test]
 fn a_candidate_gets_no_more_slots_than_it_fetches() {
-    use crate::consensus::raft::{Entry, Payload};
+    use crate::consensus::replicated_log::{Entry, Payload};
     let paxos = MultiPaxos::new(crate::quorum::Majority::new(2), crate::service::key_value::KeyValue::default());
     let (mut server, entries) = (crate::by_hand::Process::new(paxos, 1, 2), |count| {
         vec![Entry { term: 1, payload: Payload::Nothing }; count].into()

@@ -1,15 +1,13 @@
 //! The handlers of proposals, and the application of committed entries to the state machine.
 
-use super::client_sessions::Operation;
-use super::durable::{Payload, Proposal};
-use super::forwarding::{Trigger, forward};
-use super::log::{Entry, Run};
 use super::message::Body;
-use super::operations::{carry_out, entries_of, weight_of_entry};
-use super::proposal_order::{Sessions, Turn};
 use super::server::Server;
 use super::state::{Role, State, Timer};
-use super::{Refusal, StateMachine};
+use crate::consensus::replicated_log::forwarding::{Trigger, forward};
+use crate::consensus::replicated_log::operations::{carry_out, entries_of, weight_of_entry};
+use crate::consensus::replicated_log::{
+    Entry, Operation, Payload, Proposal, Refusal, Run, Sessions, StateMachine, Turn,
+};
 use crate::event::Emit;
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;

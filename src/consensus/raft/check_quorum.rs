@@ -7,9 +7,9 @@
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.1 (the leader's out-beats are answered by in-beats);
 //! Ongaro's dissertation (2014), §6.2.
 
-use super::StateMachine;
 use super::server::Server;
 use super::state::{Role, Timer};
+use crate::consensus::replicated_log::StateMachine;
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {

@@ -1,6 +1,6 @@
 //! The configurations that a log names, and the entries from which on each is in force.
 
-use super::configuration::Configuration;
+use crate::consensus::replicated_log::Configuration;
 use crate::rename::Rename;
 use stateright::actor::Id;
 

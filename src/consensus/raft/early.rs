@@ -15,7 +15,8 @@
 //!   same step.
 
 use super::message::Body;
-use super::{DurableOf, MessageOf, Raft, StateMachine};
+use super::{MessageOf, Raft};
+use crate::consensus::replicated_log::{DurableOf, StateMachine};
 
 impl<M: StateMachine> Raft<M> {
     /// Returns whether a message may leave a server before what its step saves is durable, given what was durable before: the

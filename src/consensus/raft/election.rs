@@ -1,15 +1,14 @@
 //! The handlers of elections: time-outs, pre-votes, votes, and the end of a term.
 
-use super::forwarding::Trigger;
-use super::log::Position;
+use super::BodyOf;
 use super::message::Body;
-use super::pending_reads::Rounds;
 use super::progress::Progress;
 use super::server::Server;
-use super::snapshot::Arrival;
 use super::state::{Role, Timer};
-use super::vote::{self, Ballot, Tally};
-use super::{BodyOf, StateMachine};
+use super::vote::{self, Tally};
+use crate::consensus::replicated_log::forwarding::Trigger;
+use crate::consensus::replicated_log::snapshot::Arrival;
+use crate::consensus::replicated_log::{Ballot, Position, Rounds, StateMachine};
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;
 

@@ -1,7 +1,7 @@
 //! The progress of all followers of a leader.
 
-use super::limits::Load;
 use super::progress::Progress;
+use crate::consensus::replicated_log::limits::Load;
 use crate::rename::Rename;
 use stateright::actor::Id;
 use std::fmt;

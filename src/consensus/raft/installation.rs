@@ -15,16 +15,15 @@
 //!
 //! Source: Rudder §2.3.5 and §2.3.6; Ongaro's dissertation (2014), chapter 5.
 
-use super::client_sessions::Operation;
-use super::compaction::{Applied, Compaction, restore};
-use super::forwarding::Trigger;
 use super::message::Body;
 use super::progress::Flow;
-use super::sending::Retry;
 use super::server::Server;
-use super::snapshot::{Arrival, Arrived, Header, Part, Transfer};
 use super::state::State;
-use super::{Indication, PieceOf, SnapshotOf, StateMachine};
+use crate::consensus::replicated_log::compaction::{Applied, Compaction, restore};
+use crate::consensus::replicated_log::forwarding::Trigger;
+use crate::consensus::replicated_log::sending::Retry;
+use crate::consensus::replicated_log::snapshot::{Arrival, Arrived, Header, Part, Transfer};
+use crate::consensus::replicated_log::{Indication, Operation, PieceOf, SnapshotOf, StateMachine};
 use stateright::actor::Id;
 use std::sync::Arc;
 

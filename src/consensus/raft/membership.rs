@@ -24,11 +24,12 @@
 //!
 //! Cost: two entries of the log.
 
+use super::Raft;
 use super::configurations::Configurations;
 use super::progress::{Flow, Progress};
 use super::server::Server;
 use super::state::{Reconfiguration, Role};
-use super::{Configuration, DurableOf, Entry, Indication, Payload, Raft, Refusal, StateMachine};
+use crate::consensus::replicated_log::{Configuration, DurableOf, Entry, Indication, Payload, Refusal, StateMachine};
 use crate::quorum::ProcessSet;
 
 impl<M: StateMachine> Raft<M> {

@@ -1,10 +1,8 @@
 //! The messages between servers.
 
-use super::client_sessions::Operation;
-use super::durable::Payload;
-use super::log::{Conflict, Position, Run};
-use super::proposal_order::Turn;
-use super::snapshot::Part;
+use crate::consensus::replicated_log::log::Conflict;
+use crate::consensus::replicated_log::snapshot::Part;
+use crate::consensus::replicated_log::{Operation, Payload, Position, Run, Turn};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 

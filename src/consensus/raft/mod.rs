@@ -99,66 +99,43 @@
 //! `proofs/consensus/raft.rs`; servers that err, each of which must be noticed. `docs/guarantees.md` says how far that
 //! reaches, `docs/runs/raft.md` shows what Raft does not guarantee.
 
-pub mod client_sessions;
-pub mod compaction;
-pub mod configuration;
 pub mod configurations;
-pub mod log;
-pub mod operations;
 pub mod progress;
-pub mod proposal_order;
-pub mod snapshot;
 pub mod vote;
-
-// Shared with Multi-Paxos, whose mutants are compiled outside this crate. Not part of the stable interface.
-#[doc(hidden)]
-pub mod forwarding;
-#[doc(hidden)]
-pub mod limits;
-#[doc(hidden)]
-pub mod sending;
 
 mod application;
 mod check_quorum;
-mod durable;
 mod early;
 mod election;
-mod entry;
 mod followers;
 mod installation;
-mod machine;
 mod membership;
 mod message;
-mod parts;
-mod pending_reads;
-mod proposals;
 mod read_index;
 mod replication;
-mod request;
 mod server;
 mod state;
 #[cfg(test)]
 mod tests;
 mod transfer;
 
-pub use client_sessions::{Clients, Operation};
-pub use configuration::{Configuration, ConfigurationError};
 pub use configurations::Configurations;
-pub use durable::{Change, Durable, Payload, Proposal};
-pub use entry::{Entry, Position};
 pub use followers::Followers;
-pub use log::{Log, Run};
-pub use machine::StateMachine;
 pub use message::{Body, Message};
-pub use pending_reads::{Read, Reads, Rounds};
 pub use progress::{Flow, Progress};
-pub use proposal_order::{Sessions, Turn};
-pub use proposals::{Proposals, Waiting};
 pub use replication::committed;
-pub use request::{Indication, Refusal, Request};
-pub use snapshot::{Piece, Snapshot};
 pub use state::{Reconfiguration, Role, State, Timer};
-pub use vote::{Ballot, Tally};
+pub use vote::Tally;
+
+#[doc(no_inline)]
+pub use crate::consensus::replicated_log::{
+    BATCH_BYTES, Ballot, Change, Clients, Configuration, ConfigurationError, Durable, DurableOf, ELECTION_TIMEOUT,
+    Entry, FLIGHT_BYTES, HEARTBEAT_INTERVAL, Indication, Log, Operation, Payload, Piece, PieceOf, Position, Proposal,
+    Proposals, Read, Reads, Refusal, Request, Rounds, Run, SESSIONS, Sessions, Snapshot, SnapshotOf, StateMachine,
+    Turn, WINDOW, Waiting, client_sessions, compaction, configuration, log, operations, proposal_order, snapshot,
+};
+#[doc(hidden)]
+pub use crate::consensus::replicated_log::{forwarding, limits, sending};
 
 /// The former name of [`client_sessions`].
 #[deprecated(note = "renamed to `client_sessions`")]
@@ -181,23 +158,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The time that a server waits for a leader, or for an election to succeed, unless [`Raft::election_timeout`] sets
-/// another.
-pub const ELECTION_TIMEOUT: Range<Duration> = Duration::from_millis(150)..Duration::from_millis(300);
-/// The time between two heartbeats of a leader, unless [`Raft::heartbeat_interval`] sets another.
-pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(30);
 /// The largest number of entries in a message, unless [`Raft::batch`] sets another.
 pub const BATCH: u64 = 1024;
 /// The largest number of messages with entries in flight to a follower, unless [`Raft::flight`] sets another.
 pub const FLIGHT: usize = 16;
-/// The largest size in bytes of a message with several commands, unless [`Raft::batch_bytes`] sets another.
-pub const BATCH_BYTES: u64 = 512 << 10;
-/// The number of bytes in flight to a peer at which sending pauses, unless [`Raft::flight_bytes`] sets another.
-pub const FLIGHT_BYTES: u64 = 4 << 20;
-/// The largest number of proposals of a server that wait, unless [`Raft::window`] sets another.
-pub const WINDOW: usize = 4096;
-/// The largest number of client sessions, unless [`Raft::sessions`] sets another.
-pub const SESSIONS: u64 = 1024;
 
 /// A server that replicates the state machine `M`.
 #[derive(Clone, Debug)]
@@ -355,16 +319,10 @@ impl<M> Raft<M> {
 
 /// The state of a server that replicates the machine `M`.
 pub type StateOf<M> = State<<M as StateMachine>::Command, M, <M as StateMachine>::Output, PieceOf<M>>;
-/// The durable part of the state of such a server.
-pub type DurableOf<M> = Durable<<M as StateMachine>::Command, PieceOf<M>>;
 /// A message between such servers.
 pub type MessageOf<M> = Message<<M as StateMachine>::Command, PieceOf<M>>;
 /// The content of a message.
 type BodyOf<M> = Body<<M as StateMachine>::Command, PieceOf<M>>;
-/// A part of a snapshot.
-pub type PieceOf<M> = Piece<<M as StateMachine>::Part, <M as StateMachine>::Output>;
-/// A snapshot of the machine `M`.
-pub type SnapshotOf<M> = Snapshot<PieceOf<M>>;
 /// The outputs of a handler.
 type Outputs<M> = Out<Raft<M>>;
 

@@ -16,10 +16,9 @@
 //! Cost: 2(n-1) messages and one round trip for all reads that wait, two more messages for those of another server.
 
 use super::message::Body;
-use super::proposal_order::Turn;
 use super::server::Server;
 use super::state::{Role, Timer};
-use super::{Indication, Refusal, StateMachine};
+use crate::consensus::replicated_log::{Indication, Refusal, StateMachine, Turn};
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {

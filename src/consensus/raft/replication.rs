@@ -1,14 +1,13 @@
 //! The handlers of replication: the leader's log is sent to everyone, and entries are committed.
 
-use super::configuration::Configuration;
-use super::durable::Payload;
-use super::log::{Conflict, Log, Position, Run};
+use super::BodyOf;
 use super::membership::configurations_named;
 use super::message::Body;
 use super::progress::Flow;
 use super::server::Server;
 use super::state::{Role, Timer};
-use super::{BodyOf, StateMachine};
+use crate::consensus::replicated_log::log::Conflict;
+use crate::consensus::replicated_log::{Configuration, Log, Payload, Position, Run, StateMachine};
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;
 

@@ -1,10 +1,10 @@
 //! A server while it takes a step: the context of its handlers, and their choice by event.
 
-use super::client_sessions::Operation;
-use super::limits::is_probe;
 use super::message::{Body, Message};
 use super::state::Timer;
-use super::{BodyOf, Indication, MessageOf, Outputs, Raft, Refusal, Request, StateMachine, StateOf};
+use super::{BodyOf, MessageOf, Outputs, Raft, StateOf};
+use crate::consensus::replicated_log::limits::is_probe;
+use crate::consensus::replicated_log::{Indication, Operation, Refusal, Request, StateMachine};
 use crate::event::Emit;
 use stateright::actor::Id;
 

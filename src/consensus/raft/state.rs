@@ -1,17 +1,14 @@
 //! The state of a server.
 
-use super::client_sessions::{Clients, Operation};
-use super::configuration::Configuration;
 use super::configurations::Configurations;
-use super::durable::{Durable, Payload};
 use super::followers::Followers;
-use super::limits::Load;
-use super::pending_reads::{Reads, Rounds};
 use super::progress::Progress;
-use super::proposal_order::Sessions;
-use super::proposals::Proposals;
-use super::snapshot::{Arrival, Transfer};
 use super::vote::Tally;
+use crate::consensus::replicated_log::limits::Load;
+use crate::consensus::replicated_log::snapshot::{Arrival, Transfer};
+use crate::consensus::replicated_log::{
+    Clients, Configuration, Durable, Operation, Payload, Proposals, Reads, Rounds, Sessions,
+};
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

@@ -20,7 +20,7 @@
 use super::message::Body;
 use super::server::Server;
 use super::state::{Handover, Role, Timer};
-use super::{Indication, Refusal, StateMachine};
+use crate::consensus::replicated_log::{Indication, Refusal, StateMachine};
 use stateright::actor::Id;
 
 impl<M: StateMachine> Server<'_, M> {

@@ -1,23 +1,12 @@
 //! Votes, and tallies that tell whether they are enough.
 
-use super::configuration::Configuration;
-use super::entry::Position;
+use crate::consensus::replicated_log::{Configuration, Position};
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;
-use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// The promise of a process: its term, and its vote in that term.
-///
-/// Invariants: the term never decreases; a vote is not changed within a term. Both hold across crashes, because every
-/// change is saved before it is told.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
-pub struct Ballot {
-    /// The last term that the process has heard of.
-    pub term: u64,
-    /// The candidate that it has voted for in this term.
-    pub vote: Option<Id>,
-}
+#[doc(no_inline)]
+pub use crate::consensus::replicated_log::Ballot;
 
 /// Returns whether a process whose log ends at `last` may vote for a candidate whose log ends at `candidate`: only if
 /// the candidate's log is at least as up to date. So the winner of an election has every entry that may be committed.

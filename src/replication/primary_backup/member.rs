@@ -1,7 +1,7 @@
 //! A member of a view: its copy, and what it leaves to the scheme by which commands reach the other copies.
 
 use super::{Body, Call, InViews, Message};
-use crate::consensus::raft::{StateMachine, Turn};
+use crate::consensus::replicated_log::{StateMachine, Turn};
 use crate::event::Data;
 use crate::link::Send;
 use crate::replication::view::View;

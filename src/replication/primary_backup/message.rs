@@ -1,6 +1,6 @@
 //! The messages between processes.
 
-use crate::consensus::raft::{StateMachine, Turn};
+use crate::consensus::replicated_log::{StateMachine, Turn};
 use crate::replication::view::View;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;

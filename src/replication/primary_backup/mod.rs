@@ -33,7 +33,7 @@ pub use member::{Member, Replica, Scheme};
 pub use message::{Body, Call, Message, MessageOf};
 pub use process::{InViews, Phase, State, WINDOW};
 
-use crate::consensus::raft::{StateMachine, Turn};
+use crate::consensus::replicated_log::{StateMachine, Turn};
 use crate::replication::view::View;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};

@@ -1,7 +1,7 @@
 //! A process from one view to the next: as a client it asks again, and as a member it takes the copy of the first one.
 
 use super::{Body, Call, Member, Message, MessageOf, Replica, Scheme};
-use crate::consensus::raft::{StateMachine, Turn};
+use crate::consensus::replicated_log::{StateMachine, Turn};
 use crate::event::processes;
 use crate::link::{Deliver, Send};
 use crate::replication::view::{BadView, Indication, Request, View};

@@ -144,7 +144,7 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// The read is linearizable on any replica: it sees every command that was acknowledged, anywhere, before the call.
     /// Timeouts and backpressure are those of [`propose`](Self::propose). A machine with a large state should implement
-    /// [`read`](crate::consensus::raft::StateMachine::read), because the default applies the query to a clone.
+    /// [`read`](crate::consensus::replicated_log::StateMachine::read), because the default applies the query to a clone.
     ///
     /// # Errors
     ///

@@ -2,8 +2,8 @@
 
 use super::encoding::{self, Blob};
 use super::members::{Role, Roster};
-use crate::consensus::raft::StateMachine;
-use crate::consensus::raft::operations::fitting;
+use crate::consensus::replicated_log::StateMachine;
+use crate::consensus::replicated_log::operations::fitting;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;

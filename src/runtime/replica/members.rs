@@ -1,7 +1,7 @@
 //! The members that the cluster is to have. They are replicated data, so any replica can ask for a change, and
 //! whichever replica leads brings Raft's configuration in line with them.
 
-use crate::consensus::raft::Configuration;
+use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;

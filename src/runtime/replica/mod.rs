@@ -1,7 +1,7 @@
 //! State machine replication in one call: a handle for [Raft](crate::consensus::raft) and
 //! [Multi-Paxos](crate::consensus::multi_paxos) on TCP and disks.
 //!
-//! [`Replica::open`] starts a replica of a [`StateMachine`](crate::consensus::raft::StateMachine) in memory, and
+//! [`Replica::open`] starts a replica of a [`StateMachine`](crate::consensus::replicated_log::StateMachine) in memory, and
 //! [`Replica::open_on_disk`] one of a [`DiskStateMachine`]. Any replica takes [proposals](Replica::propose) and
 //! linearizable [reads](Replica::read). There is nothing to poll or drain.
 //!
@@ -9,7 +9,7 @@
 //! use synod::runtime::replica::{Options, Replica};
 //! # #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 //! # struct Counter(u64);
-//! # impl synod::consensus::raft::StateMachine for Counter {
+//! # impl synod::consensus::replicated_log::StateMachine for Counter {
 //! #     type Command = u64;
 //! #     type Output = u64;
 //! #     type Part = u64;

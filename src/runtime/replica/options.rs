@@ -1,7 +1,7 @@
 //! The settings of a replica.
 
 use super::{COMMAND_LIMIT, Error};
-use crate::consensus::raft::WINDOW;
+use crate::consensus::replicated_log::WINDOW;
 use crate::quorum::ProcessSet;
 use crate::runtime::Config;
 use crate::runtime::node::config::no_address;

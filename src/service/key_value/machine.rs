@@ -2,7 +2,7 @@
 
 use super::parts::{Part, Parts};
 use super::{Bytes, Key};
-use crate::consensus::raft::StateMachine;
+use crate::consensus::replicated_log::StateMachine;
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
@@ -16,7 +16,7 @@ const BESIDE: u64 = 256;
 /// same version. Clones share their common parts.
 ///
 /// ```
-/// use synod::consensus::raft::StateMachine;
+/// use synod::consensus::replicated_log::StateMachine;
 /// use synod::service::key_value::{Bytes, Command, Condition, KeyValue, Output};
 ///
 /// let mut store = KeyValue::default();

@@ -78,7 +78,7 @@ fn is_last(key: &Key) -> bool {
 mod tests {
     use super::super::{Bytes, Command, Condition, KeyValue, Output};
     use super::*;
-    use crate::consensus::raft::StateMachine;
+    use crate::consensus::replicated_log::StateMachine;
 
     fn put(store: &mut KeyValue, key: &str, size: usize) -> Output {
         let value = Bytes::from(vec![7; size]);

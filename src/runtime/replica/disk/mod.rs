@@ -12,7 +12,7 @@ use super::driver::{Backend, Input};
 use super::encoding::Blob;
 use super::handle::Shared;
 use super::{Error, MachineError};
-use crate::consensus::raft::StateMachine;
+use crate::consensus::replicated_log::StateMachine;
 use applier::{Applier, Work};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

@@ -17,7 +17,7 @@ pub use portion::{Beside, Portion};
 
 use super::machine::weight;
 use super::{Bytes, Condition, Held, Key, KeyValue};
-use crate::consensus::raft::StateMachine;
+use crate::consensus::replicated_log::StateMachine;
 use answers::Answers;
 use history::History;
 use leases::Leases;
@@ -31,7 +31,7 @@ const CHUNK: usize = 512;
 /// same effects. Clones share their common parts.
 ///
 /// ```
-/// use synod::consensus::raft::StateMachine;
+/// use synod::consensus::replicated_log::StateMachine;
 /// use synod::service::key_value::keyspace::{Action, Branch, Change, Keyspace, Reply, Requirement, Transaction};
 ///
 /// // Sells the last pint, if it is still there.

@@ -31,6 +31,7 @@ pub(super) struct Forwarding {
 
 /// An event after which proposals may have to be forwarded.
 #[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
 pub enum Trigger {
     /// The proposals from this number on are new.
     Added(u64),

@@ -32,7 +32,7 @@ pub struct Compaction {
     pub after: u64,
     /// So much stays in the log, for servers that are only a little behind.
     pub keep: u64,
-    /// So much is applied while the store writes a snapshot [ahead](super::Raft::snapshots_ahead); with 0 it counts at once.
+    /// So much is applied while the store writes a snapshot [ahead](crate::consensus::raft::Raft::snapshots_ahead); with 0 it counts at once.
     pub ahead: u64,
 }
 

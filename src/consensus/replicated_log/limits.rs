@@ -127,7 +127,7 @@ fn command_of<C>(entry: &Entry<Payload<C>>) -> Option<&C> {
 
 /// The bytes in flight to a peer. Small messages are not counted: the sender bounds their number instead.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
-pub(super) struct Load {
+pub struct Load {
     /// The number of the last item of each message, ascending, and the size of the message.
     #[rename(unchanged)]
     messages: VecDeque<(u64, u64)>,

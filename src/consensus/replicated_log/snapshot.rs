@@ -281,7 +281,7 @@ impl<T: Clone> Log<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::consensus::raft::Entry;
+    use crate::consensus::replicated_log::Entry;
     use crate::quorum::ProcessSet;
     use proptest::prelude::*;
 

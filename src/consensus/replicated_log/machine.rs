@@ -7,7 +7,7 @@ use crate::event::Data;
 /// A state machine is deterministic: its next state and the output depend on its state and the command alone.
 ///
 /// ```
-/// use synod::consensus::raft::StateMachine;
+/// use synod::consensus::replicated_log::StateMachine;
 ///
 /// #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 /// struct Counter(u64);
@@ -49,9 +49,9 @@ pub trait StateMachine: Data {
         self.clone().apply(query)
     }
 
-    /// Returns the weight of a command where the size of [messages](super::Raft::batch_weight) and of the
-    /// [log](super::Raft::snapshots) is bounded. By default all commands weigh 1; a machine whose commands differ much
-    /// in size should return their bytes. Messages are also [bounded in bytes](super::Raft::batch_bytes), whatever the
+    /// Returns the weight of a command where the size of [messages](crate::consensus::raft::Raft::batch_weight) and of the
+    /// [log](crate::consensus::raft::Raft::snapshots) is bounded. By default all commands weigh 1; a machine whose commands differ much
+    /// in size should return their bytes. Messages are also [bounded in bytes](crate::consensus::raft::Raft::batch_bytes), whatever the
     /// weight.
     fn weight(command: &Self::Command) -> u64 {
         let _ = command;
@@ -59,7 +59,7 @@ pub trait StateMachine: Data {
     }
 
     /// Returns the weight of the state, in the same unit. A snapshot is taken only when commands of at least half this weight were applied
-    /// since the last one, or of less where snapshots are taken [ahead](super::Raft::snapshots_ahead). So the cost of the snapshots of a
+    /// since the last one, or of less where snapshots are taken [ahead](crate::consensus::raft::Raft::snapshots_ahead). So the cost of the snapshots of a
     /// large state is, in the long run, proportional to that of its commands.
     fn size(&self) -> u64 {
         0

@@ -5,7 +5,6 @@ use super::configuration::Configuration;
 use super::log::{Entry, Log, Position, Run};
 use super::proposal_order::Turn;
 use super::snapshot::Snapshot;
-use super::vote::Ballot;
 use crate::patch::Patch;
 use crate::rename::Rename;
 use serde::de::DeserializeOwned;
@@ -33,6 +32,18 @@ pub struct Proposal<C> {
     pub turn: Turn,
     /// The operation that is proposed.
     pub operation: Operation<C>,
+}
+
+/// The promise of a process: its term, and its vote in that term.
+///
+/// Invariants: the term never decreases; a vote is not changed within a term. Both hold across crashes, because every
+/// change is saved before it is told.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
+pub struct Ballot {
+    /// The last term that the process has heard of.
+    pub term: u64,
+    /// The candidate that it has voted for in this term.
+    pub vote: Option<Id>,
 }
 
 /// The durable state of a process. Clones share the log and the snapshot.
@@ -159,8 +170,8 @@ where
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::consensus::raft::Sessions;
-    use crate::consensus::raft::snapshot::Header;
+    use crate::consensus::replicated_log::Sessions;
+    use crate::consensus::replicated_log::snapshot::Header;
     use crate::quorum::ProcessSet;
     use proptest::prelude::*;
 
