@@ -183,7 +183,7 @@ mod tests {
     fn what_was_left_open() {
         let (exit, words) = judged("unfinished", Options::default());
         assert_eq!(exit, Exit::Incomplete);
-        let why = "incomplete: delivered twice eventually was not decided, because a cut leaves runs unfinished";
+        let why = "incomplete: delivered twice eventually was not decided, because a state constraint truncates runs";
         assert!(words.starts_with(why) && words.contains("budget"), "{words}");
     }
 

@@ -34,7 +34,7 @@ fn a_boundary_that_panics_is_a_finding() {
 }
 
 #[test]
-#[should_panic(expected = "there is nothing to explore")]
+#[should_panic(expected = "excludes the initial state")]
 fn a_boundary_that_leaves_out_the_first_state_is_refused() {
     check(&endless(0).within_boundary(|(), _| false)).run();
 }

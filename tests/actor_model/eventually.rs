@@ -60,7 +60,7 @@ fn a_cycle_is_a_run() {
         let report = check(&playing()).threads(threads).violates("some day", 2);
         let trace = report.property("some day").trace.as_ref().expect("a run");
         assert_eq!(trace.loop_start, Some(1));
-        assert!(report.assumptions.contains(&"a run goes on while it can".to_string()), "{report}");
+        assert!(report.assumptions.contains(&"a run continues while any step is enabled".to_string()), "{report}");
     }
 }
 

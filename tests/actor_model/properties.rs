@@ -98,7 +98,7 @@ fn each_part_may_be_declared() {
 }
 
 #[test]
-#[should_panic(expected = "\"sly\" reads more of a state than declared, which is History")]
+#[should_panic(expected = "\"sly\" reads more of a state than declared (History)")]
 fn a_property_that_reads_more_than_it_declares_is_found_out() {
     let model = heard().property(Expectation::Always, "sly", |_, state| *state.actor_states[2] != [3]);
     check(&model).threads(1).reads("sly", Reads::History).run();

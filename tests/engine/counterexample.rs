@@ -56,7 +56,7 @@ fn kinds_of_steps_have_an_order_too() {
     let timeout = local().always("empty").that(empty());
     assert_eq!(run(&check(&timeout).violates("empty", 1), "empty"), ["p1 times out: 1"]);
     let crash = System::new([Toy::new(), Toy::new()]).crash_stop(1).always("empty").that(empty());
-    assert_eq!(run(&check(&crash).violates("empty", 1), "empty"), ["p1 stops for good"]);
+    assert_eq!(run(&check(&crash).violates("empty", 1), "empty"), ["p1 crashes permanently"]);
 }
 
 #[test]

@@ -105,7 +105,7 @@ fn a_report_of_what_is_not_claimed() {
 }
 
 #[test]
-#[should_panic(expected = "somebody has to explore")]
+#[should_panic(expected = "`threads` is 0")]
 fn no_threads() {
     check(&two_messages()).threads(0).verified();
 }

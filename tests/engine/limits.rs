@@ -52,7 +52,7 @@ fn the_number_of_states() {
     for count in 1..=3 {
         let report = ends_at(Limit::States, &large(), &Options { max_states: Some(20_000), ..threads(count) });
         assert!(report.unique > 20_000 && report.unique < 500_000, "{report}");
-        let words = format!("this proves nothing: the search was cut short at depth {}", report.depth);
+        let words = format!("this proves nothing: the search stopped early at depth {}", report.depth);
         assert!(report.to_string().contains(&words), "{report}");
         // What was reached was reached; everything else is open.
         assert_eq!(report.property("one").verdict, Verdict::Verified);
@@ -80,7 +80,7 @@ fn the_depth() {
             let report = ends_at(Limit::Depth, &six(), &threads(count).max_steps(steps));
             // The initial state is one more.
             assert_eq!(report.depth, steps + 1);
-            let words = format!("this proves nothing: the states within {within} were judged, and there are more");
+            let words = format!("this proves nothing: the states within {within} were checked, and there are more");
             assert!(report.to_string().contains(&words), "{report}");
         }
     }

@@ -72,7 +72,7 @@ fn stateright_judges_the_states_alike() {
 }
 
 #[test]
-#[should_panic(expected = "what is explored is said without a premise")]
+#[should_panic(expected = "`explore_while` does not accept a premise")]
 fn a_cut_has_no_premise() {
     let _ = two_messages().explore_while("few").given(keeps(1)).that(keeps(1));
 }

@@ -46,8 +46,8 @@ fn even_walks_that_see_everything_prove_nothing() {
     for open in ["at most five", "five in the end", NO_PANIC] {
         assert_eq!(report.property(open).verdict, Verdict::Incomplete);
     }
-    let words = "this proves nothing: 3 of 3 random walks of at most 100 steps from seed 1: 3 came to an end, the longest \
-                 has 5 steps, 100.0 % of all states were seen";
+    let words = "this proves nothing: 3 of 3 random walks of at most 100 steps from seed 1: 3 terminated, the longest \
+                 has 5 steps, 100.0 % of all states were visited";
     let said = report.to_string();
     assert!(
         said.starts_with("incomplete (random walks): 6 states, 16 generated, depth 6") && said.contains(words),
@@ -156,7 +156,7 @@ fn walks_obey_what_a_system_says() {
     assert_eq!((report.unique, walked(&report).ended), (4, 5));
     let nothing_left = line().explore_while("never").processes(|_| false);
     let refused = check(&nothing_left).try_walk(walks(1, 1, 1)).expect_err("it walked");
-    assert!(refused.why.contains("a cut leaves out the initial state"), "{refused}");
+    assert!(refused.why.contains("excludes the initial state"), "{refused}");
 }
 
 #[test]

@@ -22,7 +22,7 @@ fn what_flips_for_ever_holds_again_and_again_but_not_always() {
         flips().eventually_always("stays").that(is_in(0, [1])),
         "stays",
         &["p0 times out: 1", "p0 times out: 1"],
-        "and so on for ever, from step 1",
+        "the run repeats forever from step 1",
     );
     assert_eq!((report.unique, report.generated), (2, 3));
     holds(
@@ -99,7 +99,7 @@ fn a_premise_that_never_holds_leads_anywhere() {
         flips().leads_to("nowhere", is_in(0, [1]), is_in(0, [8])),
         "nowhere",
         &["p0 times out: 1", "p0 times out: 1", "p0 times out: 1"],
-        "and so on for ever, from step 2",
+        "the run repeats forever from step 2",
     );
 }
 
@@ -129,7 +129,7 @@ fn who_crashes_recovers_where_that_is_fair() {
     // It may crash for ever, or never: no crash has to happen, and none is the last.
     let stays_up = |system: System<Toy>| system.eventually_always("up").processes(|p| p.states().count() == 1);
     let crashing = stays_up(system().fair_recovery());
-    fails(crashing, "up", &["p0 crashes", "p0 recovers"], "and so on for ever, from step 1");
+    fails(crashing, "up", &["p0 crashes", "p0 recovers"], "the run repeats forever from step 1");
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn a_choice_falls_but_on_what_is_not_promised() {
     };
     for fairness in [Fairness::Weak, Fairness::Strong] {
         let system = choosing().fairness(Fair::Choices, fairness).eventually("1").that(keeps(0, 1));
-        fails(system, "1", &["p0 chooses 2 for way"], "and so on for ever, from step 1");
+        fails(system, "1", &["p0 chooses 2 for way"], "the run repeats forever from step 1");
     }
     let unfair = choosing().fairness(Fair::Choices, Fairness::None).eventually("1").that(keeps(0, 1));
     fails(unfair, "1", &[], AT_REST);
@@ -175,7 +175,7 @@ fn only_always_and_what_leads_to_something_have_a_premise() {
     for property in refused {
         let message = catch_unwind(AssertUnwindSafe(|| flips().property(property))).err().expect("it is refused");
         let message = message.downcast::<String>().expect("a message");
-        assert!(message.contains("takes a premise, and of the other claims only `always` may have one"), "{message}");
+        assert!(message.contains("`leads_to` requires a premise, `always` may have one"), "{message}");
     }
 }
 

@@ -25,13 +25,13 @@ fn it_says_where_it_goes_back_to() {
         "violated: 4 states",
         "eventually four: violated (4 steps)",
         "four is violated by:\n   1  timeout   p0 times out: 1",
-        "   4  timeout   p0 times out: 1\n      and so on for ever, from step 3\n      in the end:\n      p0 up      [1, 1]",
+        "   4  timeout   p0 times out: 1\n      the run repeats forever from step 3\n      final state:\n      p0 up      [1, 1]",
     ] {
         assert!(text.contains(line), "{line:?} is missing in\n{text}");
     }
     let trace = report.property("four").trace.as_ref().expect("the run");
     assert_eq!((trace.steps.len(), trace.loop_start), (4, Some(3)));
-    assert!(svg(trace).contains("and so on for ever, from step 3"));
+    assert!(svg(trace).contains("the run repeats forever from step 3"));
 }
 
 #[test]
@@ -39,15 +39,15 @@ fn it_says_that_nothing_has_to_happen() {
     let idle = System::new([Toy::with_timers([(1, 1..1)])]).eventually("two").that(is_in(0, [2]));
     let report = check(&idle).violates("two", 1);
     let text = report.to_string();
-    let end = "   1  timeout   p0 times out: 1\n      and nothing has to happen any more\n      in the end:";
+    let end = "   1  timeout   p0 times out: 1\n      the run can stay in this state forever\n      final state:";
     assert!(text.contains(end), "{text}");
     let trace = report.property("two").trace.as_ref().expect("the run");
     assert_eq!(trace.loop_start, Some(2));
-    assert!(svg(trace).contains("and nothing has to happen any more"));
+    assert!(svg(trace).contains("the run can stay in this state forever"));
     // Also where nothing happens from the start.
     let report = check(&System::new([Toy::new()]).eventually("two").that(is_in(0, [2]))).violates("two", 0);
     let trace = report.property("two").trace.as_ref().expect("the run");
-    assert!(trace.steps.is_empty() && trace.continuation().is_some() && svg(trace).contains("nothing has to happen"));
+    assert!(trace.steps.is_empty() && trace.continuation().is_some() && svg(trace).contains("stay in this state"));
 }
 
 #[test]

@@ -34,8 +34,8 @@ fn a_question_that_depends_on_what_is_cut_off_is_open() {
     let why = |name| report.property(name).undecided;
     assert_eq!((why("six"), why("seven"), why("at most six")), (Some(Undecided::Cut), Some(Undecided::Cut), None));
     let text = report.to_string();
-    assert!(text.contains("this proves nothing: every state was found, but not how every run goes on"), "{text}");
-    assert!(text.contains("six: incomplete, because a cut leaves runs unfinished"), "{text}");
+    assert!(text.contains("this proves nothing: the search finished, but a liveness property is undecided"), "{text}");
+    assert!(text.contains("six: incomplete, because a state constraint truncates runs"), "{text}");
     assert_eq!(verdict("at most six"), Verdict::Verified);
     // That it comes to three is known; but not to whoever asks no further than whether something was left out.
     assert_eq!(verdict("three"), Verdict::Incomplete);

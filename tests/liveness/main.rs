@@ -56,7 +56,7 @@ fn fails<H: Data>(system: System<Toy, H>, property: &str, steps: &[&str], contin
     report
 }
 
-const AT_REST: &str = "and nothing has to happen any more";
+const AT_REST: &str = "the run can stay in this state forever";
 
 /// Process `id` is up and has this among what it keeps.
 fn keeps<H>(id: usize, number: u8) -> Predicate<Toy, H> {

@@ -45,10 +45,10 @@ fn what_is_sent_again_and_again_over_fair_loss_arrives() {
     holds(fair().finally("received in the end").that(is_in(1, [7])));
     // Each time it is lost it was not possible for ever that it arrived: weak fairness is not enough.
     let weak = fair().fairness(Fair::Deliveries, Fairness::Weak);
-    fails(weak, "received", &[SENT, LOST], "and so on for ever, from step 1");
+    fails(weak, "received", &[SENT, LOST], "the run repeats forever from step 1");
     // Nor is loss that is not fair; and a timer that is not fair need not fire at all.
     let unfair = received(again_and_again(Network::unordered().loss(Limit::Unlimited).copies(1)));
-    fails(unfair, "received", &[SENT, LOST], "and so on for ever, from step 1");
+    fails(unfair, "received", &[SENT, LOST], "the run repeats forever from step 1");
     fails(fair().fairness(Fair::Timers, Fairness::None), "received", &[], AT_REST);
 }
 
@@ -118,14 +118,14 @@ fn a_set_network_loses_as_a_step() {
     assert_eq!((report.unique, report.generated), (2, 3));
     holds(received(again_and_again(network().fair_loss())));
     let weak = received(again_and_again(network().fair_loss())).fairness(Fair::Deliveries, Fairness::Weak);
-    fails(weak, "received", &[SENT, LOST], "and so on for ever, from step 1");
+    fails(weak, "received", &[SENT, LOST], "the run repeats forever from step 1");
 }
 
 #[test]
 fn nobody_owes_what_a_crashed_process_had_sent() {
     // crashed_sender: the message may arrive or not when its sender has stopped.
     let system = || once(Network::unordered()).crash_stop(Faults::at_most(1).among([0]));
-    let report = fails(received(system()), "received", &["p0 stops for good"], AT_REST);
+    let report = fails(received(system()), "received", &["p0 crashes permanently"], AT_REST);
     assert_eq!((report.unique, report.generated), (4, 5));
     let up = |p: synod::system::Processes<'_, Toy>| p.get(0.into()).is_up();
     let received_or_stopped = move |view: synod::system::View<'_, Toy, ()>| {
@@ -134,7 +134,7 @@ fn nobody_owes_what_a_crashed_process_had_sent() {
     holds(system().eventually("received, if it stays up").that(everything(received_or_stopped)));
     // To a process that has stopped nothing is owed either.
     let receiver = once(Network::unordered()).crash_stop(Faults::at_most(1).among([1]));
-    fails(received(receiver), "received", &["p1 stops for good"], AT_REST);
+    fails(received(receiver), "received", &["p1 crashes permanently"], AT_REST);
 }
 
 #[test]
@@ -175,7 +175,7 @@ fn a_head_makes_way_for_what_is_behind_it() {
     assert_eq!(judged(&lossy).property("2 is received").verdict.name(), "violated");
     // If messages need not arrive, the head may stay there for ever.
     let stuck = system(Network::fifo().copies(1)).fairness(Fair::Deliveries, Fairness::None);
-    fails(stuck, "2 is received", &[SENT], "and so on for ever, from step 1");
+    fails(stuck, "2 is received", &[SENT], "the run repeats forever from step 1");
 }
 
 #[test]
@@ -198,7 +198,7 @@ fn one_message_does_not_starve_behind_another() {
 fn a_partition_that_heals_only_delays() {
     let network = || Network::unordered().partition([0], [1]);
     holds(received(once(network())));
-    fails(received(once(network().lasting())), "received", &["the network is cut: partition 0"], AT_REST);
+    fails(received(once(network().lasting())), "received", &["the network splits: partition 0"], AT_REST);
 }
 
 #[test]

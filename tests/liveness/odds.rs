@@ -40,7 +40,7 @@ fn where_states_are_taken_for_one_another_nothing_is_said() {
         let refused = check(&system).try_run().expect_err("it has classes of states");
         assert_eq!(
             refused.why,
-            "where a probability is claimed, each state stands for itself: take out .interchangeable or .normalise"
+            "probabilistic properties do not support state reduction: remove .interchangeable or .normalise"
         );
     }
     assert_eq!(judged(&claimed()).property("heads").probability, Some((3, 4).into()));

@@ -34,7 +34,7 @@ fn a_run_around_the_goal_joins_one_through_it() {
         join().eventually("through 7").that(is_in(0, [7])),
         "through 7",
         &["p0 chooses 8 for way", "p0 times out: 1", "p0 times out: 1", "p0 times out: 1"],
-        "and so on for ever, from step 3",
+        "the run repeats forever from step 3",
     );
     assert_eq!((report.unique, report.generated), (5, 7));
     // Both ways lead through the join, and from there on 10 comes again and again; but it does not stay.
@@ -44,7 +44,7 @@ fn a_run_around_the_goal_joins_one_through_it() {
         join().eventually_always("10").that(is_in(0, [10])),
         "10",
         &["p0 chooses 7 for way", "p0 times out: 1", "p0 times out: 1", "p0 times out: 1"],
-        "and so on for ever, from step 3",
+        "the run repeats forever from step 3",
     );
 }
 
@@ -64,7 +64,7 @@ fn a_step_that_is_possible_for_ever_is_starved_unless_it_is_fair() {
         starved().fairness(Fair::Requests, Fairness::None),
         "asked",
         &["p0 times out: 1", "p0 times out: 1"],
-        "and so on for ever, from step 1",
+        "the run repeats forever from step 1",
     );
 }
 
@@ -99,7 +99,7 @@ fn strong_only() -> System<Toy> {
 fn what_is_possible_again_and_again_takes_strong_fairness() {
     // [], [1], [1, 2]. On the way to and fro the second timer is never possible all the time, but again and again.
     let report =
-        fails(strong_only(), "done", &["p0 times out: 1", "p0 times out: 1"], "and so on for ever, from step 1");
+        fails(strong_only(), "done", &["p0 times out: 1", "p0 times out: 1"], "the run repeats forever from step 1");
     assert_eq!((report.unique, report.generated), (3, 4));
     holds(strong_only().fairness(Fair::Timers, Fairness::Strong));
 }
@@ -113,7 +113,7 @@ fn a_step_that_changes_nothing_is_taken_too() {
         self_loop().eventually("a change").that(keeps(0, 1)),
         "a change",
         &["p0 times out: 1"],
-        "and so on for ever, from step 1",
+        "the run repeats forever from step 1",
     );
     assert_eq!((report.unique, report.generated), (1, 2));
     // It does not keep others from being done either.

@@ -206,10 +206,10 @@ fn refused(system: System<Toy>, words: &str) {
 fn normal_forms_that_forget_too_much() {
     // How far each is decides what the next message makes of it.
     let forgets = race().normalise("wrong", |parts| parts.processes.iter_mut().for_each(|p| *counter(p) = 0));
-    refused(forgets, "not the same may happen");
-    refused(race().normalise("wrong", |parts| parts.messages.clear()), "not the same may happen");
+    refused(forgets, "the successors differ");
+    refused(race().normalise("wrong", |parts| parts.messages.clear()), "the successors differ");
     let stops = race().normalise("wrong", |parts| parts.processes[0].timers.clear());
-    refused(stops, "not the same may happen");
+    refused(stops, "the successors differ");
 }
 
 #[test]
@@ -218,13 +218,13 @@ fn normal_forms_that_are_not_normal() {
         let count = counter(&mut parts.processes[0]);
         *count = count.wrapping_add(1);
     };
-    refused(race().normalise("wrong", restless), "the normal form of its normal form is another one");
+    refused(race().normalise("wrong", restless), "normalizing again gives a different state");
 }
 
 #[test]
 fn properties_that_see_what_is_forgotten() {
     let sees = race().sometimes("a 1").processes(|p| p.states().all(|(_, state)| state[0] == 1));
-    refused(sees.normalise("wrong", by_rank), "\"a 1\" tells them apart");
+    refused(sees.normalise("wrong", by_rank), "\"a 1\" gives different results");
 }
 
 #[test]

@@ -27,7 +27,7 @@ fn who_asks_for_no_error_is_told_by_a_panic() {
     let walks = Walks { seed: 1, count: 20, steps: 20 };
     let refused = check(&hidden()).threads(1).try_run().expect_err("ids are hidden");
     assert!(
-        refused.shown.contains("the state:\np0 up") && refused.shown.contains("and not after the other"),
+        refused.shown.contains("the state:\np0 up") && refused.shown.contains("only one of them has this successor"),
         "{refused}"
     );
     let of_run = catch_unwind(AssertUnwindSafe(|| check(&hidden()).threads(1).run())).expect_err("ids are hidden");
@@ -69,7 +69,7 @@ fn processes_that_are_alike_are_not_refused() {
 fn ids_that_are_hidden_in_numbers() {
     for count in [3, 5] {
         let hidden = (0..count).map(|_| toy(move |it| tell_all(it, count, it.me as u8)));
-        refused(System::new(hidden), 0..count, &["not interchangeable", "not the same may happen", "renamed"]);
+        refused(System::new(hidden), 0..count, &["not interchangeable", "the successors differ", "renaming"]);
     }
 }
 
@@ -78,11 +78,11 @@ fn actors_that_differ() {
     for count in [3, 5] {
         let mut actors = alike(count);
         actors[1] = toy(move |it| tell_all(it, count, 8));
-        refused(System::new(actors), 0..count, &["not the same may happen"]);
+        refused(System::new(actors), 0..count, &["the successors differ"]);
     }
     // Even if the state in which they differ has no other image.
     let system = System::new([toy(|it| it.state.push(1)), toy(|it| it.state.push(2))]);
-    refused(system, 0..2, &["not the same may happen", "0 → 1, 1 → 0"]);
+    refused(system, 0..2, &["the successors differ", "0 → 1, 1 → 0"]);
 }
 
 #[test]
@@ -90,34 +90,34 @@ fn actors_that_prefer_somebody() {
     // They tell the first of the others alone.
     for count in [3, 5] {
         let first = (0..count).map(|_| toy(|it| it.send(usize::from(it.me == 0), 7)));
-        refused(System::new(first), 0..count, &["not the same may happen"]);
+        refused(System::new(first), 0..count, &["the successors differ"]);
     }
 }
 
 #[test]
 fn scripts_that_differ() {
     let system = System::new(alike(3)).script(0, Script::at_any_time([1])).script(1, Script::at_any_time([1]));
-    refused(system.clone(), 0..3, &["processes 1 and 2 are not interchangeable: the scripts tell them apart"]);
+    refused(system.clone(), 0..3, &["processes 1 and 2 are not interchangeable: their scripts differ"]);
     assert!(check(&system.interchangeable(0..2)).run().orbits.is_some());
     // What tells answers apart is a function, which only the search can find out.
     let asking = || Toy::new().on_request(|it, request| it.indicate(request));
     let script = |answer: u8| Script::in_turn([1, 1], move |_, indication| *indication == answer);
     let system = System::new([asking(), asking()]).script(0, script(1)).script(1, script(2));
-    refused(system, 0..2, &["not the same may happen"]);
+    refused(system, 0..2, &["the successors differ"]);
 }
 
 #[test]
 fn faults_that_name_processes() {
-    refused(System::new(alike(3)).crash_stop(Faults::at_most(1).among([0])), 0..3, &["not the same may happen"]);
-    refused(System::new(alike(3)).omission(Faults::at_most(1).among([2])), 1..3, &["not the same may happen"]);
+    refused(System::new(alike(3)).crash_stop(Faults::at_most(1).among([0])), 0..3, &["the successors differ"]);
+    refused(System::new(alike(3)).omission(Faults::at_most(1).among([2])), 1..3, &["the successors differ"]);
     let lies = |liar: stateright::actor::Id| vec![(usize::from(liar == 0.into()).into(), 9)];
-    refused(System::new(alike(3)).byzantine(1, lies), 0..3, &["not the same may happen"]);
+    refused(System::new(alike(3)).byzantine(1, lies), 0..3, &["the successors differ"]);
 }
 
 #[test]
 fn partitions_that_name_processes() {
     let system = System::new(alike(3)).network(Network::unordered().partition([0], [1, 2]));
-    refused(system.clone(), 0..2, &["not the same may happen"]);
+    refused(system.clone(), 0..2, &["the successors differ"]);
     assert!(check(&system.interchangeable(1..3)).run().orbits.is_some());
 }
 
@@ -128,15 +128,15 @@ fn properties_that_name_processes() {
         refused(
             System::new(alike(count)).sometimes("0 hears").processes(named),
             0..count,
-            &["\"0 hears\" tells them apart", "0 → "],
+            &["\"0 hears\" gives different results", "0 → "],
         );
         let always = System::new(alike(count)).always("0 hears nothing").processes(move |p| !named(p));
-        refused(always, 0..count, &["\"0 hears nothing\" tells them apart"]);
+        refused(always, 0..count, &["\"0 hears nothing\" gives different results"]);
         let stops = System::new(alike(count)).crash_stop(1);
         let finally = stops.clone().finally("0 is up").processes(|p| p.get(0.into()).is_up());
-        refused(finally, 0..count, &["\"0 is up\" tells them apart"]);
+        refused(finally, 0..count, &["\"0 is up\" gives different results"]);
         let everything = stops.clone().sometimes("0 stops").everything(|view| !view.processes.get(0.into()).is_up());
-        refused(everything, 0..count, &["\"0 stops\" tells them apart"]);
+        refused(everything, 0..count, &["\"0 stops\" gives different results"]);
         refused(stops.explore_while("0 is up").processes(|p| p.get(0.into()).is_up()), 0..count, &["a cut"]);
     }
 }
@@ -145,7 +145,7 @@ fn properties_that_name_processes() {
 fn what_holds_in_fair_runs() {
     let claim =
         System::new(alike(3)).eventually("all have heard").processes(|p| p.states().all(|(_, s)| !s.is_empty()));
-    refused(claim, 0..3, &["what holds in fair runs cannot be checked with interchangeable processes"]);
+    refused(claim, 0..3, &["liveness under fairness cannot be checked with interchangeable processes"]);
 }
 
 #[test]
@@ -161,7 +161,7 @@ fn observers_that_name_processes() {
                 *count += 1;
             }
         });
-    refused(system, 0..2, &["not the same may happen"]);
+    refused(system, 0..2, &["the successors differ"]);
 }
 
 /// Building the system ends with this error.
@@ -175,13 +175,13 @@ fn nonsense(words: &str, build: impl FnOnce(System<Toy>) -> System<Toy>) {
 
 #[test]
 fn nonsense_is_refused_at_once() {
-    nonsense("one process alone", |system| system.interchangeable([1]));
-    nonsense("process 4 is to be interchangeable, but there is none", |system| system.interchangeable(3..5));
+    nonsense("at least two processes", |system| system.interchangeable([1]));
+    nonsense("names process 4, which does not exist", |system| system.interchangeable(3..5));
     nonsense("process 2 is declared interchangeable twice", |system| system.interchangeable([1, 2, 2]));
     nonsense("process 2 is declared interchangeable twice", |s| s.interchangeable(0..3).interchangeable([2, 3]));
     nonsense("not both", |system| system.normalise("as it is", |_| {}).interchangeable(0..2));
     nonsense("not both", |system| system.interchangeable(0..2).normalise("as it is", |_| {}));
-    nonsense("not both, and that once", |system| system.normalise("one", |_| {}).normalise("other", |_| {}));
-    nonsense("before what renames it", |system| system.interchangeable(0..2).observing((), |_, _| {}));
+    nonsense("a single normal form", |system| system.normalise("one", |_| {}).normalise("other", |_| {}));
+    nonsense("before `interchangeable`", |system| system.interchangeable(0..2).observing((), |_, _| {}));
     nonsense("at most 30", |_| System::new((0..31).map(|_| Toy::new())).interchangeable(0..31));
 }

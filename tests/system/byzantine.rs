@@ -150,7 +150,7 @@ fn on_a_fifo_network_nothing_arrives_after_a_later_lie() {
 }
 
 #[test]
-#[should_panic(expected = "a lie is addressed to a process that does not exist")]
+#[should_panic(expected = "a Byzantine message is addressed to a process that does not exist")]
 fn a_lie_to_nobody_is_refused() {
     let system = System::new([Toy::new()]).byzantine(1, |_| vec![(Id::from(1), 7)]);
     check(&system).verified();

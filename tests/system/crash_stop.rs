@@ -168,7 +168,7 @@ fn nobody_counts_on_the_messages_of_a_crashed_process() {
     let system = dying_sender().finally("received, if sent").everything(move |v| received(v) || !stored(v));
     let report = check(&system).violates("received, if sent", 1);
     let trace = report.property("received, if sent").trace.as_ref().expect("the run that violates it");
-    assert!(trace.steps[0].text.contains("before its application is told"), "{trace}");
+    assert!(trace.steps[0].text.contains("before notifying its application"), "{trace}");
 }
 
 #[test]

@@ -51,7 +51,7 @@ fn without_a_cut_there_is_no_end() {
 }
 
 #[test]
-#[should_panic(expected = "a cut leaves out the initial state")]
+#[should_panic(expected = "excludes the initial state")]
 fn a_cut_that_leaves_nothing_verifies_nothing() {
     let system = counter().explore_while("nothing").processes(|_| false).always("anything").processes(|_| false);
     check(&system).verified();

@@ -24,36 +24,34 @@ fn two() -> System<Toy> {
 fn networks() {
     refused("a FIFO network does not duplicate", || two().network(Network::fifo().duplication(1)));
     refused("a FIFO network does not duplicate", || two().network(Network::fifo().duplication(Limit::Unlimited)));
-    refused("no copy of a message", || two().network(Network::unordered().copies(0)));
-    refused("a cap on copies says nothing", || {
-        two().network(Network::unordered().copies(1).duplication(Limit::Unlimited))
-    });
-    refused("names process 2, but there are only 2", || two().network(Network::unordered().partition([0], [2])));
+    refused("`copies` is 0", || two().network(Network::unordered().copies(0)));
+    refused("`copies` has no effect", || two().network(Network::unordered().copies(1).duplication(Limit::Unlimited)));
+    refused("process IDs must be below 2", || two().network(Network::unordered().partition([0], [2])));
     refused("on both sides", || two().network(Network::unordered().partition([0, 1], [1])));
 }
 
 #[test]
 fn faults() {
-    refused("say .loss(Limit::Unlimited)", || two().crash_recovery(1));
-    refused("say .loss(Limit::Unlimited)", || two().network(Network::unordered().loss(1)).crash_recovery(1));
-    refused("to befall process 2, but there are only 2", || two().crash_stop(Faults::at_most(1).among([2])));
-    refused("at most none at once", || two().crash_stop(Faults::unlimited().at_once(0)));
-    refused("to befall process 2", || two().omission(Faults::at_most(1).among([0, 2])));
-    refused("omission strikes messages", || two().omission(Faults::at_most(2).at_once(1)));
-    refused("to befall process 2", || two().byzantine(Faults::at_most(1).among([2]), |_| vec![]));
+    refused("set .loss(Limit::Unlimited)", || two().crash_recovery(1));
+    refused("set .loss(Limit::Unlimited)", || two().network(Network::unordered().loss(1)).crash_recovery(1));
+    refused("process IDs must be below 2", || two().crash_stop(Faults::at_most(1).among([2])));
+    refused("`at_once` is 0", || two().crash_stop(Faults::unlimited().at_once(0)));
+    refused("`among` names process 2", || two().omission(Faults::at_most(1).among([0, 2])));
+    refused("`at_once` does not apply", || two().omission(Faults::at_most(2).at_once(1)));
+    refused("`among` names process 2", || two().byzantine(Faults::at_most(1).among([2]), |_| vec![]));
 }
 
 #[test]
 fn timing() {
     let synchronous = |unit| Timing::Synchronous { unit: Duration::from_secs(unit) };
-    refused("it is not zero", || two().timing(synchronous(0)));
+    refused("greater than zero", || two().timing(synchronous(0)));
     refused("limit the duplication", || {
         two().network(Network::unordered().duplication(Limit::Unlimited)).timing(synchronous(1))
     });
     let unit = Duration::from_secs(1);
-    refused("it is not zero", || two().timing(Timing::Ticks { unit: Duration::ZERO }));
-    refused("take out .interchangeable", || two().timing(Timing::Ticks { unit }).interchangeable([0, 1]));
-    refused("take out .interchangeable", || two().timing(Timing::PartialTicks { unit }).normalise("same", |_| {}));
+    refused("greater than zero", || two().timing(Timing::Ticks { unit: Duration::ZERO }));
+    refused("remove .interchangeable", || two().timing(Timing::Ticks { unit }).interchangeable([0, 1]));
+    refused("remove .interchangeable", || two().timing(Timing::PartialTicks { unit }).normalise("same", |_| {}));
 }
 
 #[test]
@@ -65,13 +63,13 @@ fn scripts_and_properties() {
             .script(0, Script::at_any_time([1]))
             .script(1, Script::at_any_time([2]))
     });
-    refused("a place of a script is empty", || two().script(0, Script::choosing([vec![1], vec![]])));
-    refused("the same request stands twice", || two().script(0, Script::choosing([[1, 2, 1]])));
+    refused("a script position is empty", || two().script(0, Script::choosing([vec![1], vec![]])));
+    refused("the same request twice", || two().script(0, Script::choosing([[1, 2, 1]])));
     refused("two properties named \"mine\"", || {
         two().always("mine").processes(|_| true).sometimes("mine").processes(|_| true)
     });
-    refused("before its properties", || two().always("mine").processes(|_| true).observing((), |(), _| {}));
-    refused("a system without actors", || System::new([]));
+    refused("before any property", || two().always("mine").processes(|_| true).observing((), |(), _| {}));
+    refused("at least one actor", || System::new([]));
 }
 
 #[test]

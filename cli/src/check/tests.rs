@@ -115,7 +115,7 @@ fn an_interrupt_ends_the_search_and_nothing_more_is_checked() {
 #[test]
 fn what_cannot_be_checked_is_refused_in_a_line_and_the_rest_is_checked() {
     let why = "flood/refused cannot be checked: the normal form \"nothing in flight\" is wrong: \
-               of a state and its normal form, not the same may happen";
+               for a state and its normal form, the successors differ";
     for json in [false, true] {
         let args = args::Check { json, ..all() };
         let (exit, text, remarks) =

@@ -105,7 +105,7 @@ mod tests {
 p0 up      State { broadcast: 1,
            delivered: {} }
   stored   7
-  waits    for the answer to its last request
+  waits    for the response to its last request
 p1 stopped
 p2 Byzantine
 in flight  p0 → p1  Message { history: 1 }

@@ -74,8 +74,7 @@ fn where_there_is_no_run_the_reason_is_remarked() {
     shallow.effort.max_depth = Some(2);
     let (exit, text) = traced(&with_property("flood/unfinished", "delivered twice eventually")).expect("a property");
     assert_eq!(exit, Exit::Incomplete);
-    let why =
-        "synod: flood/unfinished: delivered twice eventually was not decided, because a cut leaves runs unfinished";
+    let why = "synod: flood/unfinished: delivered twice eventually was not decided, because a state constraint truncates runs";
     assert!(text.starts_with(why), "{text}");
     let cut = "delivered twice was not decided: no run was found, and it ended at the limit of depth";
     reason(&shallow, Exit::Incomplete, cut);

@@ -57,7 +57,7 @@ impl Arena {
             self.chunk(place)[0].store(0, Ordering::Relaxed);
             place += left;
         }
-        assert!(place >> OFFSET_BITS == 0, "the states that one thread has found take more than 128 GiB");
+        assert!(place >> OFFSET_BITS == 0, "the states of one thread exceed the limit of 128 GiB: use more threads");
         for (written, quad) in self.chunk_to_write(place).iter().zip(row) {
             written.store(*quad, Ordering::Relaxed);
         }

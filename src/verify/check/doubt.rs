@@ -45,8 +45,8 @@ impl Doubt {
         let Some(name) = self.doubted else { return };
         if is_due && evaluate().is_ok_and(|other| other != verdict) {
             let why = format!(
-                "\"{name}\" reads more of a state than declared, which is {:?}: its verdict differs between two states that \
-                 agree on that",
+                "\"{name}\" reads more of a state than declared ({:?}): its result differs between two states that \
+                 agree on that part; correct or remove the `reads` declaration",
                 self.reads
             );
             refuse(why, "");

@@ -144,7 +144,7 @@ impl Interned<'_> {
 }
 
 fn number(length: usize) -> u32 {
-    u32::try_from(length).expect("2^32 different local steps")
+    u32::try_from(length).expect("a system must have fewer than 2^32 distinct local steps")
 }
 
 impl Cells for Interned<'_> {

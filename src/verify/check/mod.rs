@@ -108,7 +108,7 @@ pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
 }
 
 /// A check in preparation, made by [`check()`].
-#[must_use = "a check that is not run checks nothing"]
+#[must_use = "a check does nothing until it is run"]
 pub struct Check<'a, S: Subject> {
     subject: &'a S,
     options: Options,
@@ -130,7 +130,7 @@ impl<S: Subject> Check<'_, S> {
     ///
     /// When the number is 0.
     pub fn threads(mut self, threads: usize) -> Self {
-        self.options.threads = Some(NonZeroUsize::new(threads).expect("somebody has to explore"));
+        self.options.threads = Some(NonZeroUsize::new(threads).expect("`threads` is 0 but must be at least 1"));
         self
     }
 
@@ -370,7 +370,7 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
     let Explored { visited, shares } = explored;
     let unique = visited.count();
     if unique == 0 && common.limit().is_none() {
-        refuse("a cut leaves out the initial state: there is nothing to explore", "");
+        refuse("a state constraint excludes the initial state: relax `explore_while` or the boundary", "");
     }
     let mut findings = Findings { source: *source, explored, limit: common.limit(), live: Vec::new() };
     if conditions.properties.iter().any(|kind| kind.is_liveness()) && findings.is_complete() {

@@ -35,7 +35,8 @@ impl Index {
 
     /// Returns the next number, for a value with this hash.
     fn add(&mut self, hash: u64) -> u32 {
-        let number = u32::try_from(self.earlier.len()).expect("2^32 different local values");
+        let number =
+            u32::try_from(self.earlier.len()).expect("a system must have fewer than 2^32 distinct local values");
         self.earlier.push(self.latest.insert(hash, number));
         number
     }

@@ -23,8 +23,8 @@ const MANY_COPIES: usize = 6;
 const SHOWN: usize = 200;
 
 const UNOPTIMISED: &str = "\
-synod: this search takes some ten times as long as it has to, because synod is compiled without optimisation. Add to the Cargo.toml
-of your workspace:
+synod: this search is about ten times slower than necessary, because synod is compiled without optimization.
+Add this to your workspace's Cargo.toml:
 
 [profile.dev.package.synod]
 opt-level = 3
@@ -74,12 +74,11 @@ impl Remarks {
     }
 
     fn remark(&self, source: &dyn Source, seconds: u64, states: usize, depth: usize) -> String {
-        let mut text =
-            format!("synod: after {seconds} s the search has found {states} states, at depth {depth}, and goes on\n");
+        let mut text = format!("synod: still searching after {seconds} s: {states} states found, depth {depth}\n");
         if let Some(what) = self.growing(source) {
             let _ = writeln!(
                 text,
-                "  {what}\n  unless that comes to an end, bound it with {}, or look at short runs alone with `.max_steps(…)`",
+                "  {what}\n  if this is unbounded, limit it with {}, or check only short runs with `.max_steps(…)`",
                 source.bounds()
             );
         }
@@ -91,23 +90,23 @@ impl Remarks {
         let parts = [Part::Process, Part::Message, Part::History].into_iter().zip(source.sizes());
         let in_values = |(part, values): (Part, usize)| {
             let what = match growth(values, |number| source.shown(part, number))? {
-                Growth::Number(word) if !word.is_empty() => format!("`{word}` becomes larger and larger"),
-                Growth::Number(_) => "a number becomes larger and larger".to_string(),
-                Growth::Length => "something becomes longer and longer".to_string(),
+                Growth::Number(word) if !word.is_empty() => format!("`{word}` keeps growing"),
+                Growth::Number(_) => "a number keeps growing".to_string(),
+                Growth::Length => "a value keeps getting longer".to_string(),
             };
             let place = match part {
-                Part::Process => "the states of processes",
+                Part::Process => "process states",
                 Part::Message => "messages",
                 Part::History => "histories",
             };
             let newest = source.shown(part, u32::try_from(values - 1).ok()?);
             let end = newest.char_indices().nth(SHOWN).map(|(end, _)| end);
             let newest = end.map_or(newest.clone(), |end| format!("{} …", &newest[..end]));
-            Some(format!("in {place} {what}: {newest}"))
+            Some(format!("in {place}, {what}: {newest}"))
         };
         parts.filter_map(in_values).next().or_else(|| {
             let copies = self.copies.load(Ordering::Relaxed);
-            (copies >= MANY_COPIES).then(|| format!("{copies} equal messages are in flight at the same time"))
+            (copies >= MANY_COPIES).then(|| format!("{copies} identical messages are in flight at the same time"))
         })
     }
 }
@@ -169,11 +168,11 @@ mod tests {
     fn what_grows_without_end_is_named() {
         let counting = remark(&System::new([Ticking { counts: true }]));
         let (line, why) = counting.split_once('\n').expect("several lines");
-        assert_eq!(line, "synod: after 10 s the search has found 201 states, at depth 201, and goes on");
-        assert!(why.starts_with("  in the states of processes a number becomes larger and larger: 201\n"), "{why}");
+        assert_eq!(line, "synod: still searching after 10 s: 201 states found, depth 201");
+        assert!(why.starts_with("  in process states, a number keeps growing: 201\n"), "{why}");
         assert!(why.contains("`.firings(…)`") && why.contains("`.max_steps(…)`"), "{why}");
         let sending = System::new(vec![Ticking { counts: false }; 2]);
-        assert!(remark(&sending).contains(" equal messages are in flight"), "{}", remark(&sending));
+        assert!(remark(&sending).contains(" identical messages are in flight"), "{}", remark(&sending));
         assert_eq!(remark(&sending.network(Network::unordered().copies(2))).lines().count(), 1);
     }
 

@@ -102,19 +102,19 @@ impl fmt::Display for Undecided {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Undecided::Cut => {
-                "a cut leaves runs unfinished, and what becomes of it behind the cut is not known: bound the runs by a \
-                 budget, which they outlive"
+                "a state constraint truncates runs, so the rest of each is unknown: replace `explore_while` with a \
+                 budget, after which runs continue"
             }
             Undecided::NormalForm => {
-                "among normal forms a run seems to violate it, and none of states as they are was found along it: ask a \
+                "a counterexample among normal forms could not be confirmed on the original states: check a \
                  smaller system without the normal form"
             }
             Undecided::Circle => {
-                "a run may come back to a state before it is decided, and probabilities are told of runs that end: bound them by \
-                 a budget, of `.firings(…)` for example"
+                "a run can cycle before the property is decided, and probabilities require finite runs: bound them with \
+                 a budget such as `.firings(…)`"
             }
             Undecided::Digits => {
-                "its probability is a fraction of more than 64 bits, and is not rounded: ask a system with fewer choices"
+                "its exact probability does not fit in a 64-bit fraction: check a system with fewer random choices"
             }
         })
     }
@@ -194,10 +194,10 @@ impl Report {
             (_, Some(walked)) => walked.to_string(),
             (Some(Limit::Depth), _) => {
                 let steps = counted(self.depth.saturating_sub(1), "step");
-                format!("the states within {steps} were judged, and there are more")
+                format!("the states within {steps} were checked, and there are more")
             }
-            (None, None) => "every state was found, but not how every run goes on".to_string(),
-            _ => format!("the search was cut short at depth {}", self.depth),
+            (None, None) => "the search finished, but a liveness property is undecided".to_string(),
+            _ => format!("the search stopped early at depth {}", self.depth),
         };
         Some(format!("this proves nothing: {ended}"))
     }
@@ -241,7 +241,7 @@ impl fmt::Display for Report {
         )?;
         if let Some(orbits) = self.orbits {
             let processes = counted(self.interchangeable, "interchangeable process");
-            writeln!(f, "  with {processes} these are classes of states, {orbits} in all")?;
+            writeln!(f, "  symmetry reduction over {processes}: these represent {orbits} states")?;
         }
         self.doubt().map_or(Ok(()), |doubt| writeln!(f, "  {doubt}"))?;
         writeln!(f, "  assuming {}", self.assumptions.join("; "))?;
@@ -256,7 +256,7 @@ impl fmt::Display for Report {
                 (_, verdict) => verdict.name(),
             };
             let why = property.undecided.map_or(String::new(), |why| format!(", because {why}"));
-            let found = property.probability.map_or(String::new(), |found| format!(", the least is {found}"));
+            let found = property.probability.map_or(String::new(), |found| format!(", the minimum is {found}"));
             writeln!(f, "  {:<9} {}: {word}{steps}{found}{why}", property.kind, property.name)?;
         }
         if let Some(panic) = &self.panic {

@@ -92,7 +92,7 @@ impl Row {
     ///
     /// When the row becomes too long.
     pub fn lengthen(&mut self, words: usize) {
-        assert!(words <= LONGEST, "a state takes {words} words: that is beyond any system");
+        assert!(words <= LONGEST, "a state of {words} words exceeds the limit of {LONGEST}: send fewer messages");
         debug_assert!(self.len() <= words);
         self.quads.resize(words / WORDS + 1, 0);
         self.all()[0] = words as Word;

@@ -83,7 +83,7 @@ pub(super) trait Source: Sync {
     ///
     /// When there is no such property, or when the types of the properties say what they read.
     fn declare(&mut self, property: &str, reads: Reads) {
-        panic!("\"{property}\" says itself what it reads: {reads:?} need not be declared");
+        panic!("the type of \"{property}\" already determines what it reads: remove the declaration {reads:?}");
     }
     /// Returns the assumptions, a line for each.
     fn assumptions(&self) -> Vec<String>;
@@ -154,23 +154,21 @@ impl Reduction<'_> {
     /// Returns how the system contradicts itself, if it does, in one line that says what to change.
     pub fn contradiction(&self, rules: &Rules, conditions: &Conditions) -> Option<String> {
         if rules.timing.is_in_ticks() && !matches!(self, Reduction::None) {
-            let why =
-                "where time passes in ticks, each state stands for itself: take out .interchangeable or .normalise";
+            let why = "tick-based timing does not support state reduction: remove .interchangeable or .normalise";
             return Some(why.to_string());
         }
         let is_probability = |kind: &Kind| matches!(kind, Kind::WithProbability(_));
         if !matches!(self, Reduction::None) && conditions.properties.iter().any(is_probability) {
-            let why =
-                "where a probability is claimed, each state stands for itself: take out .interchangeable or .normalise";
+            let why = "probabilistic properties do not support state reduction: remove .interchangeable or .normalise";
             return Some(why.to_string());
         }
         let Reduction::Symmetry(renames) = self else { return None };
         if let Some((one, other)) = renames.different_scripts() {
-            return Some(format!("processes {one} and {other} are not interchangeable: the scripts tell them apart"));
+            return Some(format!("processes {one} and {other} are not interchangeable: their scripts differ"));
         }
         let is_fair = |kind: &Kind| kind.is_liveness() && *kind != Kind::AlwaysPossibly;
-        let why = "what holds in fair runs cannot be checked with interchangeable processes: what is fair to one of them \
-                   does not survive renaming";
+        let why = "liveness under fairness cannot be checked with interchangeable processes, because renaming \
+                   does not preserve fairness: remove .interchangeable";
         conditions.properties.iter().any(is_fair).then(|| why.to_string())
     }
 

@@ -53,8 +53,8 @@ impl fmt::Display for Walked {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Walks { seed, count, steps } = self.walks;
         write!(f, "{} of {count} random walks of at most {steps} steps from seed {seed}: ", self.begun)?;
-        write!(f, "{} came to an end, the longest has {} steps", self.ended, self.longest)?;
-        self.share.map_or(Ok(()), |share| write!(f, ", {:.1} % of all states were seen", share * 100.0))
+        write!(f, "{} terminated, the longest has {} steps", self.ended, self.longest)?;
+        self.share.map_or(Ok(()), |share| write!(f, ", {:.1} % of all states were visited", share * 100.0))
     }
 }
 

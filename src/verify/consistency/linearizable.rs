@@ -110,7 +110,7 @@ impl<O: Object> Judge for Linearizable<O> {
 
     fn call(&mut self, call: Call, operation: O::Operation) {
         let before = self.open.insert(call, operation);
-        assert!(before.is_none(), "{call:?} is open already");
+        assert!(before.is_none(), "{call:?} is already pending");
         self.let_happen();
     }
 

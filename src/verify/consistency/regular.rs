@@ -80,7 +80,7 @@ impl<V: Data> Judge for Regular<V> {
             Operation::Read => self.reading.insert(call, BTreeSet::from([self.last.clone()])).is_none(),
             Operation::Write(value) => self.writing.replace(Write { call, value, seen: false }).is_none(),
         };
-        assert!(fresh, "{call:?} is open already, or another write is");
+        assert!(fresh, "{call:?} is already pending, or another write is: the register must have a single writer");
     }
 
     fn answer(&mut self, call: Call, answer: Answer<V>) {

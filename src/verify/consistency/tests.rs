@@ -240,7 +240,7 @@ fn an_answer_that_nobody_waits_for_has_no_explanation() {
 }
 
 #[test]
-#[should_panic(expected = "is open already")]
+#[should_panic(expected = "is already pending")]
 fn a_name_is_used_once_at_a_time() {
     let mut judge = Linearizable::new(Register::<u8>(None));
     judge.call(call(0, 1), Operation::Read);

@@ -7,7 +7,7 @@ use std::cmp::Ordering;
 const MESSAGES_MAX: usize = u64::BITS as usize;
 
 /// What is said where there are more.
-const TOO_MANY: &str = "more than 64 messages are in flight when time passes in ticks: let fewer be sent";
+const TOO_MANY: &str = "more than 64 messages are in flight, the limit for tick-based timing: send fewer messages";
 
 /// The places of the aged messages among those in flight, as bits. Of equal messages the aged ones are first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]

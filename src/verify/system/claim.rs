@@ -6,7 +6,7 @@ use crate::event::{Data, Module};
 
 /// A claim without its condition, as [`System::always`] and its like begin it. Each method gives the condition, for the
 /// part of a state that it reads, and returns the system. The less a claim reads, the less often it is evaluated.
-#[must_use = "a claim without a condition claims nothing"]
+#[must_use = "a property needs a condition: call `that`, `history`, `processes`, `messages` or `everything`"]
 pub struct Claim<A: Module, H: Data> {
     system: System<A, H>,
     name: &'static str,
@@ -84,7 +84,7 @@ impl<A: Module, H: Data> Claim<A, H> {
         match kind {
             Some(kind) => system.property(Property { premise, ..Property::new(name, kind, predicate) }),
             None => {
-                assert!(premise.is_none(), "\"{name}\": what is explored is said without a premise");
+                assert!(premise.is_none(), "\"{name}\": `explore_while` does not accept a premise: remove `given`");
                 system.cut(name, predicate)
             }
         }

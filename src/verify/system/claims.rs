@@ -142,19 +142,19 @@ impl<A: Module, H: Data> System<A, H> {
     pub fn property(mut self, property: Property<A, H>) -> Self {
         assert!(
             self.properties.iter().all(|other| other.name != property.name),
-            "the system has two properties named \"{}\"",
+            "the system has two properties named \"{}\": names must be unique",
             property.name
         );
-        assert!(property.name != NO_PANIC, "every system has the property \"{NO_PANIC}\" already");
+        assert!(property.name != NO_PANIC, "the property name \"{NO_PANIC}\" is reserved: choose another name");
         let may_have_a_premise = matches!(property.kind, Kind::LeadsTo | Kind::Always);
         assert!(
             if property.premise.is_some() { may_have_a_premise } else { property.kind != Kind::LeadsTo },
-            "\"{}\": to lead to something takes a premise, and of the other claims only `always` may have one",
+            "\"{}\": `leads_to` requires a premise, `always` may have one, and no other property accepts one",
             property.name
         );
         assert!(
             property.kind != Kind::WithProbability(Probability::ZERO),
-            "\"{}\": everything has at least the probability 0",
+            "\"{}\": the minimum probability must be greater than 0",
             property.name
         );
         self.rules.live |= property.kind.is_liveness();

@@ -14,7 +14,7 @@ impl<A: Module, H: Data> System<A, H> {
         }
         let mut lines = self.rules.describe(&requests);
         if self.early.is_some() {
-            lines.push("some messages may leave before their step is durable".to_string());
+            lines.push("some messages may be sent before their step is durable".to_string());
         }
         lines.extend(self.reduction.describe());
         for (name, _) in &self.cuts {
@@ -33,7 +33,7 @@ impl Rules {
         lines.extend(describe_faults("crash-stop", &self.stops));
         lines.extend(describe_faults("crash-recovery", &self.recoveries));
         if self.fair_recovery {
-            lines.push("who crashes recovers eventually".to_string());
+            lines.push("every crashed process eventually recovers".to_string());
         }
         lines.extend(describe_faults("omission", &self.omissions));
         lines.extend(describe_faults("Byzantine", &self.byzantine));
@@ -56,7 +56,7 @@ impl Rules {
         let fair = if network.fair { " but fair" } else { "" };
         let mut line = format!("{order} network, loss {}{fair}, duplication {}", network.loss, network.duplication);
         if let Some(copies) = network.copies {
-            line += &format!(", at most {copies} equal copies in flight");
+            line += &format!(", at most {copies} identical copies in flight");
         }
         line
     }
@@ -68,7 +68,7 @@ impl Rules {
         }
         let sides = network.partitions.iter().map(|cut| format!("{:?}", cut.sides));
         let sides: Vec<String> = sides.collect();
-        let end = if network.lasting { "which may last" } else { "which heals eventually" };
+        let end = if network.lasting { "which may never heal" } else { "which heals eventually" };
         let cuts = counted(network.cuts.into(), "time");
         Some(format!("partition {}, at most {cuts}, {end}", sides.join(" or ")))
     }
@@ -78,11 +78,11 @@ impl Rules {
             Timing::Asynchronous => "asynchronous".to_string(),
             Timing::Synchronous { unit } => format!("synchronous, a message takes at most {unit:?}"),
             Timing::PartiallySynchronous { unit } => {
-                format!("partially synchronous, a message takes at most {unit:?} in the end")
+                format!("partially synchronous, a message eventually takes at most {unit:?}")
             }
             Timing::Ticks { unit } => format!("time passes in ticks of {unit:?}, and a message takes at most one"),
             Timing::PartialTicks { unit } => {
-                format!("time passes in ticks of {unit:?}, and a message takes at most one in the end")
+                format!("time passes in ticks of {unit:?}, and a message eventually takes at most one")
             }
         }
     }

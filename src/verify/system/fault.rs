@@ -54,9 +54,12 @@ impl Faults {
 
     pub(super) fn refuse_nonsense(&self, what: &str, n: usize) {
         if let Some(process) = self.among.iter().flatten().find(|process| **process >= n) {
-            panic!("{what} is to befall process {process}, but there are only {n}");
+            panic!("{what}: `among` names process {process}, but process IDs must be below {n}");
         }
-        assert!(self.at_once != Some(0), "{what}: at most none at once means none at all");
+        assert!(
+            self.at_once != Some(0),
+            "{what}: `at_once` is 0 but must be at least 1: use `Faults::none()` to allow no faults"
+        );
     }
 }
 

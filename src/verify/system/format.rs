@@ -137,7 +137,7 @@ fn write_process(f: &mut String, id: usize, process: &ProcessInWords) {
         line(f, "  choices", choices);
     }
     if process.waits {
-        line(f, "  waits", "for the answer to its last request");
+        line(f, "  waits", "for the response to its last request");
     }
 }
 
@@ -189,7 +189,7 @@ fn spent(spent: &Spent) -> String {
     let used = counts.iter().filter(|(count, _)| *count > 0);
     let mut words: Vec<String> = used.map(|(count, what)| counted((*count).into(), what)).collect();
     if let Some(cut) = spent.cut {
-        words.push(format!("partition {cut} in force"));
+        words.push(format!("partition {cut} active"));
     }
     if spent.stable {
         words.push("synchronous now".to_string());
@@ -261,13 +261,13 @@ pub(super) fn sentence(step: &StepInWords) -> String {
         }
         Step::Lose(e) => format!("{}  is lost", envelope(e)),
         Step::Omit(e) => format!("{}  is omitted by a faulty process", envelope(e)),
-        Step::Crash(process, CrashKind::Stop) => format!("p{} stops for good", number(process)),
+        Step::Crash(process, CrashKind::Stop) => format!("p{} crashes permanently", number(process)),
         Step::Crash(process, CrashKind::Recovery) => format!("p{} crashes", number(process)),
         Step::Corrupt(process) => format!("p{} turns Byzantine", number(process)),
         Step::Lie { envelope: e, death } => {
-            format!("{}  is a lie{}", envelope(e), dying(*death))
+            format!("{}  is a Byzantine message{}", envelope(e), dying(*death))
         }
-        Step::Cut(partition) => format!("the network is cut: partition {partition}"),
+        Step::Cut(partition) => format!("the network splits: partition {partition}"),
         Step::Heal => "the network heals".to_string(),
         Step::Stabilise => "the system becomes synchronous".to_string(),
         Step::Tick => "a unit of time passes".to_string(),
@@ -276,16 +276,16 @@ pub(super) fn sentence(step: &StepInWords) -> String {
 
 fn dying(death: Option<Death>) -> String {
     let what = |kind| match kind {
-        CrashKind::Stop => "stops for good",
+        CrashKind::Stop => "crashes permanently",
         CrashKind::Recovery => "crashes",
     };
     match death {
         None => String::new(),
         Some(Death::BeforeSave(kind)) => {
-            format!(", but the process {} before anything of it is durable", what(kind))
+            format!(", but the process {} before the step is durable", what(kind))
         }
         Some(Death::AfterSave(kind, 0)) => {
-            format!(", but the process {} before its application is told", what(kind))
+            format!(", but the process {} before notifying its application", what(kind))
         }
         Some(Death::AfterSave(kind, told)) => {
             format!(", but the process {} after {told} of its indications", what(kind))

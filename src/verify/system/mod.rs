@@ -160,8 +160,8 @@ impl<A: Module> System<A> {
     /// Without actors, or with more than 255.
     pub fn new(actors: impl IntoIterator<Item = A>) -> Self {
         let actors: Arc<[Arc<A>]> = actors.into_iter().map(Arc::new).collect();
-        assert!(!actors.is_empty(), "a system without actors has nothing to do");
-        assert!(actors.len() <= 255, "a system has at most 255 actors");
+        assert!(!actors.is_empty(), "a system must have at least one actor");
+        assert!(actors.len() <= 255, "a system must have at most 255 actors");
         System {
             rules: Rules::new(actors.len()),
             scripts: actors.iter().map(|_| Script::silent()).collect(),
@@ -193,10 +193,13 @@ impl<A: Module> System<A> {
     ) -> System<A, H> {
         assert!(
             self.properties.is_empty() && self.cuts.is_empty(),
-            "a system's history is declared before its properties"
+            "`observing` must be called before any property or `explore_while`"
         );
-        assert!(matches!(self.reduction, Reduction::None), "a system's history is declared before what renames it");
-        assert!(self.quotable.is_none(), "a system's history is declared before the lies that quote it");
+        assert!(
+            matches!(self.reduction, Reduction::None),
+            "`observing` must be called before `interchangeable` or `normalise`"
+        );
+        assert!(self.quotable.is_none(), "`observing` must be called before `restrict_byzantine` (`quoting`)");
         System {
             rules: self.rules,
             actors: self.actors,
@@ -305,7 +308,10 @@ impl<A: Module, H: Data> System<A, H> {
     pub fn omission(mut self, faults: impl Into<Faults>) -> Self {
         let omissions = faults.into();
         omissions.refuse_nonsense("omission", self.actors.len());
-        assert!(omissions.at_once.is_none(), "omission strikes messages one by one: \"at once\" says nothing");
+        assert!(
+            omissions.at_once.is_none(),
+            "omission: `at_once` does not apply, because omissions affect single messages"
+        );
         self.rules.omissions = omissions;
         self
     }
@@ -324,7 +330,7 @@ impl<A: Module, H: Data> System<A, H> {
         let n = self.actors.len();
         let lies: Lies<A::Wire> = Arc::new(move |liar| {
             let envelope = |(to, message)| {
-                assert!(usize::from(to) < n, "a lie is addressed to a process that does not exist");
+                assert!(usize::from(to) < n, "a Byzantine message is addressed to a process that does not exist");
                 Envelope { from: liar, to, message }
             };
             lies(liar).into_iter().map(envelope).collect()
@@ -366,10 +372,7 @@ impl<A: Module, H: Data> System<A, H> {
     #[track_caller]
     pub fn script(self, id: usize, script: Script<A::Request, A::Indication>) -> Self {
         let is_free = self.scripts.get(id).is_none_or(|script| script.places.is_empty());
-        assert!(
-            is_free,
-            "process {id} has two scripts: put all that it is asked into one, or say `replace_script` for the second"
-        );
+        assert!(is_free, "process {id} has two scripts: merge them, or use `replace_script` for the second");
         self.replace_script(id, script)
     }
 

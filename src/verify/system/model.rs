@@ -34,7 +34,10 @@ pub(super) fn told<M: Model>(
     claims: &[(&'static str, Kind)],
     conditions: &[fn(&M, &M::State) -> bool; PROPERTIES_MAX],
 ) -> Vec<stateright::Property<M>> {
-    assert!(claims.len() <= PROPERTIES_MAX, "stateright can be told of at most {PROPERTIES_MAX} properties");
+    assert!(
+        claims.len() <= PROPERTIES_MAX,
+        "stateright's checkers support at most {PROPERTIES_MAX} properties per system"
+    );
     let stated = claims.iter().zip(conditions).filter(|((_, kind), _)| !kind.is_liveness());
     let property = |((name, kind), condition): (&(&'static str, Kind), &fn(&M, &M::State) -> bool)| match kind {
         Kind::Sometimes => stateright::Property::sometimes(name, *condition),
@@ -58,7 +61,7 @@ impl fmt::Display for Verdicts {
                 (Kind::Sometimes, true) => "reached here",
                 (_, true) => "holds here",
                 (Kind::Always, false) => "VIOLATED here",
-                (Kind::Finally, false) if self.quiescent => "VIOLATED here: nothing more has to happen",
+                (Kind::Finally, false) if self.quiescent => "VIOLATED here: the state is quiescent",
                 (Kind::Finally, false) => "not yet",
                 (_, false) => "not here",
             };
@@ -116,7 +119,7 @@ impl<A: Module, H: Data> Model for System<A, H> {
     type Action = Action<A>;
 
     fn init_states(&self) -> Vec<Self::State> {
-        assert_eq!(self.rules.contradiction(), None, "the system contradicts itself");
+        assert_eq!(self.rules.contradiction(), None, "the system's settings conflict");
         vec![self.rules.initial(&mut Plain(self))]
     }
 

@@ -132,20 +132,20 @@ impl Network {
     pub(super) fn refuse_nonsense(&self, n: usize) {
         assert!(
             !(self.fifo && self.duplication != Limit::None),
-            "a FIFO network does not duplicate: take an unordered network, or no duplication"
+            "a FIFO network does not duplicate: use `Network::unordered()` or remove `duplication`"
         );
-        assert!(self.copies != Some(0), "a network that holds no copy of a message carries nothing");
+        assert!(self.copies != Some(0), "`copies` is 0 but must be at least 1");
         assert!(
             !(self.copies.is_some() && self.is_set()),
-            "with unlimited duplication the messages in flight are a set: a cap on copies says nothing"
+            "`copies` has no effect with unlimited duplication, where the messages in flight are a set: remove it"
         );
-        assert!(self.partitions.len() <= 60, "a network has at most 60 partitions");
+        assert!(self.partitions.len() <= 60, "a network must have at most 60 partitions");
         for partition in &self.partitions {
             for process in partition.sides.iter().flatten() {
-                assert!(*process < n, "a partition names process {process}, but there are only {n}");
+                assert!(*process < n, "a partition names process {process}, but process IDs must be below {n}");
                 assert!(
                     !partition.sides.iter().all(|side| side.contains(process)),
-                    "process {process} stands on both sides of a partition"
+                    "process {process} is on both sides of a partition: the sides must be disjoint"
                 );
             }
         }

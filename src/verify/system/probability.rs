@@ -69,7 +69,7 @@ impl From<(u64, u64)> for Probability {
     fn from((numerator, denominator): (u64, u64)) -> Self {
         assert!(
             denominator > 0 && numerator <= denominator,
-            "a probability is a fraction from 0 to 1, and {numerator}/{denominator} is none"
+            "invalid probability {numerator}/{denominator}: it must be a fraction from 0 to 1"
         );
         let common = greatest_common_divisor(numerator.into(), denominator.into()) as u64;
         Probability { numerator: numerator / common, denominator: denominator / common }
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic = "a probability is a fraction from 0 to 1, and 9/8 is none"]
+    #[should_panic = "invalid probability 9/8"]
     fn nothing_is_more_than_certain() {
         let _ = Probability::from((9, 8));
     }

@@ -83,9 +83,9 @@ impl<A: Module, H: Data> System<A, H> {
     {
         let mut group: Vec<usize> = processes.into_iter().collect();
         group.sort_unstable();
-        assert!(group.len() >= 2, "one process alone is not interchangeable with any");
+        assert!(group.len() >= 2, "`interchangeable` needs at least two processes");
         for id in &group {
-            assert!(*id < self.actors.len(), "process {id} is to be interchangeable, but there is none");
+            assert!(*id < self.actors.len(), "`interchangeable` names process {id}, which does not exist");
         }
         if let Reduction::None = self.reduction {
             self.reduction = Reduction::Symmetry(Symmetry {
@@ -97,7 +97,7 @@ impl<A: Module, H: Data> System<A, H> {
             });
         }
         let Reduction::Symmetry(symmetry) = &mut self.reduction else {
-            panic!("a system has interchangeable processes or a normal form, not both");
+            panic!("a system can have interchangeable processes or a normal form, not both");
         };
         symmetry.groups.push(group);
         let mut all = symmetry.groups.concat();
@@ -138,7 +138,7 @@ impl<A: Module, H: Data> System<A, H> {
     ) -> Self {
         assert!(
             matches!(self.reduction, Reduction::None),
-            "a system has interchangeable processes or a normal form, not both, and that once"
+            "a system can have interchangeable processes or a single normal form, not both"
         );
         let function = move |state: State<A, H>| normal_form(&function, state);
         self.reduction = Reduction::NormalForm(NormalForm { name, function: Arc::new(function) });

@@ -108,11 +108,11 @@ impl Rules {
     /// Returns the contradiction between parts of the rules, if there is one, in a line that says what to change.
     pub fn contradiction(&self) -> Option<&'static str> {
         if self.recoveries.possible() && self.network.loss != Limit::Unlimited && !self.letters_wait {
-            return Some("where processes crash and recover, messages to them are lost: say .loss(Limit::Unlimited)");
+            return Some("crash-recovery loses messages to crashed processes: set .loss(Limit::Unlimited)");
         }
         let never_quiet = self.timing != Timing::Asynchronous && self.network.is_set();
         never_quiet.then_some(
-            "with unlimited duplication a message can arrive for ever, and no timer of a synchronous system would fire: \
+            "unlimited duplication requires asynchronous timing, because endless deliveries block timers: \
              limit the duplication",
         )
     }

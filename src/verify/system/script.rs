@@ -48,12 +48,9 @@ impl<R, I> Script<R, I> {
 impl<R: PartialEq, I> Script<R, I> {
     pub(super) fn refuse_nonsense(&self) {
         for requests in &self.places {
-            assert!(!requests.is_empty(), "a place of a script is empty: the application could not go on there");
+            assert!(!requests.is_empty(), "a script position is empty: each must offer at least one request");
             let differ = (1..requests.len()).all(|place| !requests[..place].contains(&requests[place]));
-            assert!(
-                differ,
-                "at a place of a script the same request stands twice: to choose between them is no choice"
-            );
+            assert!(differ, "a script position offers the same request twice: remove the duplicate");
         }
     }
 }

@@ -123,14 +123,14 @@ impl Timing {
 
     pub(super) fn refuse_nonsense(self) {
         if let Some(unit) = self.unit() {
-            assert!(!unit.is_zero(), "the message delay of a synchronous system is its unit of time: it is not zero");
+            assert!(!unit.is_zero(), "the timing `unit` (the maximum message delay) must be greater than zero");
         }
     }
 }
 
 fn units(count: u128) -> u16 {
     u16::try_from(count)
-        .unwrap_or_else(|_| panic!("a timer of {count} message delays is beyond {}: take a larger unit", u16::MAX))
+        .unwrap_or_else(|_| panic!("a timer of {count} units exceeds the maximum of {}: use a larger unit", u16::MAX))
 }
 
 impl Due {

@@ -37,8 +37,8 @@ impl Trace {
         let start = self.loop_start?;
         let rests = self.steps.last().map_or(0, |step| step.number) < start;
         Some(match rests {
-            true => "and nothing has to happen any more".to_string(),
-            false => format!("and so on for ever, from step {start}"),
+            true => "the run can stay in this state forever".to_string(),
+            false => format!("the run repeats forever from step {start}"),
         })
     }
 
@@ -170,7 +170,9 @@ impl<M: Cells> Follower<'_, M> {
         self.clock.follow(self.rules, self.cells, &before, step, &self.state);
         let time = self.clock.shown(self.rules, &self.state).map_or(String::new(), |time| format!("{time}  "));
         let left = match step.death() {
-            Some(Death::BeforeSave(_)) if !sent.is_empty() => format!("; {} had left", counted(sent.len(), "message")),
+            Some(Death::BeforeSave(_)) if !sent.is_empty() => {
+                format!("; {} already sent", counted(sent.len(), "message"))
+            }
             _ => String::new(),
         };
         let text = format!("{time}{}{left}", format::sentence(&in_words));
@@ -268,7 +270,7 @@ impl fmt::Display for Trace {
         if let Some(continuation) = self.continuation() {
             writeln!(f, "      {continuation}")?;
         }
-        writeln!(f, "      in the end:")?;
+        writeln!(f, "      final state:")?;
         for line in self.state.lines() {
             writeln!(f, "      {line}")?;
         }

@@ -104,7 +104,7 @@ impl<'a> Index<'a> {
         for numbering in &numberings {
             let count = u32::try_from(numbering.count()).ok();
             let next = count.and_then(|count| count.checked_add(*firsts.last()?)).filter(|next| *next < u32::MAX);
-            firsts.push(next.expect("liveness is judged of fewer than 2^32 states"));
+            firsts.push(next.expect("liveness checking supports fewer than 2^32 states"));
         }
         Index { visited, numberings, firsts }
     }

@@ -88,7 +88,7 @@ impl<'a> Guard<'a> {
             let form = forms.form(ground.cells, &original);
             let again = forms.form(ground.cells, &form);
             if again != form {
-                let why = "the normal form of its normal form is another one";
+                let why = "normalizing again gives a different state";
                 not_normal(forms, &original, Difference::shown(why, forms.normalises.state(&again)));
             }
             let quiescent = ground.rules.quiescent(ground.cells, &original);
@@ -126,13 +126,15 @@ impl<'a> Guard<'a> {
             }
             let mut holds = |state| ground.judge.holds(index, self.source, state).ok();
             if holds(state) != holds(other) {
-                let name = names.get(index).map_or("a cut or a premise".to_string(), |name| format!("\"{name}\""));
-                return Some(Difference::of(format!("{name} tells them apart")));
+                let name = names
+                    .get(index)
+                    .map_or("a state constraint or a premise".to_string(), |name| format!("\"{name}\""));
+                return Some(Difference::of(format!("{name} gives different results")));
             }
         }
         let is_quiescent = properties.contains(&Kind::Finally) && ground.rules.quiescent(ground.cells, other);
         let differs = properties.contains(&Kind::Finally) && is_quiescent != quiescent;
-        differs.then(|| Difference::of("one of them is quiescent"))
+        differs.then(|| Difference::of("only one of them is quiescent"))
     }
 }
 
@@ -173,8 +175,8 @@ fn different(
     let (expected, found) = (expected.get(place), found.get(place));
     let only = if expected.is_some() { expected } else { found }.and_then(Option::as_ref);
     let shown = only.map_or("a panic".to_string(), |state| values.state(state));
-    let shown = format!("after one of them this may happen, and not after the other:\n{shown}");
-    Some(Difference::shown("not the same may happen", shown))
+    let shown = format!("only one of them has this successor:\n{shown}");
+    Some(Difference::shown("the successors differ", shown))
 }
 
 fn order(state: &Numbers) -> (&[u32], &[u32], u32, Spent) {
@@ -185,9 +187,7 @@ fn not_interchangeable(classes: &Classes<'_>, state: &Numbers, to: &Permutation,
     let (groups, renaming) = (classes.renames.groups(), classes.members.show(to));
     let Difference { why, shown } = difference;
     refuse(
-        format!(
-            "the processes {groups:?} are not interchangeable: of a state and the one with {renaming} renamed, {why}"
-        ),
+        format!("the processes {groups:?} are not interchangeable: for a state and its renaming {renaming}, {why}"),
         format!("the state:\n{}\n{shown}", classes.renames.state(state)),
     );
 }
@@ -195,7 +195,7 @@ fn not_interchangeable(classes: &Classes<'_>, state: &Numbers, to: &Permutation,
 fn not_normal(forms: &NormalForms<'_>, state: &Numbers, difference: Difference) -> ! {
     let Difference { why, shown } = difference;
     refuse(
-        format!("the normal form \"{}\" is wrong: of a state and its normal form, {why}", forms.normalises.name()),
+        format!("the normal form \"{}\" is wrong: for a state and its normal form, {why}", forms.normalises.name()),
         format!("the state:\n{}\n{shown}", forms.normalises.state(state)),
     );
 }

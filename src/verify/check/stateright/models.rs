@@ -120,7 +120,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
             strangers.push(id);
             strangers.len() - 1
         });
-        u8::try_from(actors + place).expect("a model has at most 256 actors and other receivers of messages")
+        u8::try_from(actors + place).expect("a model must have at most 256 actors and other senders or receivers")
     }
 
     /// Returns the events of a step that the hooks observe.
@@ -168,9 +168,9 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
 }
 
 fn refuse_nonsense<A: Shareable, C, H: History>(model: &ActorModel<A, C, H>) {
-    assert!(model.actors.len() <= 255, "a model has at most 255 actors");
+    assert!(model.actors.len() <= 255, "a model must have at most 255 actors");
     let speaks_of_panics = model.properties.iter().any(|property| property.name == NO_PANIC);
-    assert!(!speaks_of_panics, "every model has the property \"{NO_PANIC}\" already");
+    assert!(!speaks_of_panics, "the property name \"{NO_PANIC}\" is reserved: choose another name");
 }
 
 impl Hooks {
@@ -314,7 +314,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
             lines.push("explored only within the model's boundary".to_string());
         }
         if model.properties.iter().any(|property| property.expectation == Expectation::Eventually) {
-            lines.push("a run goes on while it can".to_string());
+            lines.push("a run continues while any step is enabled".to_string());
         }
         lines
     }

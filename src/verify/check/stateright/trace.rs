@@ -121,7 +121,7 @@ impl<'m, 'a, A: Shareable, C: Clone + Sync, H: History> Follower<'m, 'a, A, C, H
                 let mark = if self.is_actor(*src) {
                     Mark::Arrival { from: usize::from(*src), sent_in, message }
                 } else {
-                    Mark::Local(format!("{} says {message}", readable(src)))
+                    Mark::Local(format!("{} sends {message}", readable(src)))
                 };
                 one(dst, "deliver", mark)
             }

@@ -188,8 +188,8 @@ impl fmt::Display for Unjudged {
             }
             Unjudged::Ambiguous { record } => write!(
                 f,
-                "nobody can tell what the answer to operation {record} is owed to: causal consistency can be judged where each value is \
-                 written once"
+                "cannot determine which write operation {record} observed: to check causal consistency, each value \
+                 must be written once"
             ),
         }
     }

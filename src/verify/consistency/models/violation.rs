@@ -24,11 +24,11 @@ impl Violation {
     ///
     /// When `history` is shorter than the one that was judged.
     pub fn explain<O: Object>(&self, history: &[Recorded<O>]) -> String {
-        let shows = if self.is_shortest { "first" } else { "at the latest" };
+        let shows = if self.is_shortest { "first appears at" } else { "appears no later than" };
         let left_out = self.concerned.len().saturating_sub(20);
-        let more = (left_out > 0).then(|| format!("\n  {left_out} operations before these"));
+        let more = (left_out > 0).then(|| format!("\n  {left_out} earlier operations omitted"));
         let lines = self.concerned[left_out..].iter().map(|record| format!("\n  {}", in_words(&history[*record])));
-        let head = format!("it shows {shows} at {}", in_words(&history[self.until]));
+        let head = format!("the violation {shows} {}", in_words(&history[self.until]));
         [head].into_iter().chain(more).chain(lines).collect()
     }
 }

@@ -94,10 +94,10 @@ impl<K: fmt::Debug> Violation<K> {
     ///
     /// When `records` are fewer than those that were checked.
     pub fn explain<V: fmt::Debug, T: fmt::Debug>(&self, records: &[Record<K, V, T>]) -> String {
-        let shortest = if self.is_shortest { "first" } else { "at the latest" };
-        let shows = format!("not linearizable, which shows {shortest} at {}", records[self.until]);
+        let shortest = if self.is_shortest { "first appears at" } else { "appears no later than" };
+        let shows = format!("not linearizable: the violation {shortest} {}", records[self.until]);
         let left_out = self.concerned.len().saturating_sub(20);
-        let more = (left_out > 0).then(|| format!("\n  {left_out} operations before these"));
+        let more = (left_out > 0).then(|| format!("\n  {left_out} earlier operations omitted"));
         let lines = self.concerned[left_out..].iter().map(|record| format!("\n  {}", records[*record]));
         [shows].into_iter().chain(more).chain(lines).collect()
     }

@@ -100,7 +100,7 @@ impl fmt::Display for BadRecord {
                 write!(f, "record {record} was answered before it was called: use one clock for all clients")
             }
             BadRecord::NotItsAnswer { record } => {
-                write!(f, "record {record} has an answer that its kind of operation never gets")
+                write!(f, "record {record} has a response that does not match its kind of operation")
             }
         }
     }
@@ -185,8 +185,7 @@ impl<K: Clone, V: Clone, T: Clone> Recorder<K, V, T> {
     pub fn answer(&mut self, ticket: Ticket, outcome: Outcome<V, T>) {
         let now = self.next_moment();
         let record = self.records.get_mut(&ticket.0);
-        record.expect("an operation is answered to the recorder that has noted its call").answered =
-            Some((now, outcome));
+        record.expect("the ticket must come from this recorder").answered = Some((now, outcome));
     }
 
     /// Notes that an operation failed, and certainly has had no effect, and will have none: its record is removed.

@@ -92,16 +92,16 @@ pub fn strictly_serializable<K: Ord, V: Ord>(transactions: &[Transaction<K, V>])
         let wrong = |why| Err(Inexplicable { transaction: place, why });
         let found = told.as_ref().map_or(&[][..], |told| &told.found);
         let Some((first, last)) = moment(&keys, found) else {
-            return wrong("what it has found was never there at one moment");
+            return wrong("the values it read never existed at the same time");
         };
         let version = match written.get(&place) {
-            Some(version) if *version <= reached => return wrong("it was carried out before it was called"),
+            Some(version) if *version <= reached => return wrong("its version precedes its invocation"),
             Some(version) if !(first..=last).contains(&(version - 1)) => {
-                return wrong("what it has found was not there when it was carried out");
+                return wrong("the values it read were not current when it committed");
             }
             Some(version) => *version,
             None if told.is_none() => continue,
-            None if last < reached => return wrong("what it has found was over before it was called"),
+            None if last < reached => return wrong("it read values that were overwritten before its invocation"),
             None => first.max(reached),
         };
         answered.extend(told.as_ref().map(|told| (told.at, version)));
@@ -116,7 +116,7 @@ fn versions<K: Ord, V: Ord>(transactions: &[Transaction<K, V>]) -> Result<Versio
     for (place, transaction) in transactions.iter().enumerate() {
         let version = transaction.answered.as_ref().map(|told| told.version);
         if version.flatten().is_some_and(|version| versions.insert(version, place).is_some()) {
-            return Err(Inexplicable { transaction: place, why: "its version is that of another" });
+            return Err(Inexplicable { transaction: place, why: "another transaction has the same version" });
         }
         if version.is_none() {
             pending.extend(transaction.writes.iter().map(|(key, value)| ((key, value), place)));
@@ -130,9 +130,9 @@ fn versions<K: Ord, V: Ord>(transactions: &[Transaction<K, V>]) -> Result<Versio
             continue;
         };
         let wrong = |why| Err(Inexplicable { transaction, why });
-        let Some(writer) = pending.get(&(key, value)) else { return wrong("it has found what nobody has written") };
+        let Some(writer) = pending.get(&(key, value)) else { return wrong("it read a value that was never written") };
         if late.insert(*writer, *version).is_some() {
-            return wrong("it has found in another version what was written once");
+            return wrong("it read a single write under a second version");
         }
         versions.insert(*version, *writer);
     }
@@ -185,16 +185,19 @@ mod tests {
         let second = || told((3, 4), &[('a', Some((5, 1)))], Some(6), &[('a', 2), ('b', 2)]);
         let half = [('a', Some((6, 2))), ('b', Some((5, 1)))];
         for (then, why) in [
-            (told((5, 6), &half, None, &[]), "what it has found was never there at one moment"),
-            (told((5, 6), &[('a', Some((5, 1)))], None, &[]), "what it has found was over before it was called"),
-            (told((5, 6), &[('a', Some((6, 3)))], None, &[]), "what it has found was never there at one moment"),
-            (told((5, 6), &[('a', Some((7, 3)))], None, &[]), "it has found what nobody has written"),
+            (told((5, 6), &half, None, &[]), "the values it read never existed at the same time"),
+            (
+                told((5, 6), &[('a', Some((5, 1)))], None, &[]),
+                "it read values that were overwritten before its invocation",
+            ),
+            (told((5, 6), &[('a', Some((6, 3)))], None, &[]), "the values it read never existed at the same time"),
+            (told((5, 6), &[('a', Some((7, 3)))], None, &[]), "it read a value that was never written"),
             (
                 told((5, 6), &[('a', Some((5, 1)))], Some(7), &[('a', 3)]),
-                "what it has found was not there when it was carried out",
+                "the values it read were not current when it committed",
             ),
-            (told((5, 6), &[], Some(6), &[('a', 3)]), "its version is that of another"),
-            (told((5, 6), &[], Some(4), &[('a', 3)]), "it was carried out before it was called"),
+            (told((5, 6), &[], Some(6), &[('a', 3)]), "another transaction has the same version"),
+            (told((5, 6), &[], Some(4), &[('a', 3)]), "its version precedes its invocation"),
         ] {
             assert_eq!(strictly_serializable(&[first(), second(), then]), Err(Inexplicable { transaction: 2, why }));
         }

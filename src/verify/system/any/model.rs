@@ -251,7 +251,7 @@ impl Model for AnySystem {
 
     fn init_states(&self) -> Vec<AnyState> {
         let rules = self.system.rules();
-        assert_eq!(rules.contradiction(), None, "the system contradicts itself");
+        assert_eq!(rules.contradiction(), None, "the system's settings conflict");
         vec![self.state(rules.initial(&mut self.cells()))]
     }
 

@@ -57,7 +57,7 @@ impl<T: Data> Content for T {
 /// When it is of another type.
 pub(crate) fn known<T: Any>(value: &dyn Content) -> &T {
     let value: &dyn Any = value;
-    value.downcast_ref().expect("a system is asked about its own values")
+    value.downcast_ref().expect("the value must have the type that its system uses")
 }
 
 /// Returns the value, shared, with its type, which the caller knows.
@@ -66,7 +66,7 @@ pub(crate) fn known<T: Any>(value: &dyn Content) -> &T {
 ///
 /// When it is of another type.
 pub(crate) fn shared<T: Any + Send + Sync>(value: &Value) -> Arc<T> {
-    value.clone().any().downcast().expect("a system is asked about its own values")
+    value.clone().any().downcast().expect("the value must have the type that its system uses")
 }
 
 impl PartialEq for dyn Content {

@@ -205,7 +205,7 @@ impl<'a> Placer<'a> {
             Some(sent_in) => self.arrow((from, sent_in), to, end, Fate::Delivered, message),
             None => {
                 let start = self.place_beside(from, to, y);
-                self.push_arrow(from, start, to, end, Fate::Lie, format!("a lie: {message}"));
+                self.push_arrow(from, start, to, end, Fate::Lie, format!("Byzantine message: {message}"));
             }
         }
     }

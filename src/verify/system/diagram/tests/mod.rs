@@ -237,7 +237,7 @@ fn a_run_for_ever_has_a_bracket_between_its_rows() {
     let layout = Layout::of(&sample::lies());
     let (last, first) = layout.bracket.expect("it repeats itself");
     assert_eq!((row_of(&layout, last.y), row_of(&layout, first.y)), (10, 7));
-    assert!(sentences(&layout, Style::Front).contains(&"and so on for ever, from step 7".to_string()));
+    assert!(sentences(&layout, Style::Front).contains(&"the run repeats forever from step 7".to_string()));
     assert!(Layout::of(&sample::broadcast()).bracket.is_none());
 }
 

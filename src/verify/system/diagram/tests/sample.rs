@@ -71,7 +71,7 @@ impl Run {
 
     pub fn lie(&mut self, from: usize, to: usize, message: &str, sent: Sent<'_>) {
         let marks = vec![Mark::Arrival { from, sent_in: None, message: message.to_string() }];
-        self.step("lie", Some(to), format!("p{from} → p{to}  {message}  is a lie"), marks);
+        self.step("lie", Some(to), format!("p{from} → p{to}  {message}  is a Byzantine message"), marks);
         self.sends(to, sent);
     }
 
@@ -162,7 +162,7 @@ pub fn consensus() -> Trace {
     run.deliver_and_die(0, 2, a1, &["Accepted(\"x\")"], &[(0, "Accepted(Ballot(1, p0))")]);
     run.request(1, "Propose(\"y\")", &[], &[(0, p2), (2, p2)]);
     run.lose(1, 0, p2);
-    run.global("cut", "the network is cut: partition {p0} from {p1, p2}");
+    run.global("cut", "the network splits: partition {p0} from {p1, p2}");
     run.timeout(1, "Retransmit(Ballot(2, p1))", &[(0, p2), (2, p2)]);
     run.recover(2, &["Restarted"], &[(1, "Hello again")]);
     run.deliver(1, 2, p2, &[], &[(1, "Promise(Ballot(2, p1), Some((Ballot(1, p0), \"x\")))")]);
