@@ -125,13 +125,13 @@ impl Program {
         let own = std::env::current_exe()?;
         let folder = own.parent().ok_or("this program lies in no folder")?;
         let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-        let arguments = ["build", "--release", "--quiet", "-p", "synod-cli"];
+        let arguments = ["build", "--release", "--quiet", "-p", "synod-kv"];
         println!("building synod; --synod FILE takes one that is there");
         let built = Command::new(cargo).args(arguments).current_dir(env!("CARGO_MANIFEST_DIR")).status()?;
         if !built.success() {
             return Err("synod does not build".into());
         }
-        Program::synod(&folder.with_file_name("release").join("synod"))
+        Program::synod(&folder.with_file_name("release").join("synod-kv"))
     }
 
     /// Our side.

@@ -2,7 +2,6 @@
 
 use crate::amount;
 use crate::former;
-use crate::service::args::{Backup, Cluster, Init, Members, Restore, Serve};
 use crate::shard::Sharding;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Parser, Subcommand};
@@ -63,18 +62,9 @@ pub enum Command {
     Simulate(Simulate),
     /// Puts together what several machines have found, each in its share
     Join(Join),
-    /// Makes the store of a node of the key-value store, once
-    Init(Init),
-    /// Runs a node of the key-value store
-    Serve(Serve),
-    /// Runs a whole key-value store on this machine
-    Cluster(Cluster),
-    /// Shows and changes who is in a cluster that runs
-    Members(Members),
-    /// Keeps all that a cluster holds in one file, while it runs
-    Backup(Backup),
-    /// Makes the store of a node of a new cluster from a backup
-    Restore(Restore),
+    /// The commands of the key-value store.
+    #[command(flatten)]
+    Store(synod_kv::Command),
     /// Runs records of nodes through the actor, and all together through the spec
     Replay(Replay),
     /// Judges what clients of any store have recorded: is it linearizable?

@@ -6,7 +6,6 @@ mod amount;
 mod args;
 mod check;
 mod complete;
-mod exit;
 mod explore;
 mod former;
 mod generated;
@@ -17,20 +16,17 @@ mod judge;
 mod list;
 mod mutants;
 mod nearest;
-mod output;
 mod panics;
 mod progress;
 #[cfg(feature = "replay")]
 mod replay;
 mod search;
 mod select;
-mod service;
 mod shard;
 mod simulate;
 mod svg_file;
 mod text;
 mod trace;
-mod usage;
 mod walks;
 
 #[cfg(test)]
@@ -42,26 +38,11 @@ use exit::{Exit, Refusal};
 use interrupt::Interrupt;
 use output::Output;
 use std::process::ExitCode;
+use synod_kv::{exit, output, usage};
 
 /// Runs the command of the command line, and returns the exit code.
 pub fn main() -> ExitCode {
-    let mut out = Output::standard();
-    let exit = match Args::try_parse() {
-        Ok(args) => obey(&args.command, &mut out),
-        Err(error) => usage::answer(&error, &mut out),
-    };
-    exit.into()
-}
-
-fn obey(command: &Command, out: &mut Output<'_>) -> Exit {
-    let exit = run(command, out).unwrap_or_else(|refusal| refusal.tell(out));
-    match out.failure().map(ToString::to_string) {
-        Some(error) => {
-            out.remark(format_args!("error: the results cannot be written: {error}"));
-            Exit::Usage
-        }
-        None => exit,
-    }
+    usage::execute(Args::try_parse(), |args, out| run(&args.command, out))
 }
 
 fn run(command: &Command, out: &mut Output<'_>) -> Result<Exit, Refusal> {
@@ -87,11 +68,6 @@ fn run(command: &Command, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         Command::Join(args) => join::run(args, out),
         Command::Judge(args) => history::run(args, out),
         Command::Explore(args) => explore::run(args, &algorithms()?, out),
-        Command::Init(args) => service::init(args, out),
-        Command::Serve(args) => service::serve(args, out),
-        Command::Cluster(args) => service::cluster(args, out),
-        Command::Members(args) => service::members(args, out),
-        Command::Backup(args) => service::backup(args, out),
-        Command::Restore(args) => service::restore(args, out),
+        Command::Store(command) => command.run(out),
     }
 }

@@ -37,8 +37,7 @@ fn is_good(command: &Command) -> bool {
     let algorithms = algorithms();
     match command {
         Command::List(_) | Command::Join(_) | Command::Judge(_) => true,
-        Command::Init(_) | Command::Serve(_) | Command::Cluster(_) => true,
-        Command::Members(_) | Command::Backup(_) | Command::Restore(_) => true,
+        Command::Store(_) => true,
         Command::Check(args) => select::systems(&algorithms, &args.names).is_ok(),
         Command::Simulate(args) => select::systems(&algorithms, &args.names).is_ok(),
         Command::Mutants(args) => args.names.iter().all(|name| {
@@ -80,4 +79,28 @@ fn the_help_fits_into_a_hundred_columns() {
             assert!(line.chars().count() <= 100, "{line}");
         }
     }
+}
+
+fn refusal(line: &str) -> String {
+    let error = Args::try_parse_from(line.split(' ')).expect_err(line);
+    crate::usage::one_line(&error.render().to_string())
+}
+
+#[test]
+fn refusals_are_one_line_that_says_what_is_wrong() {
+    assert_eq!(
+        refusal("synod check --threads 0"),
+        "error: invalid value '0' for '--threads <N>': between 1 and 512 threads can explore"
+    );
+    assert_eq!(refusal("synod trace"), "error: the following required arguments were not provided: <NAME/SYSTEM>");
+    assert_eq!(refusal("synod chekc"), "error: unrecognized subcommand 'chekc'; a similar subcommand exists: 'check'");
+    assert_eq!(
+        refusal("synod check --sow"),
+        "error: unexpected argument '--sow' found; a similar argument exists: '--slow'"
+    );
+    assert_eq!(
+        refusal("synod trace paxos/lossy --property a --mutant b"),
+        "error: the argument '--property <P>' cannot be used with '--mutant <M>'"
+    );
+    assert!(!refusal("synod check --threads 1\u{1b}[31m\n2").contains(['\n', '\u{1b}']));
 }

@@ -85,7 +85,7 @@ fn a_full_disk_is_told() {
     let full = std::fs::OpenOptions::new().write(true).open("/dev/full").expect("Linux has it");
     let ended = ended(synod("list").stdout(full).output().expect("the program starts"));
     assert_eq!(ended.code, Some(2));
-    assert!(ended.stderr.starts_with("synod: error: the results cannot be written: "), "{}", ended.stderr);
+    assert!(ended.stderr.starts_with("synod: error: cannot write to standard output: "), "{}", ended.stderr);
     let ended = run("trace paxos/leader_stops --svg /dev/full");
     assert_eq!(ended.code, Some(2));
     assert!(ended.stderr.starts_with("synod: error: cannot write /dev/full: "), "{}", ended.stderr);

@@ -1,0 +1,63 @@
+//! What a request brings: a whole value as it is, or text, within a limit of bytes and of time.
+
+use super::{Refused, refuse};
+use crate::keeper::VALUE_MAX;
+use axum::body::{Bytes, HttpBody};
+use axum::extract::{FromRequest, Request};
+use axum::http::header::{CONTENT_ENCODING, CONTENT_RANGE, HeaderName, TRANSFER_ENCODING};
+use axum::http::{HeaderMap, StatusCode};
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// What files of text may begin with.
+const MARK: &[u8] = "\u{feff}".as_bytes();
+
+/// The value in the body of a request; where there is none, what the client is told.
+pub async fn value(request: Request, patience: Duration) -> Result<Bytes, Refused> {
+    whole("value", request, patience).await
+}
+
+/// The text in the body of a request, as it may come from a file.
+pub async fn text(request: Request, patience: Duration) -> Result<Bytes, Refused> {
+    let text = whole("body", request, patience).await?;
+    Ok(if text.starts_with(MARK) { text.slice(MARK.len()..) } else { text })
+}
+
+async fn whole(what: &str, request: Request, patience: Duration) -> Result<Bytes, Refused> {
+    is_whole_and_plain(request.headers())?;
+    let too_long = || refuse(StatusCode::PAYLOAD_TOO_LARGE, &format!("a {what} has at most {VALUE_MAX} bytes"));
+    // A client that waits for "100 Continue" is told so as soon as its body is read, so it must not be.
+    if request.body().size_hint().lower() > VALUE_MAX as u64 {
+        return Err(too_long());
+    }
+    match timeout(patience, Bytes::from_request(request, &())).await {
+        Ok(Ok(value)) => Ok(value),
+        Ok(Err(error)) if error.status() == StatusCode::PAYLOAD_TOO_LARGE => Err(too_long()),
+        Ok(Err(error)) => Err(refuse(error.status(), &error.body_text())),
+        Err(_) => {
+            let late = format!("the {what} has not arrived within {} s", patience.as_secs_f64());
+            Err(refuse(StatusCode::REQUEST_TIMEOUT, &late))
+        }
+    }
+}
+
+/// Whether the body is all of a value, and nothing has to be undone to get it: otherwise other bytes would be kept than are meant.
+fn is_whole_and_plain(headers: &HeaderMap) -> Result<(), Refused> {
+    if headers.contains_key(CONTENT_RANGE) {
+        return Err(refuse(StatusCode::BAD_REQUEST, "a value is written whole, not from Content-Range on"));
+    }
+    if !is_only(headers, &CONTENT_ENCODING, "identity") {
+        let why = "a value is kept as it comes: send it without Content-Encoding";
+        return Err(refuse(StatusCode::UNSUPPORTED_MEDIA_TYPE, why));
+    }
+    if !is_only(headers, &TRANSFER_ENCODING, "chunked") {
+        return Err(refuse(StatusCode::NOT_IMPLEMENTED, "the only Transfer-Encoding here is chunked"));
+    }
+    Ok(())
+}
+
+/// Whether a header, if it is there, names this coding and no other.
+fn is_only(headers: &HeaderMap, name: &HeaderName, coding: &str) -> bool {
+    let is = |text: &str| text.trim().is_empty() || text.trim().eq_ignore_ascii_case(coding);
+    headers.get_all(name).iter().all(|line| line.to_str().is_ok_and(|line| line.split(',').all(is)))
+}

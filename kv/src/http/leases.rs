@@ -1,0 +1,78 @@
+//! `/leases`: what keys may end with, unless their client goes on renewing it.
+
+use super::body::text;
+use super::identity::Named;
+use super::transaction::declined;
+use super::{Context, Refused, failure, refuse};
+use crate::keeper::Keeper;
+use axum::Json;
+use axum::extract::{Path, Request, State};
+use axum::http::StatusCode;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use synod::service::key_value::keyspace::{Action, Reply};
+
+/// How long a lease lasts from each renewal on, in seconds.
+const SECONDS: std::ops::RangeInclusive<f64> = 1.0..=86_400.0;
+
+/// The body.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Asked {
+    seconds: f64,
+}
+
+/// Grants a lease.
+pub async fn grant<K: Keeper>(State(context): State<Context<K>>, request: Request) -> Result<Json<Value>, Refused> {
+    let named = Named::by(request.headers())?;
+    let body = text(request, context.patience).await?;
+    let asked = serde_json::from_slice(&body).ok().filter(|Asked { seconds }| SECONDS.contains(seconds));
+    let Some(Asked { seconds }) = asked else {
+        let why = "the body says how long the lease lasts, from 1 second to a day: {\"seconds\": 10}";
+        return Err(refuse(StatusCode::BAD_REQUEST, why));
+    };
+    let ttl = (seconds * 1000.0).round() as u64;
+    let identity = named.map(|named| named.of(&ttl));
+    act(&context, Action::Grant { identity, ttl }).await
+}
+
+/// Renews one: it lasts from now on as long as at first.
+pub async fn renew<K: Keeper>(
+    State(context): State<Context<K>>,
+    Path(lease): Path<u64>,
+) -> Result<Json<Value>, Refused> {
+    act(&context, Action::Renew { lease }).await
+}
+
+/// Ends one, with its keys.
+pub async fn end<K: Keeper>(State(context): State<Context<K>>, Path(lease): Path<u64>) -> Result<Json<Value>, Refused> {
+    act(&context, Action::End { lease, renewals: None }).await
+}
+
+/// How long one lasts from each renewal on, and which keys end with it.
+pub async fn look<K: Keeper>(
+    State(Context { keeper, .. }): State<Context<K>>,
+    Path(lease): Path<u64>,
+) -> Result<Json<Value>, Refused> {
+    let store = keeper.view().await.map_err(failure::refused)?;
+    let found = store.lease(lease).ok_or_else(|| gone(lease))?;
+    let keys: Vec<&str> = found.keys.iter().map(|key| &**key).collect();
+    Ok(Json(json!({ "lease": lease.to_string(), "seconds": seconds(found.ttl), "keys": keys })))
+}
+
+async fn act<K: Keeper>(context: &Context<K>, action: Action) -> Result<Json<Value>, Refused> {
+    match context.keeper.act(action).await.map_err(failure::refused)? {
+        Reply::Leased { lease, ttl } => Ok(Json(json!({ "lease": lease.to_string(), "seconds": seconds(ttl) }))),
+        Reply::Done { version } => Ok(Json(json!({ "version": version.to_string() }))),
+        Reply::NoLease { lease } => Err(gone(lease)),
+        other => Err(declined(other)),
+    }
+}
+
+fn gone(lease: u64) -> Refused {
+    refuse(StatusCode::NOT_FOUND, &format!("there is no lease {lease}, or it has ended"))
+}
+
+fn seconds(milliseconds: u64) -> f64 {
+    milliseconds as f64 / 1000.0
+}

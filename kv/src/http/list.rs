@@ -1,0 +1,86 @@
+//! `GET /kv`: the keys that begin alike, in pages as they were at one moment; or how many there are.
+
+use super::json::entry;
+use super::query::{encoded, number, said};
+use super::{Context, Refused, failure, refuse};
+use crate::keeper::{Failure, Keeper};
+use axum::Json;
+use axum::extract::State;
+use axum::http::{StatusCode, Uri};
+use serde_json::{Value, json};
+use synod::service::key_value::KeyValue;
+use synod::service::key_value::keyspace::Gone;
+use tokio::task::spawn_blocking;
+
+/// How many keys a page has, unless it is said; and at most.
+const PAGE: usize = 100;
+const PAGE_MAX: usize = 1000;
+
+/// A page ends before the values in it have more bytes than this, unless there is but one.
+const BYTES_MAX: usize = 1 << 20;
+
+/// What is wanted of the keys.
+struct Wanted {
+    prefix: String,
+    after: Option<String>,
+    limit: usize,
+}
+
+/// A page, or a number.
+pub async fn list<K: Keeper>(
+    State(Context { keeper, .. }): State<Context<K>>,
+    uri: Uri,
+) -> Result<Json<Value>, Refused> {
+    let [prefix, after, limit, at, count] = said(&uri, ["prefix", "after", "limit", "at", "count"])?;
+    let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
+    let limit = limit.map_or(Ok(PAGE as u64), |limit| number("limit", &limit))?;
+    if !(1..=PAGE_MAX as u64).contains(&limit) {
+        return Err(wrong(&format!("limit is from 1 to {PAGE_MAX}")));
+    }
+    let counts = match count.as_deref() {
+        None | Some("false") => false,
+        Some("" | "true") => true,
+        Some(_) => return Err(wrong("count is true or false")),
+    };
+    let at = at.map(|at| number("at", &at)).transpose()?;
+    let wanted = Wanted { prefix: prefix.unwrap_or_default(), after, limit: limit as usize };
+    let store = keeper.view().await.map_err(failure::refused)?;
+    // To look through many keys takes a while.
+    let listed = spawn_blocking(move || {
+        let now = store.map().version();
+        let at = at.unwrap_or(now);
+        if at > now {
+            return Err(wrong(&format!("there is no version {at} yet")));
+        }
+        let store = store.at(at).map_err(|Gone(_)| {
+            let why = format!("too much has changed since version {at}: begin again, without at and after");
+            refuse(StatusCode::GONE, &why)
+        })?;
+        Ok(if counts { counted(&store, &wanted) } else { page(&store, &wanted) })
+    });
+    listed.await.map_err(|_| failure::refused(Failure::Unknown))?.map(Json)
+}
+
+fn counted(store: &KeyValue, Wanted { prefix, after, .. }: &Wanted) -> Value {
+    let keys = store.range(prefix, after.as_deref()).filter(|(key, _)| !key.is_empty());
+    json!({ "version": store.version().to_string(), "count": keys.count() })
+}
+
+fn page(store: &KeyValue, Wanted { prefix, after, limit }: &Wanted) -> Value {
+    // The empty key is no client's.
+    let mut keys = store.range(prefix, after.as_deref()).filter(|(key, _)| !key.is_empty()).peekable();
+    let (mut page, mut bytes, mut last) = (Vec::new(), 0, None);
+    while let Some((key, held)) =
+        keys.next_if(|(_, held)| page.is_empty() || page.len() < *limit && bytes + held.value.len() <= BYTES_MAX)
+    {
+        bytes += held.value.len();
+        page.push(entry(key, Some(held)));
+        last = Some(key);
+    }
+    let version = store.version().to_string();
+    let next = last.filter(|_| keys.peek().is_some()).map(|last| {
+        let [prefix, last] = [prefix.as_str(), &**last].map(encoded);
+        format!("/kv?prefix={prefix}&limit={limit}&at={version}&after={last}")
+    });
+    json!({ "version": version, "keys": page, "next": next })
+}

@@ -1,0 +1,59 @@
+//! How the node is doing: for people, for Prometheus, and for whoever decides whether to send clients here.
+
+use super::Context;
+use crate::keeper::Keeper;
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::http::header::CONTENT_TYPE;
+use axum::response::{IntoResponse, Response};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// A snapshot. A store without a leader has no term and no log.
+pub async fn status<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -> Json<Value> {
+    let status = keeper.node().status();
+    let standing = keeper.standing();
+    let peers: BTreeMap<usize, Value> = status
+        .addresses
+        .iter()
+        .filter(|(id, _)| **id != status.id)
+        .map(|(id, address)| (*id, json!({ "address": address, "traffic": status.traffic.peers.get(&(*id as u64)) })))
+        .collect();
+    Json(json!({
+        "node": status.id,
+        "cluster": status.cluster,
+        "incarnation": status.incarnation,
+        "engine": K::ENGINE,
+        "role": standing.role,
+        "term": standing.term,
+        "leader": standing.leader,
+        "commit": standing.commit,
+        "applied": standing.applied,
+        "compacted": standing.compacted,
+        "peers": peers,
+        "queue": { "clients": keeper.pending(), "node": status.waiting },
+        "done": status.done,
+        "refused": status.traffic.refused,
+        "stalled": status.stalled,
+        "suspended": status.suspended,
+        "stopped": status.stopped,
+    }))
+}
+
+/// What Prometheus collects, of all nodes of the program.
+pub async fn metrics<K: Keeper>(State(Context { metrics, .. }): State<Context<K>>) -> Response {
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4")], metrics.render()).into_response()
+}
+
+/// 200 when requests can be answered, 503 when they cannot.
+pub async fn healthz<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -> (StatusCode, String) {
+    let status = keeper.node().status();
+    let unhealthy = |why: String| (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n"));
+    match (status.stopped, status.suspended, keeper.hindrance()) {
+        (Some(why), ..) => unhealthy(format!("the node has stopped: {why}")),
+        (None, Some(suspension), _) => unhealthy(format!("the node cannot save: {}", suspension.why)),
+        (None, None, Some(hindrance)) => unhealthy(hindrance.to_string()),
+        (None, None, None) => (StatusCode::OK, "a majority of the nodes can be reached\n".to_string()),
+    }
+}

@@ -1,0 +1,181 @@
+//! `/kv/KEY`: reads, writes and deletes.
+
+use super::body::value;
+use super::condition::{Wanted, exactly};
+use super::failure::refused;
+use super::identity::Named;
+use super::query::number;
+use super::transaction::carry_out;
+use super::{Context, Refused, refuse};
+use crate::keeper::{Answer, KEY_MAX, Keeper};
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, Request, State};
+use axum::http::header::{CONNECTION, CONTENT_TYPE, ETAG};
+use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::response::{IntoResponse, Response};
+use synod::service::key_value::keyspace::{Branch, Change, Transaction};
+use synod::service::key_value::{Bytes, Command, Condition, Key};
+use tokio::time::Instant;
+
+/// With which lease a value ends.
+const LEASE: &str = "Lease";
+
+type KeyOfPath = Result<Path<String>, PathRejection>;
+
+/// A write that a plain one cannot do.
+struct Special {
+    named: Option<Named>,
+    lease: Option<u64>,
+}
+
+/// The value of a key: 200 and its version, 304 if the client has that, 412 if it wants another, or 404.
+pub async fn get<K: Keeper>(
+    State(context): State<Context<K>>,
+    key: KeyOfPath,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Response {
+    let (key, wanted) = match asked(key, &uri, &headers) {
+        Ok(asked) => asked,
+        Err(refused) => return refused.into_response(),
+    };
+    match perform(&context, Command::Get { key }).await {
+        Ok(Answer::Holds(version, _)) if !wanted.matches(Some(&version)) => {
+            answered(Ok(Answer::Differs(Some(version))))
+        }
+        Ok(Answer::Holds(version, _)) if !wanted.differs(Some(&version)) => {
+            (StatusCode::NOT_MODIFIED, [(ETAG, tag(&version))]).into_response()
+        }
+        answer => answered(answer),
+    }
+}
+
+/// Gives a key a value: 200 and the new version, or 412 if it holds something else than it should.
+pub async fn put<K: Keeper>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
+    let brought = async {
+        let (key, wanted) = asked(key, request.uri(), request.headers())?;
+        let special = Special::by(request.headers())?;
+        Ok::<_, Refused>((key, wanted, special, Bytes::from(value(request, context.patience).await?)))
+    };
+    match brought.await {
+        Ok((key, wanted, Some(special), value)) => answered(special.write(&context, key, &wanted, Some(value)).await),
+        Ok((key, wanted, None, value)) => {
+            let put = |condition| Command::Put { key: key.clone(), value: value.clone(), condition };
+            answered(write(&context, &wanted, put).await)
+        }
+        // The rest of the body is not read, and so no further request can be.
+        Err(refused) => ([(CONNECTION, "close")], refused).into_response(),
+    }
+}
+
+/// Takes the value of a key away, if it has one: 200, or 412 if it holds something else than it should.
+pub async fn delete<K: Keeper>(
+    State(context): State<Context<K>>,
+    key: KeyOfPath,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Response {
+    let done = async {
+        let (key, wanted) = asked(key, &uri, &headers)?;
+        match Special::by(&headers)? {
+            Some(Special { lease: Some(_), .. }) => {
+                return Err(refuse(StatusCode::BAD_REQUEST, "only a value that is put ends with a lease"));
+            }
+            Some(special) => return special.write(&context, key, &wanted, None).await,
+            None => {}
+        }
+        write(&context, &wanted, |condition| Command::Delete { key: key.clone(), condition }).await
+    };
+    answered(done.await)
+}
+
+impl Special {
+    /// What the headers of a write ask for, if it is more than a plain one.
+    fn by(headers: &HeaderMap) -> Result<Option<Self>, Refused> {
+        let named = Named::by(headers)?;
+        let lease = headers.get(LEASE).map(|lease| number(LEASE, &String::from_utf8_lossy(lease.as_bytes())));
+        let lease = lease.transpose()?;
+        Ok((named.is_some() || lease.is_some()).then_some(Special { named, lease }))
+    }
+
+    /// Lets the key hold this, or nothing, if it holds what is wanted.
+    async fn write<K: Keeper>(
+        self,
+        context: &Context<K>,
+        key: Key,
+        wanted: &Wanted,
+        value: Option<Bytes>,
+    ) -> Result<Answer, Refused> {
+        let conditions = vec![(key.clone(), wanted.requirement())];
+        let then = Branch { changes: vec![Change { key, value, lease: self.lease }], gets: Vec::new() };
+        let transaction = Transaction { conditions, then, ..Transaction::default() };
+        let done = carry_out(context, self.named, transaction).await?;
+        Ok(match done.unmet {
+            None => Answer::Done(done.version.to_string()),
+            Some(unmet) => Answer::Differs(unmet.version.map(|version| version.to_string())),
+        })
+    }
+}
+
+/// The key that a request names, and what it wants the key to hold.
+fn asked(key: KeyOfPath, uri: &Uri, headers: &HeaderMap) -> Result<(Key, Wanted), Refused> {
+    let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
+    let Path(key) = key.map_err(|error| wrong(&error.body_text()))?;
+    if key.len() > KEY_MAX {
+        return Err(wrong(&format!("a key has at most {KEY_MAX} bytes")));
+    }
+    if uri.query().is_some_and(|query| !query.is_empty()) {
+        return Err(wrong("a key has no query: conditions are headers, If-Match and If-None-Match; ? in a key is %3F"));
+    }
+    Ok((Key::from(key), Wanted::by(headers)?))
+}
+
+/// Writes if the key holds what is wanted. What it holds is compared when the store writes, so nothing comes between the two: where
+/// the key holds something else than was guessed, and that is wanted too, this very version is the next guess.
+async fn write<K: Keeper>(
+    context: &Context<K>,
+    wanted: &Wanted,
+    command: impl Fn(Condition) -> Command,
+) -> Result<Answer, Refused> {
+    let deadline = Instant::now() + context.patience;
+    let mut condition = wanted.guess();
+    loop {
+        match perform(context, command(condition)).await? {
+            Answer::Differs(version) if wanted.allows(version.as_deref()) => {
+                if Instant::now() > deadline {
+                    let why = "others write to the key all the time; nothing was done";
+                    return Err(refuse(StatusCode::SERVICE_UNAVAILABLE, why));
+                }
+                condition = exactly(version.as_deref());
+            }
+            answer => return Ok(answer),
+        }
+    }
+}
+
+async fn perform<K: Keeper>(context: &Context<K>, command: Command) -> Result<Answer, Refused> {
+    context.keeper.perform(command).await.map_err(refused)
+}
+
+fn answered(answer: Result<Answer, Refused>) -> Response {
+    match answer {
+        Ok(Answer::Holds(version, value)) => {
+            let headers = [(ETAG, tag(&version)), (CONTENT_TYPE, "application/octet-stream".to_string())];
+            (headers, value.to_vec()).into_response()
+        }
+        Ok(Answer::Nothing) => refuse(StatusCode::NOT_FOUND, "the key holds nothing").into_response(),
+        Ok(Answer::Done(version)) => [(ETAG, tag(&version))].into_response(),
+        Ok(Answer::Differs(Some(version))) => {
+            let why = format!("the key holds version {}; nothing was done", tag(&version));
+            ([(ETAG, tag(&version))], refuse(StatusCode::PRECONDITION_FAILED, &why)).into_response()
+        }
+        Ok(Answer::Differs(None)) => {
+            refuse(StatusCode::PRECONDITION_FAILED, "the key holds nothing; nothing was done").into_response()
+        }
+        Err(why) => why.into_response(),
+    }
+}
+
+fn tag(version: &str) -> String {
+    format!("\"{version}\"")
+}

@@ -1,0 +1,282 @@
+//! `POST /txn`: compares keys, and changes them, at one moment.
+
+use super::body::text;
+use super::identity::Named;
+use super::json::{entry, value};
+use super::query::number;
+use super::{Context, Refused, failure, refuse};
+use crate::keeper::{Failure, KEY_MAX, Keeper};
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::http::StatusCode;
+use axum::http::header::CONTENT_TYPE;
+use axum::response::{IntoResponse, Response};
+use serde::{Deserialize, Deserializer};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::iter::once;
+use synod::service::key_value::keyspace::{
+    Action, Branch, Change, KEYS, LEASES, Reply, Requirement, Transacted, Transaction,
+};
+use synod::service::key_value::{Held, Key};
+
+/// How many conditions and steps a transaction has at most, all together.
+const STEPS_MAX: usize = 128;
+
+const EXAMPLE: &str =
+    r#"{"if": [{"key": "a", "version": "17"}], "then": [{"put": "b", "value": "1"}], "else": [{"get": "a"}]}"#;
+
+/// The body.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Asked {
+    #[serde(default, rename = "if")]
+    conditions: Vec<Compared>,
+    #[serde(default)]
+    then: Vec<Step>,
+    #[serde(default, rename = "else")]
+    otherwise: Vec<Step>,
+}
+
+/// A condition: a version or a value.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Compared {
+    key: String,
+    #[serde(default, deserialize_with = "there")]
+    version: Option<Value>,
+    value: Option<String>,
+    base64: Option<String>,
+}
+
+/// A step: one of `get`, `put` and `delete`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Step {
+    get: Option<String>,
+    put: Option<String>,
+    delete: Option<String>,
+    value: Option<String>,
+    base64: Option<String>,
+    lease: Option<Value>,
+}
+
+/// Also `null` is something that is said.
+fn there<'d, D: Deserializer<'d>>(deserializer: D) -> Result<Option<Value>, D::Error> {
+    Value::deserialize(deserializer).map(Some)
+}
+
+/// Carries out a transaction: 200, and what has come of it.
+pub async fn transact<K: Keeper>(State(context): State<Context<K>>, request: Request) -> Result<Response, Refused> {
+    let named = Named::by(request.headers())?;
+    let body = text(request, context.patience).await?;
+    if !body.trim_ascii_start().starts_with(b"{") {
+        return Err(wrong(&format!("the body is a transaction in JSON, for example: {EXAMPLE}")));
+    }
+    let asked: Asked = serde_json::from_slice(&body)
+        .map_err(|error| wrong(&format!("the body is no transaction: {error}; as an example: {EXAMPLE}")))?;
+    let transaction = understood(asked)?;
+    let gets = [&transaction.then.gets, &transaction.otherwise.gets].map(Clone::clone);
+    if named.is_some() && gets.iter().any(|gets| !gets.is_empty()) {
+        // What is found would have to be kept with the answer.
+        return Err(wrong("a transaction with an Idempotency-Key gets nothing: get it in another"));
+    }
+    let conditions: Vec<Key> = transaction.conditions.iter().map(|(key, _)| key.clone()).collect();
+    let Transacted { unmet, version, found } = carry_out(&context, named, transaction).await?;
+    let [then, otherwise] = gets;
+    let failed = unmet.map(|unmet| {
+        let version = unmet.version.map(|version| version.to_string());
+        json!({ "key": conditions.get(unmet.place as usize), "version": version })
+    });
+    let gets = if failed.is_none() { then } else { otherwise };
+    let head = json!({ "succeeded": failed.is_none(), "failed": failed, "version": version.to_string() }).to_string();
+    Ok(answer(head, gets, found))
+}
+
+/// The whole answer, piece by piece: values may be large, and many.
+fn answer(head: String, gets: Vec<Key>, found: Vec<Option<Held>>) -> Response {
+    let beginning = format!("{},\"found\":[", head.trim_end_matches('}'));
+    let comma = once("").chain(std::iter::repeat(","));
+    let entries = gets.into_iter().zip(found).zip(comma);
+    let entries = entries.map(|((key, held), comma)| format!("{comma}{}", entry(&key, held.as_ref())));
+    let pieces = once(beginning).chain(entries).chain(once("]}\n".to_string()));
+    let body = Body::from_stream(futures_util::stream::iter(pieces.map(Ok::<_, Infallible>)));
+    ([(CONTENT_TYPE, "application/json")], body).into_response()
+}
+
+/// Has a transaction carried out, once if the request has a name.
+pub async fn carry_out<K: Keeper>(
+    context: &Context<K>,
+    named: Option<Named>,
+    mut transaction: Transaction,
+) -> Result<Transacted, Refused> {
+    let identity = named.map(|named| named.of(&transaction));
+    transaction.identity = identity;
+    match context.keeper.act(Action::Transact(transaction)).await.map_err(failure::refused)? {
+        Reply::Transacted(done) => Ok(done),
+        other => Err(declined(other)),
+    }
+}
+
+/// What a client is told for whom nothing was done.
+pub fn declined(reply: Reply) -> Refused {
+    match reply {
+        Reply::NoLease { lease } => {
+            refuse(StatusCode::CONFLICT, &format!("there is no lease {lease}, or it has ended; nothing was done"))
+        }
+        Reply::Full { lease: Some(lease) } => {
+            let why = format!("at most {KEYS} keys end with a lease, and lease {lease} has them; nothing was done");
+            refuse(StatusCode::CONFLICT, &why)
+        }
+        Reply::Full { lease: None } => {
+            let why = format!("there are {LEASES} leases, and no room for another; nothing was done");
+            refuse(StatusCode::SERVICE_UNAVAILABLE, &why)
+        }
+        Reply::Reused => {
+            let why = "the Idempotency-Key is that of another request; nothing was done";
+            refuse(StatusCode::UNPROCESSABLE_ENTITY, why)
+        }
+        Reply::Forgotten => {
+            let why =
+                "it is not known any more whether this was done before: read, and decide anew; nothing was done now";
+            refuse(StatusCode::GONE, why)
+        }
+        _ => failure::refused(Failure::Unknown),
+    }
+}
+
+fn understood(asked: Asked) -> Result<Transaction, Refused> {
+    let Asked { conditions, then, otherwise } = asked;
+    if conditions.len() + then.len() + otherwise.len() > STEPS_MAX {
+        let why = format!("a transaction has at most {STEPS_MAX} conditions and steps");
+        return Err(refuse(StatusCode::PAYLOAD_TOO_LARGE, &why));
+    }
+    let conditions = conditions.into_iter().enumerate().map(|(place, compared)| {
+        let wrong = |why: &str| wrong(&format!("if[{place}]: {why}"));
+        let Compared { key, version, value: text, base64 } = compared;
+        let requirement = match version {
+            Some(_) if text.is_some() || base64.is_some() => {
+                return Err(wrong("it compares either a version or a value"));
+            }
+            Some(Value::Null) => Requirement::OneOf(vec![None]),
+            Some(Value::String(any)) if any == "*" => Requirement::NoneOf(vec![None]),
+            Some(version) => Requirement::OneOf(vec![Some(numbered("version", &version).map_err(|why| wrong(&why))?)]),
+            None if text.is_none() && base64.is_none() => {
+                return Err(wrong(
+                    "it compares a \"version\" or a \"value\"; the version null stands for nothing, \"*\" for any",
+                ));
+            }
+            None => Requirement::Value(value(text, base64).map_err(wrong)?),
+        };
+        Ok((named(key).map_err(|why| wrong(&why))?, requirement))
+    });
+    let conditions = conditions.collect::<Result<_, Refused>>()?;
+    Ok(Transaction { identity: None, conditions, then: branch("then", then)?, otherwise: branch("else", otherwise)? })
+}
+
+fn branch(name: &str, steps: Vec<Step>) -> Result<Branch, Refused> {
+    let (mut branch, mut changed) = (Branch::default(), BTreeSet::new());
+    for (place, Step { get, put, delete, value: text, base64, lease }) in steps.into_iter().enumerate() {
+        let wrong = |why: &str| wrong(&format!("{name}[{place}]: {why}"));
+        let is_put = put.is_some();
+        let (is_get, key) = match (get, put, delete) {
+            (Some(key), None, None) => (true, key),
+            (None, Some(key), None) | (None, None, Some(key)) => (false, key),
+            _ => return Err(wrong("a step is one of \"get\", \"put\" and \"delete\", with a key")),
+        };
+        if !is_put && (text.is_some() || base64.is_some() || lease.is_some()) {
+            return Err(wrong("only a \"put\" has a value or a lease"));
+        }
+        let key = named(key).map_err(|why| wrong(&why))?;
+        if is_get {
+            branch.gets.push(key);
+            continue;
+        }
+        if !changed.insert(key.clone()) {
+            return Err(wrong(&format!("the key {key:?} is changed twice")));
+        }
+        let value = if is_put { Some(value(text, base64).map_err(wrong)?) } else { None };
+        let lease = lease.map(|lease| numbered("lease", &lease).map_err(|why| wrong(&why))).transpose()?;
+        branch.changes.push(Change { key, value, lease });
+    }
+    Ok(branch)
+}
+
+fn wrong(why: &str) -> Refused {
+    refuse(StatusCode::BAD_REQUEST, why)
+}
+
+/// A key as clients may name it.
+fn named(key: String) -> Result<Key, String> {
+    match key.len() {
+        1..=KEY_MAX => Ok(Key::from(key)),
+        _ => Err(format!("a key has from 1 to {KEY_MAX} bytes")),
+    }
+}
+
+/// A number, which may stand in quotes.
+fn numbered(name: &str, said: &Value) -> Result<u64, String> {
+    let number = match said {
+        Value::String(text) => number(name, text).ok(),
+        other => other.as_u64(),
+    };
+    number.ok_or_else(|| format!("{name} is a number, and not {said}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn of(body: &str) -> Result<Transaction, String> {
+        let asked = serde_json::from_str(body).map_err(|error| error.to_string())?;
+        understood(asked).map_err(|(_, why)| why)
+    }
+
+    #[test]
+    fn a_body_says_what_is_compared_and_done() {
+        let held = |key: &str, requirement| (Key::from(key), requirement);
+        let change = |key: &str, value: Option<&[u8]>, lease| Change {
+            key: key.into(),
+            value: value.map(synod::service::key_value::Bytes::from),
+            lease,
+        };
+        let asked = r#"{
+            "if": [{"key": "a", "version": "17"}, {"key": "a", "version": 17}, {"key": "b", "version": null},
+                {"key": "c", "version": "*"}, {"key": "d", "value": "x"}],
+            "then": [{"put": "a", "base64": "/w==", "lease": "3"}, {"delete": "b"}, {"get": "c"}]
+        }"#;
+        let transaction = of(asked).expect("it is one");
+        let version = || Requirement::OneOf(vec![Some(17)]);
+        let (nothing, anything) = (Requirement::OneOf(vec![None]), Requirement::NoneOf(vec![None]));
+        let conditions = [
+            held("a", version()),
+            held("a", version()),
+            held("b", nothing),
+            held("c", anything),
+            held("d", Requirement::Value("x".into())),
+        ];
+        assert_eq!(transaction.conditions, conditions);
+        assert_eq!(transaction.then.changes, [change("a", Some(&[255]), Some(3)), change("b", None, None)]);
+        assert_eq!((&transaction.then.gets[..], transaction.otherwise), (&[Key::from("c")][..], Branch::default()));
+        assert_eq!(of(EXAMPLE).map(|transaction| transaction.conditions.len()), Ok(1));
+    }
+
+    #[test]
+    fn what_is_wrong_is_named() {
+        for (body, why) in [
+            (r#"{"then": [{"put": "a"}]}"#, "then[0]: a value is missing"),
+            (r#"{"then": [{"put": "a", "value": "1"}, {"delete": "a"}]}"#, "then[1]: the key \"a\" is changed twice"),
+            (r#"{"else": [{"get": "a", "value": "1"}]}"#, "else[0]: only a \"put\""),
+            (r#"{"else": [{"get": "a", "put": "b"}]}"#, "else[0]: a step is one of"),
+            (r#"{"if": [{"key": ""}]}"#, "if[0]: it compares a \"version\""),
+            (r#"{"if": [{"key": "", "version": 1}]}"#, "if[0]: a key has from 1"),
+            (r#"{"if": [{"key": "a", "version": "x"}]}"#, "if[0]: version is a number"),
+            (r#"{"if": [{"key": "a", "version": 1, "value": "1"}]}"#, "if[0]: it compares either"),
+            (r#"{"then": [{"put": "a", "base64": "?"}]}"#, "then[0]: base64"),
+            (r#"{"when": []}"#, "unknown field `when`"),
+        ] {
+            assert!(of(body).is_err_and(|said| said.contains(why)), "{body}: {:?}", of(body).err());
+        }
+    }
+}

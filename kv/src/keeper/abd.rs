@@ -1,0 +1,219 @@
+//! A register for each key, which a majority keeps. A client waits at the [`Desk`] until the node has answered, or for as long as
+//! clients wait.
+
+use super::quorum::{NO_MAJORITY, Reach, unhindered};
+use super::{Answer, CROWDED, Changed, Engine, Failure, Keeper, REFUSED, SUSPENDED, Standing};
+use crate::members::{Change, Members};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use synod::quorum::Majority;
+use synod::runtime::transport::Counters;
+use synod::runtime::{Handle, node};
+use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
+use synod::service::key_value::{
+    Command, Condition, Desk, Entry, Indication, Key, Operation, Outcome, Replica, Request, Ticket, Withdrawn, replica,
+};
+use synod::stateright::actor::{Actor, Id};
+use tokio::sync::{oneshot, watch};
+use tokio::time::{Instant, timeout_at};
+
+/// How many operations may be under way; further ones are turned away.
+const PENDING_MAX: usize = 4096;
+
+/// The clients of a node that keeps registers.
+pub struct Registers {
+    node: Handle<Request, Indication>,
+    reach: Reach,
+    members: Arc<Members>,
+    desk: Arc<Mutex<Line>>,
+    standing: watch::Receiver<Standing>,
+    timeout: Duration,
+}
+
+/// What clients are told who ask for more than single keys.
+const SINGLE: Failure = Failure::Impossible(
+    "registers know each key by itself: for transactions, lists, watches, leases and Idempotency-Key there is the engine raft",
+);
+
+/// The desk, in front of which clients wait.
+type Line = Desk<oneshot::Sender<Outcome>>;
+
+impl Keeper for Registers {
+    const ENGINE: Engine = Engine::Abd;
+    const NODES_MAX: usize = 0;
+    type Actor = Replica;
+
+    fn actor(founders: usize) -> Replica {
+        replica(Majority::new(founders))
+    }
+
+    fn standing_in(_: &<Replica as Actor>::State) -> Standing {
+        Standing::REPLICA
+    }
+
+    fn new(
+        node: Handle<Request, Indication>,
+        counters: Arc<Counters>,
+        standing: watch::Receiver<Standing>,
+        members: Arc<Members>,
+        timeout: Duration,
+    ) -> Self {
+        let status = node.status();
+        let desk = Arc::new(Mutex::new(Desk::new(Id::from(status.id), status.incarnation)));
+        tokio::spawn(dispatch(node.clone(), desk.clone()));
+        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, desk, standing, timeout }
+    }
+
+    fn node(&self) -> &Handle<Request, Indication> {
+        &self.node
+    }
+
+    fn standing(&self) -> Standing {
+        Standing::REPLICA
+    }
+
+    async fn perform(self: &Arc<Self>, command: Command) -> Result<Answer, Failure> {
+        let (key, operation) = operation(command)?;
+        if self.node.suspended().is_some() {
+            return Err(SUSPENDED);
+        }
+        let deadline = Instant::now() + self.timeout;
+        unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
+        let (tell, told) = oneshot::channel();
+        let waiting = self.submit(key, operation, tell)?;
+        let answer = tokio::select! {
+            answer = timeout_at(deadline, told) => answer.ok().and_then(Result::ok),
+            _ = self.node.stopped() => None,
+        };
+        match answer {
+            Some(outcome) => Ok(outcome.into()),
+            None => Err(match waiting.leave() {
+                Withdrawn::WithoutEffect => Failure::NothingDone("no majority of the nodes has answered in time"),
+                Withdrawn::Unknown => Failure::Unknown,
+            }),
+        }
+    }
+
+    async fn act(self: &Arc<Self>, _: Action) -> Result<Reply, Failure> {
+        Err(SINGLE)
+    }
+
+    fn members(&self) -> &Members {
+        &self.members
+    }
+
+    async fn change_members(self: &Arc<Self>, _: Change) -> Result<Changed, Failure> {
+        Err(Failure::Impossible(
+            "registers cannot change their members: that needs consensus, as the engine raft has it",
+        ))
+    }
+
+    async fn view(self: &Arc<Self>) -> Result<Keyspace, Failure> {
+        Err(SINGLE)
+    }
+
+    fn standings(&self) -> watch::Receiver<Standing> {
+        self.standing.clone()
+    }
+
+    /// Nobody is needed, as long as a majority is there.
+    async fn retire(&self) {}
+
+    fn hindrance(&self) -> Option<&'static str> {
+        if self.members.is_refused() {
+            return Some(REFUSED);
+        }
+        (!self.reach.is_majority(self.members.founders())).then_some(NO_MAJORITY)
+    }
+
+    fn pending(&self) -> usize {
+        locked(&self.desk).pending()
+    }
+}
+
+impl Registers {
+    fn submit(&self, key: Key, operation: Operation, caller: oneshot::Sender<Outcome>) -> Result<Waiting, Failure> {
+        let (ticket, request) = {
+            let mut desk = locked(&self.desk);
+            if desk.pending() >= PENDING_MAX {
+                return Err(CROWDED);
+            }
+            desk.submit(key, operation, caller)
+        };
+        ask(&self.node, request);
+        Ok(Waiting { desk: self.desk.clone(), ticket: Some(ticket) })
+    }
+}
+
+/// What a command is on a register, if it can be done there.
+fn operation(command: Command) -> Result<(Key, Operation), Failure> {
+    match command {
+        Command::Get { key } => Ok((key, Operation::Read)),
+        Command::Put { key, value, condition: Condition::Always } => Ok((key, Operation::Write(Some(value)))),
+        Command::Delete { key, condition: Condition::Always } => Ok((key, Operation::Write(None))),
+        Command::Put { .. } | Command::Delete { .. } => Err(Failure::Impossible(
+            "registers cannot compare and set: that needs consensus, as the engine raft has it",
+        )),
+    }
+}
+
+impl From<Outcome> for Answer {
+    fn from(outcome: Outcome) -> Self {
+        match outcome {
+            Outcome::Read(Some(Entry { version, value: Some(value) })) => Answer::Holds(version.to_string(), value),
+            Outcome::Read(_) => Answer::Nothing,
+            Outcome::Written(version) => Answer::Done(version.to_string()),
+        }
+    }
+}
+
+/// Tells the clients what the node indicates, until it stops.
+async fn dispatch(node: Handle<Request, Indication>, desk: Arc<Mutex<Line>>) {
+    let mut indications = node.indications();
+    while let Some(indication) = indications.next().await {
+        let (answers, next) = locked(&desk).take(indication);
+        ask(&node, next);
+        for answer in answers {
+            // The client may have left.
+            let _ = answer.caller.send(answer.outcome);
+        }
+    }
+}
+
+/// Makes a request of the node, in a task of its own: a client who leaves must not take it back.
+fn ask(node: &Handle<Request, Indication>, request: Option<Request>) {
+    if let Some(request) = request {
+        let node = node.clone();
+        // A node that has stopped answers nobody, and everybody who waits looks after that. One that cannot save just now is
+        // asked again: those in line behind the request have nobody else to make it.
+        tokio::spawn(async move {
+            while let Err(node::Error::Suspended(_)) = node.request(request.clone()).await {
+                node.resumed().await;
+            }
+        });
+    }
+}
+
+fn locked(desk: &Mutex<Line>) -> MutexGuard<'_, Line> {
+    desk.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// A client in line, who leaves it when this is dropped: connections end at any time.
+struct Waiting {
+    desk: Arc<Mutex<Line>>,
+    ticket: Option<Ticket>,
+}
+
+impl Waiting {
+    fn leave(mut self) -> Withdrawn {
+        self.ticket.take().map_or(Withdrawn::Unknown, |ticket| locked(&self.desk).withdraw(&ticket))
+    }
+}
+
+impl Drop for Waiting {
+    fn drop(&mut self) {
+        if let Some(ticket) = self.ticket.take() {
+            locked(&self.desk).withdraw(&ticket);
+        }
+    }
+}

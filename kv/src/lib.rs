@@ -1,0 +1,102 @@
+//! A replicated key-value server: nodes of [`synod::service::key_value`] behind an HTTP API.
+//!
+//! This crate is the whole of the `synod-kv` program ([`main`]). The `synod` tool offers the same commands by
+//! embedding [`Command`]. To embed the store itself in an application, use [`synod::service`].
+
+// Shared with the `synod` tool; not a stable interface.
+#[doc(hidden)]
+pub mod exit;
+#[doc(hidden)]
+pub mod output;
+#[doc(hidden)]
+pub mod usage;
+
+mod args;
+mod ask;
+mod backup;
+mod cluster;
+mod config;
+mod end;
+mod events;
+mod http;
+mod init;
+mod keeper;
+mod log;
+mod machine;
+mod member;
+mod members;
+mod serve;
+mod tally;
+
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use exit::{Exit, Refusal};
+use output::Output;
+use std::fmt::Display;
+use std::process::ExitCode;
+use tokio::runtime::Builder;
+
+/// A replicated, linearizable key-value store with an HTTP API
+#[derive(Debug, Parser)]
+#[command(name = "synod-kv", version)]
+struct Args {
+    #[command(subcommand)]
+    command: Command,
+}
+
+/// The commands of the key-value store.
+#[derive(Debug, Subcommand)]
+#[non_exhaustive]
+pub enum Command {
+    /// Initialize the data directory of a key-value store node
+    Init(args::Init),
+    /// Run a node of the key-value store
+    Serve(args::Serve),
+    /// Run a local key-value store cluster in one process
+    Cluster(args::Cluster),
+    /// List or change the members of a running cluster
+    Members(args::Members),
+    /// Back up a running cluster to a file
+    Backup(args::Backup),
+    /// Initialize a node of a new cluster from a backup
+    Restore(args::Restore),
+}
+
+impl Command {
+    /// Runs the command. `serve` and `cluster` block until the process gets SIGINT or SIGTERM.
+    pub fn run(&self, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+        match self {
+            Command::Init(args) => init::run(args, out),
+            Command::Serve(args) => serve::run(args, out),
+            Command::Cluster(args) => cluster::run(args, out),
+            Command::Members(args) => members::run(args, out),
+            Command::Backup(args) => backup::save(args, out),
+            Command::Restore(args) => backup::restore(args, out),
+        }
+    }
+}
+
+/// Runs `synod-kv` with the process's arguments, and returns its exit code.
+pub fn main() -> ExitCode {
+    output::PROGRAM.get_or_init(|| "synod-kv");
+    // The examples in the help are written for `synod`.
+    let command = Args::command().mut_subcommands(|command| {
+        let examples = command.get_after_help().map(|help| help.to_string().replace("\n  synod ", "\n  synod-kv "));
+        command.after_help(examples.unwrap_or_default())
+    });
+    let args = command.try_get_matches().and_then(|matches| Args::from_arg_matches(&matches));
+    usage::execute(args, |args, out| args.command.run(out))
+}
+
+/// Runs a service, or asks one, until that ends.
+fn block_on<T>(service: impl Future<Output = Result<T, Refusal>>) -> Result<T, Refusal> {
+    let runtime = Builder::new_multi_thread().enable_all().build().map_err(refusal)?;
+    let ended = runtime.block_on(service);
+    // Names of hosts that are still being looked up, and disks that do not answer, are not waited for.
+    runtime.shutdown_background();
+    ended
+}
+
+/// The error in one line, for people who run services.
+fn refusal(error: impl Display) -> Refusal {
+    Refusal(error.to_string())
+}

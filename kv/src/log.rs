@@ -1,0 +1,60 @@
+//! What a service says of itself while it runs: lines on standard error, and metrics.
+
+use super::{events, machine, refusal};
+use crate::exit::Refusal;
+use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
+use std::env;
+use std::io::stderr;
+use synod::runtime::node::meters;
+use tracing_subscriber::filter::{ParseError, Targets};
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
+/// The variable that says how much is told: `info`, or `synod::runtime::node=trace`.
+const VARIABLE: &str = "SYNOD_LOG";
+
+/// How long things take, in seconds: the bounds of what is counted together.
+const SECONDS: [f64; 13] = [1e-6, 1e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 1e-2, 2.5e-2, 1e-1, 5e-1, 2.5];
+
+/// From now on events are told on standard error: those of this level, or what the variable says.
+pub fn tell(usually: &str) -> Result<(), Refusal> {
+    let wanted = env::var(VARIABLE).unwrap_or_else(|_| usually.to_string());
+    let targets = targets(&wanted)
+        .map_err(|_| Refusal(format!("{VARIABLE}=\"{}\" cannot be understood; try info", wanted.escape_debug())))?;
+    // Lines that cannot be written are lost; to complain about that on standard error would be a panic.
+    let lines = tracing_subscriber::fmt::layer().with_writer(stderr).with_ansi(false).log_internal_errors(false);
+    // Whoever embeds this may listen already.
+    let _ = tracing_subscriber::registry().with(lines).with(targets).try_init();
+    Ok(())
+}
+
+/// Parses a log filter. The former names of this crate's targets still work.
+fn targets(wanted: &str) -> Result<Targets, ParseError> {
+    let former = ["synod::service", "synod_cli::service", "synod_cli"];
+    former.iter().fold(wanted.to_string(), |wanted, name| wanted.replace(name, env!("CARGO_CRATE_NAME"))).parse()
+}
+
+/// From now on metrics are recorded; before any node starts.
+pub fn record() -> Result<PrometheusHandle, Refusal> {
+    let builder = PrometheusBuilder::new().set_buckets(&SECONDS).map_err(refusal)?;
+    let recorded = builder.install_recorder().map_err(refusal)?;
+    events::describe();
+    machine::describe();
+    meters::describe();
+    Ok(recorded)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tracing::Level;
+
+    #[test]
+    fn events_of_the_store_are_known_by_their_former_name() {
+        let targets = targets("warn,synod::service=debug").expect("it can be read");
+        assert!(
+            targets.would_enable(module_path!(), &Level::DEBUG)
+                && !targets.would_enable("synod::runtime", &Level::INFO)
+        );
+    }
+}

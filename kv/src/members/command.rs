@@ -1,0 +1,28 @@
+//! `synod members`: who is in a cluster that runs, and changes of that.
+
+use crate::args::{MemberChange, Members};
+use crate::exit::{Exit, Refusal};
+use crate::output::Output;
+use crate::{ask, block_on};
+
+/// Asks a node, or has it make a change.
+pub fn run(args: &Members, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    let place = &args.at;
+    block_on(async {
+        match &args.change {
+            None => {
+                let roll = ask::roll(place).await?;
+                for member in roll.members {
+                    let votes = if member.votes { "" } else { "  not yet: it has to run and catch up" };
+                    out.line(format_args!("{:>2}  {}{votes}", member.node, member.address));
+                }
+            }
+            Some(MemberChange::Add { address }) => out.line(format_args!("{}", ask::add(place, address).await?)),
+            Some(MemberChange::Remove { node }) => out.line(format_args!("{}", ask::remove(place, *node).await?)),
+            Some(MemberChange::Move { node, address }) => {
+                out.line(format_args!("{}", ask::relocate(place, *node, address).await?));
+            }
+        }
+        Ok(Exit::Fine)
+    })
+}

@@ -1,0 +1,305 @@
+//! Clients that do not do their part are cut off, and harm nobody; those that ask for too much are told so.
+
+use crate::http::Client;
+use crate::nodes::{Engine, Nodes, tail};
+use crate::until;
+use rustix::process::Signal;
+use std::io::{ErrorKind, Read, Write};
+use std::net::{SocketAddr, TcpStream};
+use std::time::{Duration, Instant};
+
+/// How many connections there may be.
+const PLACES: usize = 4;
+
+/// A node whose clients have few places and little time.
+fn strict() -> (Nodes, SocketAddr) {
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| format!("connections = {PLACES}\npatience = 0.5\n"));
+    let address = nodes.addresses()[0];
+    (nodes, address)
+}
+
+/// A connection on which this was said.
+fn said(address: SocketAddr, bytes: &[u8]) -> TcpStream {
+    let mut stream = TcpStream::connect(address).expect("it listens");
+    stream.set_read_timeout(Some(Duration::from_secs(20))).expect("a time");
+    stream.write_all(bytes).expect("there is room on the way");
+    stream
+}
+
+/// What a node says until it hangs up.
+fn heard(stream: &mut TcpStream) -> String {
+    let mut bytes = Vec::new();
+    match stream.read_to_end(&mut bytes) {
+        Ok(_) => {}
+        Err(error) if error.kind() == ErrorKind::ConnectionReset => {}
+        Err(error) => panic!("the node has not hung up: {error}"),
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+#[test]
+fn those_who_take_all_places_and_say_nothing_lose_them() {
+    let (_nodes, address) = strict();
+    let half = b"GET /healthz HTTP/1.1\r\nHost: no";
+    let mut loris: Vec<_> = (0..3 * PLACES).map(|place| said(address, &half[..half.len() * (place % 2)])).collect();
+    let answer = Client::connect(address).and_then(|mut client| client.get("/healthz")).expect("there is a place");
+    assert_eq!(answer.status, 200);
+    for stream in &mut loris {
+        assert_eq!(heard(stream), "");
+    }
+}
+
+#[test]
+fn a_body_that_comes_drop_by_drop_is_refused() {
+    let (_nodes, address) = strict();
+    let mut stream = said(address, b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nContent-Length: 100000\r\n\r\n");
+    stream.set_read_timeout(Some(Duration::from_millis(20))).expect("a time");
+    let mut answer = [0; 12];
+    until("the node answers", || {
+        // The node may have hung up by now.
+        let _ = stream.write_all(b"x");
+        match stream.read_exact(&mut answer) {
+            Ok(()) => Some(()),
+            Err(error) => {
+                assert!(matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut), "{error}");
+                None
+            }
+        }
+    });
+    assert_eq!(&answer, b"HTTP/1.1 408");
+    let mut client = Client::connect(address).expect("there is a place");
+    assert_eq!(client.get("/kv/milk").expect("an answer").status, 404, "nothing was done");
+}
+
+#[test]
+fn whoever_does_not_take_answers_is_cut_off() {
+    let (_nodes, address) = strict();
+    let mut client = Client::connect(address).expect("it serves");
+    assert_eq!(client.put("/kv/large", &vec![b'x'; 1 << 20]).expect("an answer").status, 200);
+    let mut greedy = said(address, b"");
+    greedy.set_write_timeout(Some(Duration::from_millis(20))).expect("a time");
+    until("the node hangs up", || match greedy.write(b"GET /kv/large HTTP/1.1\r\nHost: node\r\n\r\n") {
+        Ok(_) => None,
+        Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => None,
+        Err(_) => Some(()),
+    });
+    let mut other = Client::connect(address).expect("it serves");
+    assert_eq!(other.get("/healthz").expect("an answer").status, 200);
+}
+
+#[test]
+fn the_end_does_not_wait_for_clients_that_dawdle() {
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "patience = 3600.0\n".to_string());
+    let address = nodes.addresses()[0];
+    let mut idle = said(address, b"");
+    let mut half = said(address, b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nContent-Length: 100\r\n\r\nhalf");
+    let mut done = Client::connect(address).expect("it serves");
+    assert_eq!(done.put("/kv/milk", b"1").expect("an answer").status, 200);
+    let started = Instant::now();
+    nodes.node(0).signal(Signal::TERM);
+    assert_eq!(nodes.node(0).ended().code(), Some(0), "{}", tail(&nodes.log(0)));
+    assert!(started.elapsed() < Duration::from_secs(15), "{:?}", started.elapsed());
+    assert_eq!((heard(&mut idle), heard(&mut half)), (String::new(), String::new()));
+}
+
+/// The limit of a value is 1 MiB.
+const TOO_LONG: usize = 8 << 20;
+
+#[test]
+fn a_value_that_is_too_long_is_refused_before_it_is_sent() {
+    let mut nodes = Nodes::start(Engine::Raft, 1);
+    let address = nodes.addresses()[0];
+    let head = |path: &str, length: usize| {
+        format!("PUT {path} HTTP/1.1\r\nHost: node\r\nExpect: 100-continue\r\nContent-Length: {length}\r\n\r\n")
+    };
+    for (path, length, status) in [("/kv/milk", TOO_LONG, 413), ("/kv/milk?cas=0", 1, 400), ("/kv/milk", 1, 100)] {
+        let mut client = Client::connect(address).expect("it serves");
+        client.say(head(path, length).as_bytes()).expect("it listens");
+        let answer = client.answer(true).expect("an answer");
+        assert_eq!(answer.status, status, "{}", answer.text());
+        assert_eq!(answer.headers.get("connection").map(String::as_str), (status != 100).then_some("close"));
+    }
+}
+
+/// Most clients send all they have to send before they look for an answer.
+#[test]
+fn who_sends_too_much_is_told_so_all_the_same() {
+    let mut nodes = Nodes::start(Engine::Raft, 1);
+    let address = nodes.addresses()[0];
+    let value = vec![b'x'; TOO_LONG];
+    let refused = Client::connect(address).and_then(|mut client| client.put("/kv/milk", &value)).expect("an answer");
+    assert_eq!((refused.status, refused.text().as_str()), (413, "a value has at most 1048576 bytes\n"));
+
+    // Nobody knows beforehand how long this one is.
+    let mut client = Client::connect(address).expect("it serves");
+    client.say(b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nTransfer-Encoding: chunked\r\n\r\n").expect("it listens");
+    for piece in value.chunks(1 << 16) {
+        client.say(format!("{:x}\r\n", piece.len()).as_bytes()).expect("it listens");
+        client.say(piece).and_then(|()| client.say(b"\r\n")).expect("it listens");
+    }
+    client.say(b"0\r\n\r\n").expect("it listens");
+    assert_eq!(client.answer(true).expect("an answer").status, 413);
+
+    // Nor does a path that does not exist, or a method, keep anybody from it.
+    for (method, path, status) in [("PUT", "/elsewhere", 404), ("POST", "/kv/milk", 405), ("PUT", "/kv/milk?a=b", 400)]
+    {
+        let mut client = Client::connect(address).expect("it serves");
+        assert_eq!(client.ask(method, path, &[], &value).expect("an answer").status, status);
+    }
+}
+
+#[test]
+fn who_has_said_everything_may_close_its_side_and_is_answered() {
+    let mut nodes = Nodes::start(Engine::Raft, 1);
+    let address = nodes.addresses()[0];
+    let ask = |request: &[u8]| {
+        let mut client = Client::connect(address).expect("it serves");
+        client.say(request).and_then(|()| client.finish()).expect("it listens");
+        client.answer(true).expect("an answer")
+    };
+    assert_eq!(ask(b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nContent-Length: 1\r\n\r\n1").status, 200);
+    let half = ask(b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nContent-Length: 10\r\n\r\nhalf");
+    assert_eq!(half.status, 400, "{}", half.text());
+    assert_eq!(ask(b"GET /kv/milk HTTP/1.1\r\nHost: node\r\n\r\n").text(), "1");
+}
+
+/// Of these requests the service never hears.
+#[test]
+fn what_cannot_be_read_as_a_request_is_refused_in_a_sentence() {
+    let mut nodes = Nodes::start(Engine::Raft, 1);
+    let address = nodes.addresses()[0];
+    let (long, many) = ("k".repeat(70_000), "A: b\r\n".repeat(101));
+    let wrong = [
+        ("milk, please\r\n\r\n".to_string(), 400, "no request of HTTP/1.1"),
+        ("GET /kv/milk HTTP/1.1\r\nno header\r\n\r\n".to_string(), 400, "no request of HTTP/1.1"),
+        (format!("GET /kv/{long} HTTP/1.1\r\n\r\n"), 414, "65534 bytes"),
+        (format!("GET /kv/milk HTTP/1.1\r\n{many}\r\n"), 431, "100 headers"),
+        (format!("GET /kv/milk HTTP/1.1\r\nA: {}\r\n\r\n", long.repeat(20)), 431, "417792 bytes"),
+    ];
+    for (request, status, sentence) in wrong {
+        for before in [0, 1] {
+            let mut client = Client::connect(address).expect("it serves");
+            for _ in 0..before {
+                assert_eq!(client.get("/healthz").expect("an answer").status, 200);
+            }
+            client.say(request.as_bytes()).expect("it listens");
+            let answer = client.answer(true).expect("an answer");
+            assert_eq!((answer.status, answer.text().lines().count()), (status, 1), "{}", answer.text());
+            assert!(answer.text().contains(sentence), "{}", answer.text());
+            assert_eq!(answer.headers.get("cache-control").map(String::as_str), Some("no-store"));
+        }
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_node_without_descriptors_says_so_once_and_goes_on_when_there_are_some() {
+    use crate::nodes::{Running, synod};
+    use rustix::process::{Resource, Rlimit, getrlimit, prlimit};
+    let mut nodes = Nodes::start(Engine::Raft, 1);
+    nodes.addresses();
+    nodes.kill(0);
+    let log = nodes.config(0).with_extension("err");
+    let mut node = Running::start(synod(["serve", "--config"]).arg(nodes.config(0)), &log);
+    let address = node.address().expect("it serves");
+    let usual = getrlimit(Resource::Nofile);
+    let allow = |limit| prlimit(Some(node.pid()), Resource::Nofile, limit).expect("limits can be set");
+    allow(Rlimit { current: Some(1), maximum: usual.maximum });
+    let mut client = Client::connect(address).expect("the system lets clients in");
+    let told = || std::fs::read_to_string(&log).expect("it is there").matches("clients cannot be accepted: ").count();
+    until("the node says so", || (told() > 0).then_some(()));
+    allow(usual);
+    assert_eq!(client.get("/kv/milk").expect("an answer").status, 404);
+    assert_eq!(told(), 1);
+}
+
+/// A client whose request is under way until it sends the rest of it, which is this.
+const REST: &[u8] = b"0123456789";
+
+fn busy(address: SocketAddr) -> Client {
+    let mut client = Client::connect(address).expect("the system lets clients in");
+    let half = b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nExpect: 100-continue\r\nContent-Length: 10\r\n\r\n";
+    client.say(half).expect("it listens");
+    assert_eq!(client.answer(true).expect("an answer").status, 100);
+    client
+}
+
+/// Clients that keep a connection for later, or to hear what happens, do not keep out others.
+#[test]
+fn who_finds_no_place_gets_that_of_a_client_that_asks_for_nothing() {
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "connections = 1\npatience = 3600.0\n".to_string());
+    let address = nodes.addresses()[0];
+    // A client has its answer a moment before the node knows that, and lets another take its place.
+    let let_in = || {
+        until("there is a place", || {
+            let mut next = Client::connect(address).expect("the system lets clients in");
+            (next.get("/kv/milk").expect("an answer").text() == "1").then_some(next)
+        })
+    };
+    let mut idle = Client::connect(address).expect("it serves");
+    assert_eq!(idle.put("/kv/milk", b"1").expect("an answer").status, 200);
+    for _ in 0..3 {
+        let next = let_in();
+        assert!(idle.answer(true).is_err(), "it has left");
+        idle = next;
+    }
+    idle.say(b"GET /watch HTTP/1.1\r\nHost: node\r\n\r\n").expect("it listens");
+    assert_eq!(idle.head().expect("an answer").status, 200);
+    assert!(idle.event().expect("an event").starts_with("retry"));
+    let _next = let_in();
+    while !idle.event().expect("an end").is_empty() {}
+}
+
+/// Those who look after a node ask how it is when it has most to do.
+#[test]
+fn while_all_places_are_in_use_a_node_says_how_it_is_and_others_are_refused() {
+    let more = format!("connections = {PLACES}\npatience = 3600.0\n");
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| more.clone());
+    let address = nodes.addresses()[0];
+    let mut all: Vec<Client> = (0..PLACES).map(|_| busy(address)).collect();
+    let ask = |path: &str| {
+        let mut client = Client::connect(address).expect("the system lets clients in");
+        let answer = client.get(path).expect("an answer");
+        assert_eq!(answer.headers.get("connection").map(String::as_str), Some("close"), "{path}");
+        assert!(client.answer(true).is_err(), "there is room for the next");
+        (answer.status, answer.text())
+    };
+    // More than there is room for, if they stayed.
+    let silent: Vec<TcpStream> = (0..100).map(|_| said(address, b"")).collect();
+    for _ in 0..50 {
+        for path in ["/healthz", "/metrics", "/status"] {
+            assert_eq!(ask(path).0, 200, "{path}");
+        }
+        let refused = (503, "there is no place for another connection; nothing was done\n".to_string());
+        assert_eq!(ask("/kv/milk"), refused);
+    }
+    drop(silent);
+    let mut first = all.remove(0);
+    first.say(REST).expect("it listens");
+    let done = first.answer(true).expect("an answer");
+    assert_eq!((done.status, done.headers.get("connection")), (200, None), "it may stay");
+    let mut next = Client::connect(address).expect("the system lets clients in");
+    assert_eq!(next.get("/kv/milk").expect("an answer").text().as_bytes(), REST);
+}
+
+/// Otherwise clients could take the files that a node needs to reach the others, and to save.
+#[cfg(target_os = "linux")]
+#[test]
+fn there_are_no_more_connections_than_files_that_may_be_open() {
+    use crate::nodes::Running;
+    use std::process::Command;
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "patience = 3600.0\n".to_string());
+    nodes.addresses();
+    nodes.kill(0);
+    let log = nodes.config(0).with_extension("err");
+    let mut limited = Command::new("sh");
+    limited.args(["-c", "ulimit -n 144; exec \"$0\" serve --config \"$1\"", crate::PROGRAM]);
+    let mut node = Running::start(limited.arg(nodes.config(0)), &log);
+    let address = node.address().expect("it serves");
+    until("the node can answer clients", || crate::nodes::is_healthy(address).then_some(()));
+    let _all: Vec<Client> = (0..8).map(|_| busy(address)).collect();
+    let asked = |path| Client::connect(address).and_then(|mut client| client.get(path)).expect("an answer").status;
+    assert_eq!((asked("/kv/milk"), asked("/healthz")), (503, 200));
+    let said = std::fs::read_to_string(&log).expect("it is there");
+    assert!(said.contains("clients have 8 connections and not 768") && said.lines().count() == 1, "{said}");
+}

@@ -1,0 +1,43 @@
+//! The service as its users meet it: real processes on loopback, HTTP from outside, killed and cut off at random.
+
+#![cfg(unix)]
+
+mod cluster;
+mod conditions;
+mod cuts;
+#[cfg(target_os = "linux")]
+mod full;
+mod http;
+mod kills;
+mod leases;
+mod limits;
+mod lists;
+mod load;
+mod members;
+mod nodes;
+mod proxy;
+mod refusals;
+mod repeated;
+mod requests;
+mod restarts;
+mod script;
+mod store;
+mod tls;
+mod transactions;
+mod watched;
+
+use nodes::until;
+use std::hash::{BuildHasher, RandomState};
+
+/// The program under test.
+const PROGRAM: &str = env!("CARGO_BIN_EXE_synod-kv");
+
+/// What decides the random choices of a test: another at each run, unless `SYNOD_SEED` says which.
+fn seed() -> u64 {
+    let seed = match std::env::var("SYNOD_SEED") {
+        Ok(seed) => seed.parse().expect("SYNOD_SEED is a number"),
+        Err(_) => RandomState::new().hash_one(()),
+    };
+    println!("seed {seed}: with SYNOD_SEED={seed} the test makes the same choices");
+    seed
+}

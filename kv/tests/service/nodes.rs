@@ -1,0 +1,287 @@
+//! Nodes as processes of the built program, each with its configuration in a folder that is removed at the end.
+
+use crate::http::Client;
+use rustix::process::{Pid, Signal, kill_process};
+use std::fs::{self, File, OpenOptions};
+use std::io::{BufRead, BufReader};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::atomic::{AtomicU16, Ordering::Relaxed};
+use std::sync::mpsc::{self, Receiver};
+use std::thread;
+use std::time::{Duration, Instant};
+use tempfile::TempDir;
+
+/// How long anything may take that is expected to happen.
+pub const PATIENCE: Duration = Duration::from_secs(30);
+
+/// Looks until there is something, and gives up after [`PATIENCE`].
+#[track_caller]
+pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        if let Some(found) = look() {
+            return found;
+        }
+        assert!(Instant::now() < deadline, "{what}: not within {PATIENCE:?}");
+        std::thread::sleep(Duration::from_millis(5));
+    }
+}
+
+/// The program with these arguments.
+pub fn synod<I: IntoIterator<Item = S>, S: AsRef<std::ffi::OsStr>>(arguments: I) -> Command {
+    let mut command = Command::new(crate::PROGRAM);
+    command.args(arguments).stdin(Stdio::null());
+    command
+}
+
+/// A port that is free, below those which systems give to whoever connects: one that stays free while its node is down.
+pub fn free_port() -> u16 {
+    static NEXT: AtomicU16 = AtomicU16::new(0);
+    const PORTS: std::ops::Range<u16> = 12_000..32_000;
+    let start = std::process::id() as u16;
+    for _ in PORTS {
+        let place = start.wrapping_mul(17).wrapping_add(NEXT.fetch_add(1, Relaxed)) % PORTS.len() as u16;
+        let port = PORTS.start + place;
+        if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
+            return port;
+        }
+    }
+    panic!("no port is free");
+}
+
+/// A process of the program that serves. It is killed when this is dropped.
+pub struct Running {
+    child: Child,
+    /// What it prints.
+    lines: Receiver<String>,
+}
+
+impl Running {
+    /// Starts the program; what it says goes to `log`.
+    pub fn start(command: &mut Command, log: &Path) -> Self {
+        let log = OpenOptions::new().create(true).append(true).open(log).expect("the log is a new file");
+        let mut child = command.stdout(Stdio::piped()).stderr(log).spawn().expect("the program starts");
+        let printed = BufReader::new(child.stdout.take().expect("it is piped"));
+        let (print, lines) = mpsc::channel();
+        // Ends with the program, or with whoever reads its lines.
+        thread::spawn(move || printed.lines().map_while(Result::ok).try_for_each(|line| print.send(line)));
+        Running { child, lines }
+    }
+
+    /// The next line that it prints, if it prints another in time.
+    pub fn line(&mut self) -> Option<String> {
+        self.lines.recv_timeout(PATIENCE).ok()
+    }
+
+    /// The address in the next line, if there is one.
+    pub fn address(&mut self) -> Option<SocketAddr> {
+        self.line()?.strip_prefix("http://")?.parse().ok()
+    }
+
+    pub fn pid(&self) -> Pid {
+        Pid::from_child(&self.child)
+    }
+
+    pub fn signal(&self, signal: Signal) {
+        kill_process(self.pid(), signal).expect("the process is there");
+    }
+
+    /// Waits for its end.
+    pub fn ended(&mut self) -> ExitStatus {
+        until("the program ends", || self.child.try_wait().expect("it is a child"))
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// What keeps a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Engine {
+    Raft,
+    Abd,
+    Paxos,
+}
+
+impl Engine {
+    /// All, for what is the same with each.
+    pub const ALL: [Engine; 3] = [Engine::Raft, Engine::Abd, Engine::Paxos];
+
+    /// Its name in configurations and on command lines.
+    pub fn name(self) -> &'static str {
+        match self {
+            Engine::Raft => "raft",
+            Engine::Abd => "abd",
+            Engine::Paxos => "paxos",
+        }
+    }
+}
+
+/// How many real seconds a second of the nodes' timers is: here, nobody waits long for a leader.
+const SCALE: f64 = 0.2;
+
+/// How long clients wait, in seconds, unless a test wants it otherwise.
+const TIMEOUT: f64 = 2.0;
+
+/// The nodes of a cluster, of which any may be down.
+pub struct Nodes {
+    folder: TempDir,
+    nodes: Vec<Option<Running>>,
+}
+
+impl Nodes {
+    /// Nodes that reach one another directly.
+    pub fn start(engine: Engine, count: usize) -> Self {
+        Self::configured(engine, count, |_| String::new())
+    }
+
+    /// Nodes that reach one another directly, with more in their configurations: first of the table `[application]`.
+    pub fn configured(engine: Engine, count: usize, more: impl Fn(usize) -> String) -> Self {
+        let own: Vec<u16> = (0..count).map(|_| free_port()).collect();
+        Self::start_as((engine, TIMEOUT), &vec![own; count], more)
+    }
+
+    /// Nodes of which each has its own view of the ports of all; its own is where it listens. Clients wait for so many seconds.
+    pub fn start_with(engine: Engine, views: &[Vec<u16>], timeout: f64) -> Self {
+        Self::start_as((engine, timeout), views, |_| String::new())
+    }
+
+    /// Nodes that reach one another directly, and of which none is started yet.
+    pub fn found(engine: Engine, count: usize) -> Self {
+        let own: Vec<u16> = (0..count).map(|_| free_port()).collect();
+        Self::found_as((engine, TIMEOUT), &vec![own; count], |_| String::new())
+    }
+
+    fn start_as(kind: (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
+        let mut nodes = Self::found_as(kind, views, more);
+        (0..views.len()).for_each(|id| nodes.restart(id));
+        nodes
+    }
+
+    fn found_as((engine, timeout): (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
+        let (folder, engine) = (tempfile::tempdir().expect("a folder"), engine.name());
+        for (id, view) in views.iter().enumerate() {
+            let addresses: Vec<String> = view.iter().map(|port| format!("127.0.0.1:{port}")).collect();
+            let data = folder.path().join(format!("data-{id}"));
+            let config = configuration(id, &addresses, &data, engine, timeout);
+            fs::write(folder.path().join(format!("node-{id}.toml")), config + &more(id)).expect("a file");
+        }
+        let nodes = Nodes { folder, nodes: views.iter().map(|_| None).collect() };
+        for id in 0..views.len() {
+            let ended = synod(["init", "--config"]).arg(nodes.config(id)).output().expect("the program starts");
+            assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+        }
+        nodes
+    }
+
+    /// Has a new node join the cluster of the one that serves there; returns its id.
+    pub fn join(&mut self, through: SocketAddr) -> usize {
+        let id = self.invite(through, "");
+        self.restart(id);
+        id
+    }
+
+    /// Has a new node join that is not started yet, with more in its configuration: first of the table `[application]`.
+    pub fn invite(&mut self, through: SocketAddr, more: &str) -> usize {
+        let roll = Client::connect(through).and_then(|mut client| client.get("/members")).expect("it serves").json();
+        let id = self.nodes.len();
+        let mut addresses = vec![String::new(); id];
+        for member in roll["members"].as_array().expect("a list") {
+            let (node, address) = (member["node"].as_u64().expect("a number"), member["address"].as_str());
+            addresses[node as usize] = address.expect("text").to_string();
+        }
+        addresses.push(format!("127.0.0.1:{}", free_port()));
+        let config = configuration(id, &addresses, &self.data(id), Engine::Raft.name(), TIMEOUT);
+        fs::write(self.config(id), config + more).expect("a file");
+        let ended = synod(["init", "--join", &through.to_string(), "--config"]).arg(self.config(id)).output();
+        let ended = ended.expect("the program starts");
+        assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+        self.nodes.push(None);
+        id
+    }
+
+    /// The folder of a node's store.
+    pub fn data(&self, id: usize) -> PathBuf {
+        self.folder.path().join(format!("data-{id}"))
+    }
+
+    pub fn config(&self, id: usize) -> PathBuf {
+        self.folder.path().join(format!("node-{id}.toml"))
+    }
+
+    pub fn log(&self, id: usize) -> PathBuf {
+        self.folder.path().join(format!("node-{id}.log"))
+    }
+
+    /// Waits until the log of one of these nodes says this.
+    pub fn tell(&self, ids: &[usize], what: &str) {
+        let says = |id: &usize| fs::read_to_string(self.log(*id)).is_ok_and(|log| log.contains(what));
+        until(what, || ids.iter().any(says).then_some(()));
+    }
+
+    /// Starts a node that is down; does not wait for it to serve.
+    pub fn restart(&mut self, id: usize) {
+        let mut command = synod(["serve", "--config"]);
+        command.arg(self.config(id)).env("SYNOD_LOG", "synod::runtime::node=trace,synod::service=info");
+        self.nodes[id] = Some(Running::start(&mut command, &self.log(id)));
+    }
+
+    pub fn node(&mut self, id: usize) -> &mut Running {
+        self.nodes[id].as_mut().expect("it is up")
+    }
+
+    /// Waits until a node serves; returns where.
+    pub fn address(&mut self, id: usize) -> SocketAddr {
+        match self.node(id).address() {
+            Some(address) => address,
+            None => panic!("node {id} does not serve:\n{}", tail(&self.log(id))),
+        }
+    }
+
+    /// Waits until all nodes serve and find nothing in the way of clients; returns where.
+    pub fn addresses(&mut self) -> Vec<SocketAddr> {
+        let addresses: Vec<SocketAddr> = (0..self.nodes.len()).map(|id| self.address(id)).collect();
+        for address in &addresses {
+            until("a node can answer clients", || is_healthy(*address).then_some(()));
+        }
+        addresses
+    }
+
+    /// Ends a node as if its machine had lost power.
+    pub fn kill(&mut self, id: usize) {
+        self.nodes[id] = None;
+    }
+}
+
+/// The configuration of a node, up to the end of its table `[application]`.
+fn configuration(id: usize, addresses: &[String], data: &Path, engine: &str, timeout: f64) -> String {
+    format!(
+        "cluster = \"test\"\nid = {id}\naddresses = {addresses:?}\ndata = {data:?}\n\
+         [timers]\nscale = {SCALE}\n\
+         [application]\nhttp = \"127.0.0.1:0\"\nengine = {engine:?}\ntimeout = {timeout}\n"
+    )
+}
+
+/// Whether a node says that it can answer clients.
+pub fn is_healthy(address: SocketAddr) -> bool {
+    let answer = Client::connect(address).and_then(|mut client| client.get("/healthz"));
+    answer.is_ok_and(|answer| answer.status == 200)
+}
+
+/// The last lines of a file.
+pub fn tail(file: &Path) -> String {
+    use std::io::{Read, Seek, SeekFrom};
+    const LENGTH: u64 = 2048;
+    let Ok(mut file) = File::open(file) else { return String::new() };
+    let length = file.metadata().map_or(0, |metadata| metadata.len());
+    let mut bytes = Vec::new();
+    let _ = file.seek(SeekFrom::Start(length.saturating_sub(LENGTH)));
+    let _ = file.read_to_end(&mut bytes);
+    String::from_utf8_lossy(&bytes).into_owned()
+}

@@ -1,0 +1,75 @@
+//! What a request has to be, and what every answer says.
+
+use crate::http::{Answer, Client};
+use crate::nodes::{Engine, Nodes};
+use std::net::SocketAddr;
+
+type Headers<'a> = &'a [(&'a str, &'a str)];
+
+fn ask(address: SocketAddr, method: &str, path: &str, headers: Headers<'_>, body: &[u8]) -> Answer {
+    let client = Client::connect(address);
+    client.and_then(|mut client| client.ask(method, path, headers, body)).expect("an answer")
+}
+
+/// Behind a cache that keeps answers, a read would give what was there before a write.
+#[test]
+fn no_answer_may_be_kept() {
+    let mut nodes = Nodes::start(Engine::Raft, 1);
+    let address = nodes.addresses()[0];
+    let requests: [(&str, &str, Headers<'_>, u16); 12] = [
+        ("PUT", "/kv/milk", &[], 200),
+        ("GET", "/kv/milk", &[], 200),
+        ("HEAD", "/kv/milk", &[], 200),
+        ("GET", "/kv/milk", &[("If-None-Match", "*")], 304),
+        ("PUT", "/kv/milk", &[("If-None-Match", "*")], 412),
+        ("POST", "/kv/milk", &[], 405),
+        ("GET", "/kv/tea", &[], 404),
+        ("GET", "/elsewhere", &[], 404),
+        ("PUT", "/kv/%FF", &[], 400),
+        ("GET", "/status", &[], 200),
+        ("GET", "/metrics", &[], 200),
+        ("GET", "/healthz", &[], 200),
+    ];
+    for (method, path, headers, status) in requests {
+        let answer = ask(address, method, path, headers, b"");
+        assert_eq!(answer.status, status, "{method} {path}: {answer:?}");
+        assert_eq!(answer.headers.get("cache-control").map(String::as_str), Some("no-store"), "{method} {path}");
+        let is_refused = status >= 400;
+        assert!(!is_refused || answer.text().lines().count() == 1, "{method} {path}: a sentence");
+        assert_eq!(answer.headers.contains_key("allow"), status == 405, "{method} {path}");
+    }
+}
+
+/// Otherwise a part would be kept in place of the whole, or a write done that should not be.
+#[test]
+fn what_is_not_understood_changes_nothing() {
+    for engine in Engine::ALL {
+        let mut nodes = Nodes::start(engine, 1);
+        let address = nodes.addresses()[0];
+        assert_eq!(ask(address, "PUT", "/kv/milk", &[], b"2 pints").status, 200);
+        let wrong: [(&str, Headers<'_>, u16, &str); 5] = [
+            ("/kv/milk", &[("Content-Range", "bytes 2-6/7")], 400, "Content-Range"),
+            ("/kv/milk", &[("Content-Encoding", "gzip")], 415, "Content-Encoding"),
+            ("/kv/milk", &[("Content-Encoding", "identity"), ("Content-Encoding", "br")], 415, "Content-Encoding"),
+            ("/kv/milk?cas=0", &[], 400, "If-Match"),
+            ("/kv/milk?", &[("If-Match", "1")], 400, "If-Match"),
+        ];
+        for (path, headers, status, named) in wrong {
+            let answer = ask(address, "PUT", path, headers, b"pints");
+            assert_eq!(answer.status, status, "{path} {headers:?}");
+            assert!(answer.text().contains(named) && answer.text().lines().count() == 1, "{}", answer.text());
+        }
+        for method in ["GET", "HEAD", "DELETE"] {
+            assert_eq!(ask(address, method, "/kv/milk?cas=0", &[], b"").status, 400, "{method}");
+        }
+        let mut client = Client::connect(address).expect("it serves");
+        let coded =
+            b"PUT /kv/milk HTTP/1.1\r\nHost: node\r\nTransfer-Encoding: gzip, chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n";
+        client.say(coded).expect("it listens");
+        assert_eq!(client.answer(true).expect("an answer").status, 501);
+        assert_eq!(ask(address, "GET", "/kv/milk", &[], b"").text(), "2 pints");
+
+        let plain = ask(address, "PUT", "/kv/milk?", &[("Content-Encoding", "Identity")], b"3 pints");
+        assert_eq!((plain.status, ask(address, "GET", "/kv/milk", &[], b"").text().as_str()), (200, "3 pints"));
+    }
+}
