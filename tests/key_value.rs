@@ -1,5 +1,5 @@
-//! A store with transactions on two servers, checked exhaustively: a client whose first server does not answer sends its
-//! request to the other one as well, while another client wants the same.
+//! A store with transactions on two servers, checked exhaustively: a client whose first server does not answer sends
+//! its request to the other one as well, while another client wants the same.
 
 use std::collections::BTreeMap;
 use synod::check::check;

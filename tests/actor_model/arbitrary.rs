@@ -1,5 +1,5 @@
-//! Models whose handlers do arbitrary things, held against an exact recount: stateright's own steps, and states that are
-//! equal when they are equal.
+//! Models whose handlers do arbitrary things, held against an exact recount: stateright's own steps, and states that
+//! are equal when they are equal.
 
 use crate::puppet::{NETWORKS, Puppet, Puppets, Turn};
 use stateright::Model;
@@ -7,6 +7,7 @@ use stateright::actor::{ActorModel, LossyNetwork};
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use synod::check::check;
+use synod::random::Random;
 
 /// More than that would take too long; such models are left out.
 const STATES_MAX: usize = 1000;
@@ -48,12 +49,11 @@ fn scrambled(parts: impl IntoIterator<Item = u64>) -> u64 {
 }
 
 /// Draws small numbers.
-struct Dice(u64);
+struct Dice(Random);
 
 impl Dice {
     fn below(&mut self, most: u64) -> u64 {
-        self.0 = scrambled([self.0, most]);
-        self.0 % most
+        self.0.next_number() % most
     }
 
     fn one_in(&mut self, many: u64) -> bool {
@@ -92,7 +92,7 @@ fn act(it: &mut Turn<'_>, mut dice: Dice) {
 fn arbitrary_actor(seed: u64, me: u64) -> Puppet {
     let act_on = move |it: &mut Turn<'_>, why: u64, what: u64| {
         let state = it.state.first().map_or(9, |state| u64::from(*state));
-        act(it, Dice(scrambled([seed, me, state, why, what])));
+        act(it, Dice(Random::new(scrambled([seed, me, state, why, what]))));
     };
     Puppet::new()
         .on_start(move |it, stored| act_on(it, 0, stored.first().map_or(9, |stored| u64::from(*stored))))
@@ -103,7 +103,7 @@ fn arbitrary_actor(seed: u64, me: u64) -> Puppet {
 
 /// A model of two such actors; the third of whom they may speak does not exist.
 fn arbitrary_model(seed: u64) -> Puppets<u8> {
-    let mut dice = Dice(scrambled([seed, 77]));
+    let mut dice = Dice(Random::new(scrambled([seed, 77])));
     let network = NETWORKS[dice.below(3) as usize];
     let mut model = ActorModel::new((), 0)
         .actors([arbitrary_actor(seed, 0), arbitrary_actor(seed, 1)])

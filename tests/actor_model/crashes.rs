@@ -39,15 +39,15 @@ fn storage_survives_and_the_dead_state_stays_in_the_state() {
             }
         }
     }
-    // The message is in flight or has arrived; in either case up or down, and after it also recovered: the volatile state
-    // is empty again, so the state before the message but without it, up or down. The sender does not crash here: of it
-    // there is no telling, since it would send again.
+    // The message is in flight or has arrived; in either case up or down, and after it also recovered: the volatile
+    // state is empty again, so the state before the message but without it, up or down. The sender does not crash here:
+    // of it there is no telling, since it would send again.
     let volatile = || {
         model([counter(false)], NETWORKS[0](vec![stateright::actor::Envelope { src: 0.into(), dst: 0.into(), msg: 1 }]))
             .max_crashes(1)
     };
-    // (in flight, up), (in flight, down), (arrived, up), (arrived, down with its state), (gone, up), (gone, down); steps: 6
-    // crashes and recoveries, two of which lead to a state that was there before, and the delivery.
+    // (in flight, up), (in flight, down), (arrived, up), (arrived, down with its state), (gone, up), (gone, down);
+    // steps: 6 crashes and recoveries, two of which lead to a state that was there before, and the delivery.
     counted(volatile, 6, 8);
 }
 

@@ -66,8 +66,8 @@ fn a_cycle_is_a_run() {
 
 #[test]
 fn a_join_is_no_end() {
-    // Two timers fire in either order. Whoever hears of the second one first has seen it come to pass; the other run comes
-    // to the same state, in which both have fired, and only the order is forgotten.
+    // Two timers fire in either order. Whoever hears of the second one first has seen it come to pass; the other run
+    // comes to the same state, in which both have fired, and only the order is forgotten.
     let joined = || {
         let forgetful = Puppet::new()
             .on_start(|it, _| {

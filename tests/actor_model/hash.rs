@@ -15,7 +15,8 @@ fn armed() -> Puppets {
 
 #[test]
 fn which_of_two_actors_has_its_timer_armed_makes_two_states() {
-    // The choice is pending; the message is under way, the timer is armed, it has fired: the last three for either actor.
+    // The choice is pending; the message is under way, the timer is armed, it has fired: the last three for either
+    // actor.
     check(&armed()).unique_states(7).generated_states(7).verified();
     // stateright sees one armed timer where there are two, and goes on from one of them.
     assert_eq!(with_stateright(armed).0, 5);

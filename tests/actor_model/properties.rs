@@ -74,7 +74,8 @@ fn a_property_is_evaluated_once_for_each_value_of_what_it_reads() {
     assert_eq!(EVALUATIONS.swap(0, Ordering::Relaxed), everything.unique);
     let declared = check(&many()).threads(1).reads("few", Reads::History).verified();
     assert_eq!(declared.unique, everything.unique);
-    // Once for each of eight counts, and then as a test of the declaration: the first thousand times, and seldom after that.
+    // Once for each of eight counts, and then as a test of the declaration: the first thousand times, and seldom after
+    // that.
     let evaluations = EVALUATIONS.load(Ordering::Relaxed);
     assert!(everything.unique > 10_000 && (8..1100).contains(&evaluations), "{evaluations} in {}", everything.unique);
 }

@@ -61,8 +61,8 @@ fn kinds_of_steps_have_an_order_too() {
 
 #[test]
 fn a_violated_search_finishes_its_level() {
-    // Of three messages: 1 + 3 + 6 + 6 states. A violation by one message ends the search when all states with one message
-    // are expanded: those with three are not found.
+    // Of three messages: 1 + 3 + 6 + 6 states. A violation by one message ends the search when all states with one
+    // message are expanded: those with three are not found.
     let system = messages(&[1, 2, 3]);
     counted(&system, 16, 16);
     let system = system.always("empty").that(is_in(1, []));

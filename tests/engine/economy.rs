@@ -153,8 +153,8 @@ fn a_property_is_evaluated_as_often_as_what_it_reads_changes() {
 
 #[test]
 fn what_is_decided_is_not_evaluated_again() {
-    // Once a thread has found a state that satisfies it, `sometimes` is evaluated to the end of that level. Here the first
-    // state will do.
+    // Once a thread has found a state that satisfies it, `sometimes` is evaluated to the end of that level. Here the
+    // first state will do.
     let (predicate, count) = counting_everything();
     let system = sample::ballots(sample::acceptors(), &[1], &[2], 1).sometimes("anything").that(predicate);
     check(&system).threads(1).verified();

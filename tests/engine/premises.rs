@@ -20,7 +20,8 @@ fn it_speaks_of_the_states_that_satisfy_the_premise() {
     let first_is_one = || processes(|p| p.get(1.into()).state().is_some_and(|kept| kept.first() == Some(&1)));
     let system = two_messages().always("1 comes first").given(is_in(1, [1, 2])).that(first_is_one());
     check(&system).unique_states(5).generated_states(5).verified();
-    // The shortest run leads to a state that satisfies the premise, and not to the first in which the conclusion does not hold.
+    // The shortest run leads to a state that satisfies the premise, and not to the first in which the conclusion does
+    // not hold.
     let system = two_messages().always("1 comes first").given(keeps(2)).that(first_is_one());
     check(&system).unique_states(5).generated_states(5).violates("1 comes first", 2);
 }

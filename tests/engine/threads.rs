@@ -9,7 +9,8 @@ use synod_tests::found::Found;
 use synod_tests::sample::{self, Decided, Delivered};
 use synod_tests::with_stateright;
 
-/// Checks with one to four threads, shuffled or not, asking for the run of each property in turn; gives what one thread found.
+/// Checks with one to four threads, shuffled or not, asking for the run of each property in turn; gives what one thread
+/// found.
 #[track_caller]
 fn the_same<A: Module, H: Data>(system: &System<A, H>) -> Found {
     let find = |threads, property: &str, shuffle| {

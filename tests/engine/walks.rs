@@ -114,8 +114,8 @@ fn a_violation_ends_the_walks_and_its_run_is_short() {
             .always("never two of the first")
             .processes(|p| p.get(0.into()).state().is_some_and(|kept| kept.len() < 2))
     };
-    // A walk of 36 steps ends with nine of each, so the first walk sees a violation, mostly after more than two steps; but
-    // not always among the states seen is the shortest run.
+    // A walk of 36 steps ends with nine of each, so the first walk sees a violation, mostly after more than two steps;
+    // but not always among the states seen is the shortest run.
     let report = check(&apart(grid())).walk(walks(3, 50, 40));
     assert_eq!((report.verdict, walked(&report).begun), (Verdict::Violated, 1));
     let property = report.property("never two of the first");

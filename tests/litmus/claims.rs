@@ -88,8 +88,8 @@ fn several() -> Vec<Case> {
         .reached("none", 0)
         .open("three")
         .open("four"),
-        // Any two of three messages are too many: six runs, of which the least is shown. All 1 + 3 + 6 are found, and what
-        // comes of these: the last message arrives.
+        // Any two of three messages are too many: six runs, of which the least is shown. All 1 + 3 + 6 are found, and
+        // what comes of these: the last message arrives.
         case(
             "of several shortest runs the least",
             System::new([Toy::sending([(1, 3), (1, 1), (1, 2)]), Toy::keeping()])

@@ -55,8 +55,8 @@ fn scripts() -> Vec<Case> {
             5,
         )
         .holds("one at a time"),
-        // Nothing asked; one, answered or not; two, each answered or not. Steps: 1; 2 (answered, or asked the second) and 1;
-        // 2, 1, 1.
+        // Nothing asked; one, answered or not; two, each answered or not. Steps: 1; 2 (answered, or asked the second)
+        // and 1; 2, 1, 1.
         case(
             "at any time",
             {
@@ -99,8 +99,8 @@ fn scripts() -> Vec<Case> {
         )
         .reached("1, 3", 2)
         .reached("2, 3", 2),
-        // Which of the two was asked is known to who waits for the answer: 1 or 2 asked; answered (the same for both); 3
-        // asked; answered.
+        // Which of the two was asked is known to who waits for the answer: 1 or 2 asked; answered (the same for both);
+        // 3 asked; answered.
         case(
             "choosing, each after the answer to the one before",
             {

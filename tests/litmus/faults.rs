@@ -37,8 +37,8 @@ fn stops() -> Vec<Case> {
             .holds("few"),
         // Stops are not counted: all subsets, each process of each can stop that has not: 3 * 4.
         case("any number of stops", dead(idle(3).crash_stop(Faults::unlimited()), 3), 8, 13).holds("few"),
-        // In flight or arrived, with both up; the sender stopped, in either state; the receiver stopped: the message is gone
-        // and what it kept is forgotten: 5. (Both up: 3 and 2 steps; the sender stopped: 1.)
+        // In flight or arrived, with both up; the sender stopped, in either state; the receiver stopped: the message is
+        // gone and what it kept is forgotten: 5. (Both up: 3 and 2 steps; the sender stopped: 1.)
         case(
             "what a stopped process has sent may arrive, and what is sent to it is gone",
             {
@@ -61,8 +61,8 @@ fn recoveries() -> Vec<Case> {
         // Up, down, up again.
         case("a fair recovery", all_up(mortal(1, 1.into()).fair_recovery()), 3, 3).holds("all are up"),
         case("a recovery that nobody promised", all_up(mortal(1, 1.into())), 3, 3).violated("all are up", 1),
-        // No crash so far: all up. One: either down, or all up. Two: either, or both, down, or all up. Steps: 2; 2 for each
-        // that is down and 2; 1 for each that is down, 2.
+        // No crash so far: all up. One: either down, or all up. Two: either, or both, down, or all up. Steps: 2; 2 for
+        // each that is down and 2; 1 for each that is down, 2.
         case("two crashes", all_up(mortal(2, 2.into()).fair_recovery()), 8, 13).holds("all are up"),
         // As before without both down: 2; 1 each and 2; 1 each.
         case(
@@ -91,9 +91,9 @@ fn crashes_in_a_step() -> Vec<Case> {
         })
     };
     vec![
-        // Not asked: up, down, up again. Asked: up and it knows, down (it died before the step was durable, or after it,
-        // which is the same for who saves nothing), up again and has forgotten; or asked only now. Steps: asked, asked and
-        // dead, crash; crash; recovery, twice; asked.
+        // Not asked: up, down, up again. Asked: up and it knows, down (it died before the step was durable, or after
+        // it, which is the same for who saves nothing), up again and has forgotten; or asked only now. Steps: asked,
+        // asked and dead, crash; crash; recovery, twice; asked.
         case(
             "a request that a crash takes away",
             {
@@ -124,7 +124,8 @@ fn crashes_in_a_step() -> Vec<Case> {
         )
         .reached("forgotten", 2)
         .reached("remembered", 3),
-        // Before; told; stopped, and the application was told or not. A stop before the step and one in it are the same.
+        // Before; told; stopped, and the application was told or not. A stop before the step and one in it are the
+        // same.
         case(
             "a last indication that is lost",
             {
@@ -145,7 +146,8 @@ fn crashes_in_a_step() -> Vec<Case> {
     ]
 }
 
-/// A process saves what it is asked for, and tells another. It may crash, and messages may leave before the save if that is declared.
+/// A process saves what it is asked for, and tells another. It may crash, and messages may leave before the save if
+/// that is declared.
 fn messages_before_the_save() -> Vec<Case> {
     let system = || {
         let telling = Toy::new().on_request(|it, request| {
@@ -162,9 +164,9 @@ fn messages_before_the_save() -> Vec<Case> {
         })
     };
     vec![
-        // Not asked: up, down, up again. Asked, with the message in flight or there: never crashed; with the save, down and up
-        // again; without it, down and up again: 3 + 2 * 5. Steps before it is asked: asked, asked and dead, crash; recovery; asked.
-        // The message arrives: 5. Crash: 2; recovery: 2 * 2.
+        // Not asked: up, down, up again. Asked, with the message in flight or there: never crashed; with the save, down
+        // and up again; without it, down and up again: 3 + 2 * 5. Steps before it is asked: asked, asked and dead,
+        // crash; recovery; asked. The message arrives: 5. Crash: 2; recovery: 2 * 2.
         case(
             "a message that leaves before the save",
             system().sending_early(|_, _| true).sometimes("only the other knows").that(only_the_other_knows(true)),
@@ -172,8 +174,8 @@ fn messages_before_the_save() -> Vec<Case> {
             17,
         )
         .reached("only the other knows", 2),
-        // The first save must come first: dead without it, nothing is in flight. So without it, down and up again are 2 states, and
-        // no message arrives there.
+        // The first save must come first: dead without it, nothing is in flight. So without it, down and up again are 2
+        // states, and no message arrives there.
         case(
             "a message that needs an earlier save",
             system()
@@ -197,7 +199,8 @@ fn indications() -> Vec<Case> {
     });
     let system = System::new([telling_twice]).crash_stop(1).script(0, Script::at_any_time([1]));
     vec![
-        // Before; told both; stopped, and told none, one, both. Steps: told both, none or one; a stop before; a stop after.
+        // Before; told both; stopped, and told none, one, both. Steps: told both, none or one; a stop before; a stop
+        // after.
         case(
             "some of the last indications are lost",
             system.observing(0, count).sometimes("one").history(|told| *told == 1),
@@ -214,8 +217,8 @@ fn omissions() -> Vec<Case> {
         System::new(actors).omission(faults).finally("both").that(is_in(1, [1, 2]))
     };
     vec![
-        // As one loss, up to the first level in which nothing is due: one omitted, one arrived. (Both in flight: 4 steps;
-        // one arrived: 2 each; one omitted: 1 each.)
+        // As one loss, up to the first level in which nothing is due: one omitted, one arrived. (Both in flight: 4
+        // steps; one arrived: 2 each; one omitted: 1 each.)
         case("an omission to send", two(Faults::at_most(1).among([0])), 8, 11).violated("both", 2),
         case("an omission to receive", two(Faults::at_most(1).among([1])), 8, 11).violated("both", 2),
         // The faulty process has nothing to do with the messages: each arrives.
@@ -229,8 +232,8 @@ fn liars() -> Vec<Case> {
     let lies = |liar: Id| vec![(Id::from(1 - usize::from(liar)), 8)];
     let pair = || System::new([Toy::sending([(1, 1)]), Toy::keeping_each_once()]);
     vec![
-        // Honest: the 1 is in flight or has come. Byzantine: so too, and the lie was told or not. Honest: 2 + 1 steps; Byzantine:
-        // delivery and lie; lie; delivery; none.
+        // Honest: the 1 is in flight or has come. Byzantine: so too, and the lie was told or not. Honest: 2 + 1 steps;
+        // Byzantine: delivery and lie; lie; delivery; none.
         case(
             "a liar",
             pair().byzantine(Faults::at_most(1).among([0]), lies).sometimes("misled").that(is_in(1, [8])),
@@ -251,8 +254,8 @@ fn liars() -> Vec<Case> {
             6,
         )
         .violated("the 1 arrives", 1),
-        // On a channel the lie takes the place of what was sent before: in flight, arrived; the same of a liar, the lie alone,
-        // the lie after the 1. Steps: 2 and 1; 2 and 1.
+        // On a channel the lie takes the place of what was sent before: in flight, arrived; the same of a liar, the lie
+        // alone, the lie after the 1. Steps: 2 and 1; 2 and 1.
         case(
             "a lie overtakes nothing on a channel",
             {
@@ -274,8 +277,8 @@ fn liars() -> Vec<Case> {
             4,
         )
         .holds("nothing is in flight"),
-        // Honest, Byzantine, and the lie was told; not cut yet, cut, healed. While the network is cut no lie comes through:
-        // 5 steps of an honest process, 2 + 1 + 1 of a liar, 2 when the lie was told.
+        // Honest, Byzantine, and the lie was told; not cut yet, cut, healed. While the network is cut no lie comes
+        // through: 5 steps of an honest process, 2 + 1 + 1 of a liar, 2 when the lie was told.
         case(
             "a lie does not cross a cut",
             {

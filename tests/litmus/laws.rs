@@ -33,7 +33,8 @@ fn lawful<T: Ord + Hash + Clone + Debug>([one, other, third]: &[T; 3]) -> Result
     Ok(())
 }
 
-/// Whether a field decides between equal and unequal, for each field: the list has to be complete, or it does not compile.
+/// Whether a field decides between equal and unequal, for each field: the list has to be complete, or it does not
+/// compile.
 macro_rules! each_field_counts {
     ($type:ident { $($field:ident),* } of $one:expr, $other:expr) => {{
         let $type { $($field: _),* } = $one;

@@ -1,4 +1,5 @@
-//! Each kind of liveness claim, held and violated, and what each kind of fairness promises. (Where TLC has a say: `tlc`.)
+//! Each kind of liveness claim, held and violated, and what each kind of fairness promises. (Where TLC has a say:
+//! `tlc`.)
 
 use crate::case::{Case, case};
 use std::time::Duration;

@@ -1,6 +1,6 @@
-//! The litmus suite of the checker: tiny systems whose states, steps and verdicts were counted by hand, for every feature of a
-//! system and every kind of claim. Each is checked with one, two and four threads, and shuffled by several seeds; every
-//! report has to say the same, and what the row of the table says.
+//! The litmus suite of the checker: tiny systems whose states, steps and verdicts were counted by hand, for every
+//! feature of a system and every kind of claim. Each is checked with one, two and four threads, and shuffled by several
+//! seeds; every report has to say the same, and what the row of the table says.
 
 mod case;
 mod claims;

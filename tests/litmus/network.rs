@@ -87,8 +87,8 @@ fn loss() -> Vec<Case> {
         case("FIFO, one loss: of the head", some(sent(&[1, 2], Network::fifo().loss(1))), 6, 6).holds("one of them"),
         // No loss is counted, so it can be said that there are: 12 in flight, 2 (1 has come or not), none (4 ways).
         case("FIFO, any number of losses", sent(&[1, 2], Network::fifo().loss(Limit::Unlimited)), 7, 7),
-        // A lost message stays in flight, for ever if need be: two messages that have come or not. (The search ends with
-        // the first level, which is quiescent at once.)
+        // A lost message stays in flight, for ever if need be: two messages that have come or not. (The search ends
+        // with the first level, which is quiescent at once.)
         case("any number of losses", sent_as_a_set(&[1, 2], Network::unordered().loss(Limit::Unlimited)), 4, 5),
         case(
             "nobody may count on what can be lost",
@@ -161,11 +161,11 @@ fn partitions() -> Vec<Case> {
         case("a partition that may last", cut(one().lasting()).finally("arrives").that(is_in(1, [1])), 5, 5)
             .reached("cut in time", 1)
             .violated("arrives", 1),
-        // Each of the two has been cut 0 to 2 times, and is cut or not: 5. (In flight: cut, heal, cut, heal, and a delivery
-        // in each of the 3 that are not cut; arrived: 4.)
+        // Each of the two has been cut 0 to 2 times, and is cut or not: 5. (In flight: cut, heal, cut, heal, and a
+        // delivery in each of the 3 that are not cut; arrived: 4.)
         case("two cuts", cut(one().cuts(2)), 10, 12).reached("cut in time", 1),
-        // Before, healed, and either cut: 4. The second partition does not concern the message: it comes in 3 of them. Cut
-        // in two ways and healed after either, with the message and without: 8.
+        // Before, healed, and either cut: 4. The second partition does not concern the message: it comes in 3 of them.
+        // Cut in two ways and healed after either, with the message and without: 8.
         case(
             "either of two partitions",
             {

@@ -121,7 +121,8 @@ fn tosses() -> Vec<Case> {
 /// The scheduler sees how coins have fallen, and not how they will.
 fn schedulers() -> Vec<Case> {
     vec![
-        // The application says what the coin does not show. Each has three states, and each step is one of two: 2 * 2 * 3.
+        // The application says what the coin does not show. Each has three states, and each step is one of two: 2 * 2 *
+        // 3.
         case(
             "a guess at any time",
             guessing(choosing(&[HEADS, TAILS]), Toy::new().on_request(|it, guess| it.state.push(guess)))
@@ -138,9 +139,10 @@ fn schedulers() -> Vec<Case> {
             .odds(1, 2),
         // The same question, but the scheduler makes the choices.
         case("a guess, eventually", tossed_afterwards().eventually("guessed").that(alike()), 9, 9).lasso("guessed", 3),
-        // One process may stop in the step in which its coin falls on heads, before anybody hears of it. If the first does, the
-        // other coin decides: 1/2 of 1/2. If the first shows tails, the other stops. States: 3², and 2 * 3 with one stopped. Steps:
-        // 2 * 2 * 3 tosses, as many with a stop, 2 * 9 stops between steps, and 2 * 2 tosses while the other is stopped.
+        // One process may stop in the step in which its coin falls on heads, before anybody hears of it. If the first
+        // does, the other coin decides: 1/2 of 1/2. If the first shows tails, the other stops. States: 3², and 2 * 3
+        // with one stopped. Steps: 2 * 2 * 3 tosses, as many with a stop, 2 * 9 stops between steps, and 2 * 2 tosses
+        // while the other is stopped.
         case("stopped by the result", stopping().with_probability("heads", (1, 4)).that(heads(1)), 15, 47)
             .holds("heads")
             .odds(1, 4),

@@ -29,8 +29,8 @@ pub fn cases() -> Vec<Case> {
     vec![
         // 2 units left, 1, 0, fired.
         case("a timer alone", System::new([Toy::with_timers([(1, 2..2)])]).timing(TICKS), 4, 4),
-        // The timer has 1 unit left: in flight, arrived. None left: in flight since before the tick, arrived. Fired: in flight,
-        // arrived before, arrived after. Steps: 2, 1; 2, 1; 1, 0, 0.
+        // The timer has 1 unit left: in flight, arrived. None left: in flight since before the tick, arrived. Fired: in
+        // flight, arrived before, arrived after. Steps: 2, 1; 2, 1; 1, 0, 0.
         case(
             "a message takes as long as a timer",
             {
@@ -51,8 +51,8 @@ pub fn cases() -> Vec<Case> {
             7,
         )
         .holds("message, then timer"),
-        // The 6 states from before, while the sender is up and when it has stopped; then the message may also be gone, the timer
-        // with no time left, or fired. Steps: 6, 6 stops; 2, 1, 2, 1, 1, 0; 1, 0.
+        // The 6 states from before, while the sender is up and when it has stopped; then the message may also be gone,
+        // the timer with no time left, or fired. Steps: 6, 6 stops; 2, 1, 2, 1, 1, 0; 1, 0.
         case(
             "a message of the dead does not come late",
             {
@@ -65,15 +65,15 @@ pub fn cases() -> Vec<Case> {
         )
         .reached("gone", 4)
         .holds("not late"),
-        // With the units left, and the question (q) or the answer (a) in flight, since before the last tick ('), or arrived (-):
-        // 2q, 2a, 1q', 2-, 1a', 1a, 1-, 0a', 0-; fired a', fired -, and answered after that.
-        // Steps: 2, 2, 1, 1, 1, 2, 1, 2, 1; 1, 0, 0.
+        // With the units left, and the question (q) or the answer (a) in flight, since before the last tick ('), or
+        // arrived (-): 2q, 2a, 1q', 2-, 1a', 1a, 1-, 0a', 0-; fired a', fired -, and answered after that. Steps: 2, 2,
+        // 1, 1, 1, 2, 1, 2, 1; 1, 0, 0.
         case("two units are too short for an answer", question(2).sometimes("too late").that(is_in(0, [1, 8])), 12, 15)
             .reached("too late", 5),
         // 3q, 3a, 2q', 3-, 2a', 2a, 2-, 1a', 1-, 0-, fired. Steps: 2, 2, 1, 1, 1, 2, 1, 1, 1, 1, 0.
         case("three units are enough", question(3).finally("in time").that(is_in(0, [8, 1])), 11, 14).holds("in time"),
-        // Not yet in step, the timer has 2, 1 or no unit left or has fired: in flight, arrived; and arrived after it fired: 9.
-        // In step, in flight since then: 4; since before the last tick, with 1, 0, fired: 3; arrived: 5.
+        // Not yet in step, the timer has 2, 1 or no unit left or has fired: in flight, arrived; and arrived after it
+        // fired: 9. In step, in flight since then: 4; since before the last tick, with 1, 0, fired: 3; arrived: 5.
         // Steps: 3, 3, 3, 2; 2, 2, 2, 1, 1; 2, 2, 2, 1; 1, 2, 1; 1, 1, 1, 0, 0.
         case(
             "a message takes any time at first",
@@ -85,8 +85,8 @@ pub fn cases() -> Vec<Case> {
             34,
         )
         .reached("late", 4),
-        // Two processes send a message to and fro. 1 unit left, none left, and fired: to either process, and in the last two also
-        // since before the tick. Steps: 4; 8; 4.
+        // Two processes send a message to and fro. 1 unit left, none left, and fired: to either process, and in the
+        // last two also since before the tick. Steps: 4; 8; 4.
         case(
             "time does not stand still",
             {

@@ -23,7 +23,8 @@ pub fn cases() -> Vec<Case> {
     let synchronous = Timing::Synchronous { unit: UNIT };
     let partially = Timing::PartiallySynchronous { unit: UNIT };
     vec![
-        // None, either, both in either order. (The search ends with the states one step away, whose successors are all.)
+        // None, either, both in either order. (The search ends with the states one step away, whose successors are
+        // all.)
         case("asynchronous", timers([(1, 1..1), (2, 5..5)], Timing::Asynchronous), 5, 5).violated("1 first", 1),
         // None, the first, both.
         case("synchronous: the earlier fires first", timers([(1, 1..1), (2, 5..5)], synchronous), 3, 3)
@@ -44,8 +45,9 @@ pub fn cases() -> Vec<Case> {
             3,
         )
         .holds("message, then timer"),
-        // In flight, arrived, and the timer has fired, while the sender is up, and when it has stopped: 6. Then the message
-        // need not arrive, but not later than the timer either: it is gone. Steps: 2 (not yet the timer), 2, 1; 2, 1.
+        // In flight, arrived, and the timer has fired, while the sender is up, and when it has stopped: 6. Then the
+        // message need not arrive, but not later than the timer either: it is gone. Steps: 2 (not yet the timer), 2, 1;
+        // 2, 1.
         case(
             "synchronous: a message of the dead does not come late",
             {
@@ -59,12 +61,13 @@ pub fn cases() -> Vec<Case> {
         )
         .reached("gone", 2)
         .holds("not late"),
-        // The search ends with the states one step away: a timer has fired, or the system is in step. How much of a timer's
-        // time has passed by then is unknown, so either may still be first. 1 + 3 states, and 4 more a step further: both
-        // timers have fired, in either order, or one has, in step. 3 + 2 + 2 + 2 steps.
+        // The search ends with the states one step away: a timer has fired, or the system is in step. How much of a
+        // timer's time has passed by then is unknown, so either may still be first. 1 + 3 states, and 4 more a step
+        // further: both timers have fired, in either order, or one has, in step. 3 + 2 + 2 + 2 steps.
         case("partially synchronous", timers([(1, 1..1), (2, 5..5)], partially), 8, 10).violated("1 first", 1),
         case(
-            // The five states of the asynchronous system, each before the moment and after it: 4 steps twice, and 5 moments.
+            // The five states of the asynchronous system, each before the moment and after it: 4 steps twice, and 5
+            // moments.
             "partially synchronous: all of it",
             System::new([Toy::with_timers([(1, 1..1), (2, 5..5)])]).timing(partially),
             10,

@@ -1,5 +1,5 @@
-//! The traps of checking liveness, as in `tla/system/Litmus.tla`: the same systems, made of actors. The verdict of each is
-//! TLC's, and so is the number of its states: both are read from the manifest there.
+//! The traps of checking liveness, as in `tla/system/Litmus.tla`: the same systems, made of actors. The verdict of each
+//! is TLC's, and so is the number of its states: both are read from the manifest there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use synod::check::{Options, Report, Verdict, check};
@@ -33,8 +33,8 @@ fn arrives(system: System<Toy>) -> System<Toy> {
     system.eventually("Arrives").that(arrived(7))
 }
 
-/// A process that sends these messages to process 1 and arms these timers when it starts; what it does when a timer fires
-/// is still to be said.
+/// A process that sends these messages to process 1 and arms these timers when it starts; what it does when a timer
+/// fires is still to be said.
 fn starting(messages: &'static [u8], timers: &'static [u8]) -> Toy {
     Toy::new().on_start(|it, _| {
         messages.iter().for_each(|message| it.send(1, *message));

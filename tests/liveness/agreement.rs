@@ -6,8 +6,8 @@ use synod_tests::sample;
 
 type Told = Vec<u8>;
 
-/// What is told in the end is the same whether or not deliveries that change nothing are steps: the systems have budgets for
-/// everything, so every fair run comes to rest, and it does so where `finally` looks.
+/// What is told in the end is the same whether or not deliveries that change nothing are steps: the systems have
+/// budgets for everything, so every fair run comes to rest, and it does so where `finally` looks.
 #[test]
 fn what_holds_eventually_holds_finally() {
     let mut verdicts = Vec::new();

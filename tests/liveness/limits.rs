@@ -46,8 +46,8 @@ fn a_question_that_depends_on_what_is_cut_off_is_open() {
 
 #[test]
 fn a_lasso_beside_what_is_cut_off_is_a_run() {
-    // Whatever the timer counts, process 1 never has anything to do: but the timer leads out of what is explored, and no
-    // circle is left. When the timer may rest, there is one.
+    // Whatever the timer counts, process 1 never has anything to do: but the timer leads out of what is explored, and
+    // no circle is left. When the timer may rest, there is one.
     use synod::system::{Fair, Fairness};
     let two = || {
         let cut = counting().explore_while("at most five");

@@ -16,8 +16,8 @@ use synod::event::Data;
 use synod::system::{Predicate, System};
 use synod_tests::{Toy, processes, with_stateright};
 
-/// Judges a system with one, two and four threads, which have to find the same, down to the steps of every lasso; and as
-/// many states and steps as stateright's breadth-first checker.
+/// Judges a system with one, two and four threads, which have to find the same, down to the steps of every lasso; and
+/// as many states and steps as stateright's breadth-first checker.
 #[track_caller]
 fn judged<H: Data>(system: &System<Toy, H>) -> Report {
     let alone = check(system).threads(1).run();

@@ -41,7 +41,8 @@ fn what_is_sent_again_and_again_over_fair_loss_arrives() {
     let fair = || received(again_and_again(Network::unordered().fair_loss().copies(1)));
     let report = holds(fair());
     assert_eq!((report.unique, report.generated), (4, 9));
-    // So says `finally`, though there is no state in which nothing changes any more: what arrives is ignored in the end.
+    // So says `finally`, though there is no state in which nothing changes any more: what arrives is ignored in the
+    // end.
     holds(fair().finally("received in the end").that(is_in(1, [7])));
     // Each time it is lost it was not possible for ever that it arrived: weak fairness is not enough.
     let weak = fair().fairness(Fair::Deliveries, Fairness::Weak);
@@ -180,8 +181,8 @@ fn a_head_makes_way_for_what_is_behind_it() {
 
 #[test]
 fn one_message_does_not_starve_behind_another() {
-    // Two messages between the same processes, each answered by the other one: what is delivered is sent again, so both are
-    // in flight all the time. Each has to arrive some day, though the other arrives for ever.
+    // Two messages between the same processes, each answered by the other one: what is delivered is sent again, so both
+    // are in flight all the time. Each has to arrive some day, though the other arrives for ever.
     let system = || {
         let echo = Toy::new().on_message(|it, from, message| it.send(from, message));
         let sender = Toy::sending([(1, 1), (1, 2)]).on_message(|it, from, message| {

@@ -1,5 +1,5 @@
-//! Liveness where states are compared in a normal form: what goes on for ever comes back, and fairness is that of states as
-//! they are.
+//! Liveness where states are compared in a normal form: what goes on for ever comes back, and fairness is that of
+//! states as they are.
 
 use crate::keeps;
 use synod::check::{Report, Undecided, Verdict, check};
@@ -23,7 +23,8 @@ fn judged(system: &System<Toy>) -> Report {
     alone
 }
 
-/// A process counts for ever (in eight bits, so that the states as they are can be counted too); another may be asked for 5.
+/// A process counts for ever (in eight bits, so that the states as they are can be counted too); another may be asked
+/// for 5.
 fn counting() -> System<Toy> {
     let counter = Toy::new()
         .on_start(|it, _| {
@@ -71,8 +72,8 @@ fn what_is_promised_of_a_process_is_promised_in_its_normal_form() {
     assert_eq!(judged(&possibly).verdict, Verdict::Verified);
 }
 
-/// A timer counts to eight and begins anew. At each count, others are armed or cancelled as the test says; whichever of them
-/// fires, the goal is reached.
+/// A timer counts to eight and begins anew. At each count, others are armed or cancelled as the test says; whichever of
+/// them fires, the goal is reached.
 fn rounds(others: impl Fn(&mut synod_tests::Turn<'_>, u8) + Send + Sync + 'static) -> System<Toy> {
     let process = Toy::new()
         .on_start(|it, _| {
@@ -108,8 +109,8 @@ fn from_here(parts: &mut Parts<Toy, ()>) {
 
 #[test]
 fn one_timer_that_seems_to_be_many_is_not_starved() {
-    // The timer 5 is armed all the time, so it fires some day. In its normal forms it has another name at each count, and
-    // seems to be possible now and then only; a lasso of these would be none.
+    // The timer 5 is armed all the time, so it fires some day. In its normal forms it has another name at each count,
+    // and seems to be possible now and then only; a lasso of these would be none.
     let system = || rounds(|_, _| {});
     assert_eq!(judged(&system()).verdict, Verdict::Verified);
     let report = judged(&system().normalise("from here", from_here));
@@ -119,8 +120,9 @@ fn one_timer_that_seems_to_be_many_is_not_starved() {
 
 #[test]
 fn many_timers_that_seem_to_be_one_are_not_owed() {
-    // At each count another timer is armed, and the one before is cancelled: none of them stays possible, and none needs to
-    // fire. In the normal form it is the same all the time, and seems to be owed; that there is no lasso would be wrong.
+    // At each count another timer is armed, and the one before is cancelled: none of them stays possible, and none
+    // needs to fire. In the normal form it is the same all the time, and seems to be owed; that there is no lasso would
+    // be wrong.
     let system = || {
         rounds(|it, count| {
             it.out.cancel_timer((count + 4) % 8);

@@ -6,7 +6,8 @@ use synod::check::{Limit, Undecided, Verdict, Walks, check};
 use synod::system::{Probability, System};
 use synod_tests::{Toy, is_in, processes};
 
-/// Processes that toss a coin, and again after each tail, so often at most. They keep how often it fell, and 0 for heads.
+/// Processes that toss a coin, and again after each tail, so often at most. They keep how often it fell, and 0 for
+/// heads.
 fn tossing(processes: usize, most: u8) -> System<Toy> {
     let coin = || {
         let toss = |it: &mut synod_tests::Turn<'_>| it.out.choose_random("coin", vec![0, 1]);

@@ -28,8 +28,8 @@ fn join() -> System<Toy> {
 
 #[test]
 fn a_run_around_the_goal_joins_one_through_it() {
-    // [], [7], [8], [9], [10]. Whoever remembers of 9 only that a run through 7 came there misses the other, which goes in
-    // circles through the join and never sees a 7.
+    // [], [7], [8], [9], [10]. Whoever remembers of 9 only that a run through 7 came there misses the other, which goes
+    // in circles through the join and never sees a 7.
     let report = fails(
         join().eventually("through 7").that(is_in(0, [7])),
         "through 7",
@@ -106,8 +106,8 @@ fn what_is_possible_again_and_again_takes_strong_fairness() {
 
 #[test]
 fn a_step_that_changes_nothing_is_taken_too() {
-    // self_loop: the timer fires for ever and changes nothing. If that were no step, the timer would seem starved, no run
-    // would be fair, and anything would hold.
+    // self_loop: the timer fires for ever and changes nothing. If that were no step, the timer would seem starved, no
+    // run would be fair, and anything would hold.
     let self_loop = || System::new([clock(<[u8]>::to_vec)]);
     let report = fails(
         self_loop().eventually("a change").that(keeps(0, 1)),

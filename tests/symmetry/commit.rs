@@ -22,7 +22,8 @@ fn two_phase_commit_with_few_managers() {
 
 #[test]
 fn two_phase_commit_with_more() {
-    // The states are those of stateright's examples/2pc.rs; the classes those that TLC and rumur count for the specification.
+    // The states are those of stateright's examples/2pc.rs; the classes those that TLC and rumur count for the
+    // specification.
     for (managers, classes, states) in [(5, 314, 8_832), (7, 920, 296_448), (9, 2_232, 10_340_352)] {
         for threads in [1, 2, 4] {
             let system = commit(managers).interchangeable(0..managers);

@@ -26,8 +26,8 @@ trait Renameable: Module<State: Rename, Storage: Rename, Wire: Rename, Timer: Re
 impl<A: Module<State: Rename, Storage: Rename, Wire: Rename, Timer: Rename, Random: Rename>> Renameable for A {}
 
 /// Checks a system with its interchangeable processes against brute force: all states, and of each all images under all
-/// permutations. Classes are as many as least images, with 1, 2 and 4 threads, and stand for all states; everything else
-/// that is found is what is found without symmetry.
+/// permutations. Classes are as many as least images, with 1, 2 and 4 threads, and stand for all states; everything
+/// else that is found is what is found without symmetry.
 #[track_caller]
 fn agrees<A: Renameable, H: Data + Rename>(
     system: &System<A, H>,
@@ -48,8 +48,8 @@ fn agrees<A: Renameable, H: Data + Rename>(
     }
 }
 
-/// How many states a system has, and how many that differ by more than a permutation within the groups; nothing if there
-/// are more than `most`.
+/// How many states a system has, and how many that differ by more than a permutation within the groups; nothing if
+/// there are more than `most`.
 fn brute_force<A: Renameable, H: Data + Rename>(
     system: &System<A, H>,
     groups: &[&[usize]],

@@ -7,8 +7,8 @@ use synod::check::{Verdict, check};
 use synod::system::{Envelope, Life, Limit, Network, Parts, Process, Processes, System};
 use synod_tests::Toy;
 
-/// Two processes that count in turn, by one or by two, tell one another how far they are, and catch up with one another; and
-/// so on for ever. Each also counts its laps, up to three and anew.
+/// Two processes that count in turn, by one or by two, tell one another how far they are, and catch up with one
+/// another; and so on for ever. Each also counts its laps, up to three and anew.
 ///
 /// The counters are numbers of 8 bits that wrap, so without a normal form the system is large and finite.
 fn race() -> System<Toy> {

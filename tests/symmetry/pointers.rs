@@ -58,9 +58,9 @@ fn graphs_of_pointers() {
 
 #[test]
 fn more_graphs_than_brute_force_can_look_at() {
-    // Each vertex of a functional graph without fixed points, or of one whose vertex lacks its arc: put an arc to itself
-    // for a missing one, and these are the functional graphs on n vertices up to isomorphism: 1, 3, 7, 19, 47, 130, 343
-    // (OEIS A001372). Rings and pairs among them are what colours cannot tell apart.
+    // Each vertex of a functional graph without fixed points, or of one whose vertex lacks its arc: put an arc to
+    // itself for a missing one, and these are the functional graphs on n vertices up to isomorphism: 1, 3, 7, 19, 47,
+    // 130, 343 (OEIS A001372). Rings and pairs among them are what colours cannot tell apart.
     for (count, graphs) in [(2, 3), (3, 7), (4, 19), (5, 47), (6, 130), (7, 343)] {
         let report = check(&pointers(count).interchangeable(0..count)).run();
         assert_eq!((report.unique, report.orbits), (graphs, Some((count as u128).pow(count as u32))), "{report}");

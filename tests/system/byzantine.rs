@@ -158,8 +158,8 @@ fn a_lie_to_nobody_is_refused() {
 
 #[test]
 fn a_liar_quotes_only_what_was_said() {
-    // Before the request: correct; Byzantine, and {} or {7} was told. After it: correct; Byzantine, and {}, {7}, {8} or {7, 8}.
-    // Steps: 2 + 2 + 1, and 1 + 2 + 1 + 1 + 0.
+    // Before the request: correct; Byzantine, and {} or {7} was told. After it: correct; Byzantine, and {}, {7}, {8} or
+    // {7, 8}. Steps: 2 + 2 + 1, and 1 + 2 + 1 + 1 + 0.
     let system = liar(Network::unordered())
         .script(1, Script::at_any_time([8]))
         .observing(false, |was_said, seen| *was_said |= matches!(seen, Observation::Request { .. }))

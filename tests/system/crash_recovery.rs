@@ -66,13 +66,11 @@ fn remembering() -> System<Toy> {
 
 #[test]
 fn what_is_stored_survives_and_the_script_keeps_its_place() {
-    // By requests made, state, storage:
-    //   no crash yet   (0 [] -)   (1 [1] 1)   (2 [1, 2] 1)
-    //   down           (0 -)   (1 -): the first request was cut off before it was durable   (1 1)   (2 1)
-    //   recovered      (0 [] -)   (1 [] -)   (1 [1] 1)   (2 [1] 1): the second request is forgotten
-    //   and went on    (0 [] -) to (1 [1] 1), which is there already, and to (2 [1, 2] 1); (1 [] -) to (2 [2] -)
-    // Steps: request, request cut off, crash; the same; crash. Four recoveries. Three requests: from (0 [] -), from (1 [] -),
-    // from (1 [1] 1).
+    // By requests made, state, storage: no crash yet   (0 [] -)   (1 [1] 1)   (2 [1, 2] 1) down           (0 -)   (1
+    // -): the first request was cut off before it was durable   (1 1)   (2 1) recovered      (0 [] -)   (1 [] -)   (1
+    // [1] 1)   (2 [1] 1): the second request is forgotten and went on    (0 [] -) to (1 [1] 1), which is there already,
+    // and to (2 [1, 2] 1); (1 [] -) to (2 [2] -) Steps: request, request cut off, crash; the same; crash. Four
+    // recoveries. Three requests: from (0 [] -), from (1 [] -), from (1 [1] 1).
     let in_the_end = |state: &'static [u8], storage: bool| {
         processes(move |p| {
             let process = p.get(Id::from(0));
@@ -98,8 +96,8 @@ fn what_is_stored_survives_and_the_script_keeps_its_place() {
 
 #[test]
 fn messages_to_a_process_that_is_down_wait() {
-    // Process 1 may crash. [] {7}: it arrives, crash; [7]: crash; down {7}, down {}: recovery; recovered [] {7}: it arrives;
-    // recovered [] {}; recovered [7].
+    // Process 1 may crash. [] {7}: it arrives, crash; [7]: crash; down {7}, down {}: recovery; recovered [] {7}: it
+    // arrives; recovered [] {}; recovered [7].
     let system = System::new([Toy::sending([(1, 7)]), Toy::keeping()])
         .network(lossy())
         .crash_recovery(Faults::at_most(1).among([1]))
@@ -112,8 +110,8 @@ fn messages_to_a_process_that_is_down_wait() {
 
 #[test]
 fn timers_and_choices_go_in_a_crash_and_come_with_the_restart() {
-    // Timer and choice pending, in the beginning and after the recovery; nothing while it is down. Each of the two steps
-    // changes nothing, for they are renewed.
+    // Timer and choice pending, in the beginning and after the recovery; nothing while it is down. Each of the two
+    // steps changes nothing, for they are renewed.
     let busy = Toy::new()
         .on_start(|it, _| {
             it.arm(0, 1..1);
@@ -130,13 +128,9 @@ fn timers_and_choices_go_in_a_crash_and_come_with_the_restart() {
 
 #[test]
 fn a_crash_may_lose_the_indications_of_a_recovery() {
-    // The process tells its application 9 whenever it starts; it crashes at most twice. By crashes, and by how often the
-    // application was told:
-    //   up 0 told 1: crash
-    //   down 1 told 1: recovery; recovery, but it dies before its application is told
-    //   up 1 told 2: crash
-    //   down 2 told 1, down 2 told 2: recovery
-    //   up 2 told 2, up 2 told 3
+    // The process tells its application 9 whenever it starts; it crashes at most twice. By crashes, and by how often
+    // the application was told: up 0 told 1: crash down 1 told 1: recovery; recovery, but it dies before its
+    // application is told up 1 told 2: crash down 2 told 1, down 2 told 2: recovery up 2 told 2, up 2 told 3
     let system = |faults| {
         System::new([Toy::new().on_start(|it, _| it.indicate(9))])
             .network(lossy())

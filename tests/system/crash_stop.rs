@@ -11,8 +11,8 @@ fn is_down<H>(id: usize) -> Predicate<Toy, H> {
 
 #[test]
 fn a_stopped_process_is_forgotten() {
-    // Process 1 may stop. [] {7}; [7]; stopped, which is the same state before and after the message: neither its state nor
-    // what was addressed to it is left. Steps: it arrives, stop; stop.
+    // Process 1 may stop. [] {7}; [7]; stopped, which is the same state before and after the message: neither its state
+    // nor what was addressed to it is left. Steps: it arrives, stop; stop.
     let system = System::new([Toy::sending([(1, 7)]), Toy::keeping()])
         .crash_stop(Faults::at_most(1).among([1]))
         .sometimes("stopped")
@@ -107,8 +107,8 @@ fn so_many_are_down_at_once() {
     counted(&three().crash_stop(Faults::unlimited().at_once(1)).sometimes("one").that(are_down(1)), 4, 4);
 }
 
-/// On its request process 0 saves, sends 7 to process 1, and tells its application 1 and then 2; it may stop. The history
-/// is what the application was told.
+/// On its request process 0 saves, sends 7 to process 1, and tells its application 1 and then 2; it may stop. The
+/// history is what the application was told.
 fn dying_sender() -> System<Toy, Vec<u8>> {
     let busy = Toy::new().on_request(|it, request| {
         it.indicate(1);
@@ -128,10 +128,10 @@ fn dying_sender() -> System<Toy, Vec<u8>> {
 
 #[test]
 fn a_crash_in_a_step_is_before_all_of_it_or_only_before_its_last_indications() {
-    // Before the request; stopped before it (or in it, before it was durable), with nothing stored. After the request, and
-    // stopped after 0, 1 or 2 indications: with 7 in flight, and with 7 received.
-    // Steps: before: the whole request, it ending after 0 and after 1 indication, stop; after it: {7}: it arrives, stop;
-    // received: stop; of the three stopped ones with {7}: it arrives.
+    // Before the request; stopped before it (or in it, before it was durable), with nothing stored. After the request,
+    // and stopped after 0, 1 or 2 indications: with 7 in flight, and with 7 received. Steps: before: the whole request,
+    // it ending after 0 and after 1 indication, stop; after it: {7}: it arrives, stop; received: stop; of the three
+    // stopped ones with {7}: it arrives.
     let told = |told: &'static [u8]| {
         everything(move |view: View<'_, Toy, Vec<u8>>| {
             let process = view.processes.get(Id::from(0));
@@ -207,8 +207,8 @@ fn only_those_whom_it_may_befall_die_in_a_step() {
 
 #[test]
 fn on_a_fifo_network_the_end_of_a_channel_goes() {
-    // Process 0 sends 1 and 2 on its request. Before it: request, stop. Stopped before it. After it, up and stopped, each:
-    // {1, 2}, {2}, {}: 3 + 3 states; up: 2 + 2 + 1 steps, stopped: 1 + 1 + 0.
+    // Process 0 sends 1 and 2 on its request. Before it: request, stop. Stopped before it. After it, up and stopped,
+    // each: {1, 2}, {2}, {}: 3 + 3 states; up: 2 + 2 + 1 steps, stopped: 1 + 1 + 0.
     let sender = Toy::new().on_request(|it, _| {
         it.send(1, 1);
         it.send(1, 2);

@@ -18,8 +18,8 @@ fn a_budget_of_duplications_is_spent_in_steps() {
 
 #[test]
 fn a_duplicate_that_is_ignored_stays() {
-    // [] {7}; [7]; [7] {7}, where nothing can happen any more. A receiver that ignores it from the beginning makes no step,
-    // and no duplicate of what it ignores.
+    // [] {7}; [7]; [7] {7}, where nothing can happen any more. A receiver that ignores it from the beginning makes no
+    // step, and no duplicate of what it ignores.
     let network = Network::unordered().duplication(1);
     let sender = || Toy::sending([(1, 7)]);
     let system = System::new([sender(), Toy::keeping_each_once()]).network(network.clone());
@@ -64,8 +64,8 @@ fn unlimited_duplication_makes_a_set_that_only_grows() {
 
 #[test]
 fn a_budget_of_losses_takes_elements_out_of_a_set() {
-    // After 0, 1, 2 or 3 receipts the message is there or lost: 8 states. Steps: there: 2+2+2+1 (at three it is ignored);
-    // lost: none.
+    // After 0, 1, 2 or 3 receipts the message is there or lost: 8 states. Steps: there: 2+2+2+1 (at three it is
+    // ignored); lost: none.
     let system = counting(Network::unordered().duplication(Limit::Unlimited).loss(1))
         .sometimes("lost at once")
         .everything(|view| view.messages.count() == 0 && view.processes.get(1.into()).state() == Some(&vec![]));

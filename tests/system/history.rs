@@ -29,11 +29,10 @@ fn is(expected: impl Into<Seen>) -> Predicate<Toy, Seen> {
 
 #[test]
 fn all_that_happens_to_the_application_is_seen_in_order() {
-    // On its request, R, the process tells 5 and 6; it may crash, C, and recover, V.
-    //   no crash    -, R56
-    //   down        C with no request made; C with the request cut off; RC; R5C; R56C
-    //   recovered   each of them with V; and from the first of them CVR56
-    // Steps: the whole request, cut off, dying after 0 and after 1 indication, crash; crash; five recoveries; the request.
+    // On its request, R, the process tells 5 and 6; it may crash, C, and recover, V. no crash    -, R56 down        C
+    // with no request made; C with the request cut off; RC; R5C; R56C recovered   each of them with V; and from the
+    // first of them CVR56 Steps: the whole request, cut off, dying after 0 and after 1 indication, crash; crash; five
+    // recoveries; the request.
     let process = Toy::new().on_request(|it, _| {
         it.indicate(5);
         it.indicate(6);

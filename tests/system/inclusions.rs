@@ -2,8 +2,8 @@
 //!
 //! The process is sent three messages, and answers each with the number of messages that it has received.
 //!
-//! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.4, theorem 4.1: crash-stop ⊂ omission ⊂ crash-recovery ⊂ Byzantine. The
-//! second inclusion holds only for a process that saves its state.
+//! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.4, theorem 4.1: crash-stop ⊂ omission ⊂ crash-recovery ⊂
+//! Byzantine. The second inclusion holds only for a process that saves its state.
 
 use std::collections::BTreeSet;
 
@@ -60,7 +60,8 @@ fn heard(model: &[Fate], saves: bool) -> BTreeSet<Heard> {
 fn each_model_includes_the_one_before_where_the_process_saves() {
     let models = [CRASH_STOP, OMISSION, CRASH_RECOVERY, BYZANTINE].map(|model| heard(model, true));
     assert!(models.is_sorted_by(|weaker, stronger| weaker.is_subset(stronger)));
-    // A stop leaves a prefix. Omissions leave no answer, one (1 + 2 + 3 ways), two (1 + 2 + 2) or all. A liar says nothing, or any number.
+    // A stop leaves a prefix. Omissions leave no answer, one (1 + 2 + 3 ways), two (1 + 2 + 2) or all. A liar says
+    // nothing, or any number.
     assert_eq!(models.map(|model| model.len()), [4, 1 + 6 + 5 + 1, 13, 4 * 4 * 4]);
 }
 

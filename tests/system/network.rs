@@ -43,8 +43,8 @@ fn fifo_channels_do_not_wait_for_one_another() {
 
 #[test]
 fn fifo_order_is_kept_per_direction_and_receiver() {
-    // Process 0 sends 1 to process 1 and then 2 to process 2: two channels. They arrive in either order: 2 x 2 states, and
-    // 1 + (2 + 1 + 1) steps.
+    // Process 0 sends 1 to process 1 and then 2 to process 2: two channels. They arrive in either order: 2 x 2 states,
+    // and 1 + (2 + 1 + 1) steps.
     let system = System::new([Toy::sending([(1, 1), (2, 2)]), Toy::keeping(), Toy::keeping()])
         .network(Network::fifo())
         .sometimes("the later one first")
@@ -62,9 +62,9 @@ fn equal_messages_are_counted() {
 
 #[test]
 fn surplus_copies_are_lost() {
-    // Of three equal messages the third is surplus; the 8 is no copy of them, and arrives before, between or after: with k
-    // sevens arrived there are k+1 places for it. So 3 states without it and 1+2+3 with it.
-    // Steps: without it 7 and 8 can arrive, at the end only 8: 2+2+1; with it a 7, where one is left: 1+2.
+    // Of three equal messages the third is surplus; the 8 is no copy of them, and arrives before, between or after:
+    // with k sevens arrived there are k+1 places for it. So 3 states without it and 1+2+3 with it. Steps: without it 7
+    // and 8 can arrive, at the end only 8: 2+2+1; with it a 7, where one is left: 1+2.
     let sender = || Toy::sending([(1, 7), (1, 7), (1, 7), (1, 8)]);
     let system = System::new([sender(), Toy::keeping()])
         .network(Network::unordered().copies(2))
@@ -79,11 +79,10 @@ fn surplus_copies_are_lost() {
 
 #[test]
 fn a_cap_on_copies_keeps_retransmission_finite() {
-    // Process 0 sends again whenever its timer fires, for ever. The message is in flight or not, and was received or not.
-    //   not in flight, not received: the timer                         1
-    //   in flight, not received: it arrives; the timer, in vain        2
-    //   not in flight, received: the timer                             1
-    //   in flight, received: the timer, in vain (it is ignored)        1
+    // Process 0 sends again whenever its timer fires, for ever. The message is in flight or not, and was received or
+    // not. not in flight, not received: the timer                         1 in flight, not received: it arrives; the
+    // timer, in vain        2 not in flight, received: the timer                             1 in flight, received: the
+    // timer, in vain (it is ignored)        1
     let sender = Toy::new().on_start(|it, _| it.arm(0, 1..1)).on_timeout(|it, _| {
         it.send(1, 7);
         it.arm(0, 1..1);

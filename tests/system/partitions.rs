@@ -58,8 +58,8 @@ fn cuts_have_a_budget() {
 
 #[test]
 fn one_of_several_partitions_is_in_force_at_a_time() {
-    // Whole, the first in force, the second in force, healed; waiting or received: 8 states. The second lets it through.
-    // Waiting: 3 + 1 + 2 + 1; received: 2 + 1 + 1 + 0.
+    // Whole, the first in force, the second in force, healed; waiting or received: 8 states. The second lets it
+    // through. Waiting: 3 + 1 + 2 + 1; received: 2 + 1 + 1 + 0.
     let system = one_message(cut_off().partition([0, 1], [2]))
         .sometimes("it arrives in spite of the second")
         .that(in_force(Some(1), true))

@@ -39,9 +39,9 @@ fn asking(script: Script<u8, u8>) -> System<Toy> {
 fn requests_in_turn_wait_for_the_answer() {
     // Not asked; then there, back, answered, for each request.
     counted(&asking(Script::in_turn([1, 2], |request, indication| request == indication)), 7, 7);
-    // At any time: the first request is made (there, back, answered) and the second is not, or is at one of the three: 1 + 3
-    // + 3x3 states. The first takes a step in 2 of 3 places whatever the second (4 of them) does, the second in 3 of 4
-    // whatever the first (3 of them) does: 8 + 9 steps, and the first request.
+    // At any time: the first request is made (there, back, answered) and the second is not, or is at one of the three:
+    // 1 + 3 + 3x3 states. The first takes a step in 2 of 3 places whatever the second (4 of them) does, the second in 3
+    // of 4 whatever the first (3 of them) does: 8 + 9 steps, and the first request.
     counted(&asking(Script::at_any_time([1, 2])), 13, 19);
 }
 
@@ -61,8 +61,9 @@ fn an_answer_may_come_in_the_step_of_the_request() {
 
 #[test]
 fn after_a_recovery_nobody_waits_for_the_old_answer() {
-    // No request is ever answered; one crash. Not asked (request, request cut off, crash); waiting (crash); down with 0 and
-    // with 1 request made (recovery); recovered with 0 and with 1 (request); waiting for the first and for the second.
+    // No request is ever answered; one crash. Not asked (request, request cut off, crash); waiting (crash); down with 0
+    // and with 1 request made (recovery); recovered with 0 and with 1 (request); waiting for the first and for the
+    // second.
     let system = System::new([Toy::new()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(Faults::at_most(1))
@@ -90,21 +91,21 @@ fn one_of_the_requests_at_a_place_is_made() {
 
 #[test]
 fn the_answer_is_to_the_request_that_was_chosen() {
-    // Not asked; each of the two there, back, answered; then 3, there, back, answered. (Nothing tells any more which of the
-    // two was made first.)
+    // Not asked; each of the two there, back, answered; then 3, there, back, answered. (Nothing tells any more which of
+    // the two was made first.)
     let script = Script::choosing([vec![1, 2], vec![3]]);
     counted(&asking(script.waiting_for(|request, indication| request == indication)), 1 + 2 + 2 + 1 + 3, 1 + 6 + 3);
-    // Only 2 is answered by what comes back: after 1 nothing goes on. Not asked; there, back, told; for 2 on to 3, which is
-    // there, back, told and waits like 1: but it is another request that does.
+    // Only 2 is answered by what comes back: after 1 nothing goes on. Not asked; there, back, told; for 2 on to 3,
+    // which is there, back, told and waits like 1: but it is another request that does.
     let script = Script::choosing([vec![1, 2], vec![3]]);
     counted(&asking(script.waiting_for(|_, indication| *indication == 2)), 1 + 3 + 3 + 3, 1 + 3 + 3 + 3);
 }
 
 #[test]
 fn a_choice_that_dies_with_its_process_is_made() {
-    // One process with a choice of two, and one crash. Up: not asked; 1; 2. Down with 0 and with 1 request made. Up again with
-    // 0; with 1 (empty); and from 0: 1; 2. Steps: each request, each request cut off, crash; crash; crash; recovery; recovery;
-    // each request.
+    // One process with a choice of two, and one crash. Up: not asked; 1; 2. Down with 0 and with 1 request made. Up
+    // again with 0; with 1 (empty); and from 0: 1; 2. Steps: each request, each request cut off, crash; crash; crash;
+    // recovery; recovery; each request.
     let system = System::new([noting()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(1)

@@ -42,8 +42,8 @@ fn overlapping_timers_fire_in_either_order() {
 
 #[test]
 fn durations_are_rounded_outwards() {
-    // With 2 seconds as the unit, 3 seconds are 1 to 2 units; 4 seconds are 2, and 5 are 2 to 3: both overlap with that.
-    // 6 are 3.
+    // With 2 seconds as the unit, 3 seconds are 1 to 2 units; 4 seconds are 2, and 5 are 2 to 3: both overlap with
+    // that. 6 are 3.
     let system = |other| timers(3..3, other..other).timing(Timing::Synchronous { unit: Duration::from_secs(2) });
     let armed = |due: Due| processes(move |p| p.get(Id::from(0)).timers.get(&1).is_none_or(|armed| *armed <= due));
     counted(&system(4).sometimes("overtaken").that(is_in(0, [2, 1])), 5, 5);
@@ -68,11 +68,9 @@ fn no_timer_fires_while_a_message_can_arrive() {
 
 #[test]
 fn what_a_timer_sends_arrives_before_time_goes_on() {
-    // Process 0's timer and process 1's are due at the same time; process 0's sends 7 to process 1, which keeps messages and
-    // the firing (1) in order.
-    //   armed, armed
-    //   0 fired: [] {7}; then [7]; then [7, 1]
-    //   1 fired: [1]; then 0 fired: [1] {7}; then [1, 7]
+    // Process 0's timer and process 1's are due at the same time; process 0's sends 7 to process 1, which keeps
+    // messages and the firing (1) in order. armed, armed 0 fired: [] {7}; then [7]; then [7, 1] 1 fired: [1]; then 0
+    // fired: [1] {7}; then [1, 7]
     let sender = Toy::new().on_start(|it, _| it.arm(1, 1..1)).on_timeout(|it, _| it.send(1, 7));
     let receiver = Toy::with_timers([(1, 1..1)]).on_message(|it, _, message| it.state.push(message));
     let system = System::new([sender, receiver])
@@ -86,9 +84,9 @@ fn what_a_timer_sends_arrives_before_time_goes_on() {
 
 #[test]
 fn time_passes_for_all_timers_alike() {
-    // Process 0 ticks every second, four times; process 1's timer is due after three: at the third tick, before or after it.
-    // Ticks 0, 1, 2, 3 with process 1 waiting, and 2, 3, 4 with it fired; at the second tick either may come first:
-    // 1 + 1 + 2 + 1 + 1 + 1 + 0 steps.
+    // Process 0 ticks every second, four times; process 1's timer is due after three: at the third tick, before or
+    // after it. Ticks 0, 1, 2, 3 with process 1 waiting, and 2, 3, 4 with it fired; at the second tick either may come
+    // first: 1 + 1 + 2 + 1 + 1 + 1 + 0 steps.
     let clock = Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
         it.state.push(timer);
         if it.state.len() < 4 {
@@ -138,19 +136,19 @@ fn timers_and_one_for_now<const N: usize>(timers: [Range<u64>; N]) -> System<Toy
 
 #[test]
 fn as_much_time_may_have_passed_as_the_firing_timer_allows() {
-    // When timer 1 (1 to 3) fires first, timer 2 (2 to 4) may be due at once, so it comes before or after timer 3 (now):
-    // 1 3 2, 1 2 3. When timer 2 fires first, nothing else is due when timer 1 has armed timer 3: 2 1 3.
-    // None; 1, 1 3, 1 3 2, 1 2, 1 2 3; 2, 2 1, 2 1 3: a tree.
+    // When timer 1 (1 to 3) fires first, timer 2 (2 to 4) may be due at once, so it comes before or after timer 3
+    // (now): 1 3 2, 1 2 3. When timer 2 fires first, nothing else is due when timer 1 has armed timer 3: 2 1 3. None;
+    // 1, 1 3, 1 3 2, 1 2, 1 2 3; 2, 2 1, 2 1 3: a tree.
     let system = timers_and_one_for_now([1..3, 2..4]).sometimes("2 before 3").that(is_in(0, [1, 2, 3]));
     counted(&system, 9, 9);
 }
 
 #[test]
 fn no_more_time_passes_than_to_the_first_deadline() {
-    // Timer 1 (1 to 5) can fire first only up to 3, for timer 2 (2 to 3) is armed; then timer 3 (4 to 6) is not yet due, and
-    // does not come before timer 4 (now). The orders: 1 4 2 3, 1 4 3 2, 1 2 4 3; 2 1 4 3, 2 1 3 4, 2 3 1 4. (The second of
-    // them is none of a real clock: each timer's time is kept for itself.)
-    // None; 1, 1 4, 1 4 2, 1 4 3, 1 2, 1 2 4, and three whole ones; 2, 2 1, 2 1 4, 2 1 3, 2 3, 2 3 1, and three whole ones.
+    // Timer 1 (1 to 5) can fire first only up to 3, for timer 2 (2 to 3) is armed; then timer 3 (4 to 6) is not yet
+    // due, and does not come before timer 4 (now). The orders: 1 4 2 3, 1 4 3 2, 1 2 4 3; 2 1 4 3, 2 1 3 4, 2 3 1 4.
+    // (The second of them is none of a real clock: each timer's time is kept for itself.) None; 1, 1 4, 1 4 2, 1 4 3, 1
+    // 2, 1 2 4, and three whole ones; 2, 2 1, 2 1 4, 2 1 3, 2 3, 2 3 1, and three whole ones.
     let three_before_four = |fired: &[u8]| fired.starts_with(&[1, 3]) || fired.starts_with(&[1, 2, 3]);
     let system = timers_and_one_for_now([1..5, 2..3, 4..6])
         .sometimes("3 before 4")
@@ -178,10 +176,10 @@ fn the_messages_of_a_crashed_process_do_not_arrive_later() {
 
 #[test]
 fn time_waits_for_each_message_of_a_process_that_is_up() {
-    // Process 0 sends 1 and process 1, which may stop, sends 2 to process 2, whose timer (9) waits for the 1, and for the 2
-    // while process 1 is up. By what process 2 has received:
-    //   up:       nothing (3 steps), 1 (2), 2 (2), both (timer, stop), fired (stop)
-    //   stopped:  nothing (2), 1 (the 2, the timer), 2 (1), both (1), fired after 1, fired after both
+    // Process 0 sends 1 and process 1, which may stop, sends 2 to process 2, whose timer (9) waits for the 1, and for
+    // the 2 while process 1 is up. By what process 2 has received: up:       nothing (3 steps), 1 (2), 2 (2), both
+    // (timer, stop), fired (stop) stopped:  nothing (2), 1 (the 2, the timer), 2 (1), both (1), fired after 1, fired
+    // after both
     let receiver = Toy::with_timers([(9, 1..1)]).on_message(|it, _, message| it.keep_once(message));
     let system = System::new([Toy::sending([(2, 1)]), Toy::sending([(2, 2)]), receiver])
         .timing(SECOND)
@@ -195,12 +193,12 @@ fn time_waits_for_each_message_of_a_process_that_is_up() {
 
 #[test]
 fn messages_to_a_process_that_is_down_do_not_arrive_later() {
-    // Process 0 sends 7 to process 1 and has a timer; process 1 may crash and recover, and therefore messages may be lost.
-    // By whether the timer has fired, where the 7 is, and what process 1 has kept:
-    //   no crash:  armed {7} (it arrives, is lost, crash); armed [7] and armed [] (timer, crash); fired [7] and [] (crash)
-    //   down:      armed {7} (it is lost, the timer fires and it is gone, recovery); armed (timer, recovery); fired (recovery)
-    //   recovered: armed {7} (it arrives, is lost); armed [7] and armed [] (timer); fired [7] and fired []
-    // So 5 + 3 + 5 states, and (3 + 2x2 + 2x1) + (3 + 2 + 1) + (2 + 2x1) steps.
+    // Process 0 sends 7 to process 1 and has a timer; process 1 may crash and recover, and therefore messages may be
+    // lost. By whether the timer has fired, where the 7 is, and what process 1 has kept: no crash:  armed {7} (it
+    // arrives, is lost, crash); armed [7] and armed [] (timer, crash); fired [7] and [] (crash) down:      armed {7}
+    // (it is lost, the timer fires and it is gone, recovery); armed (timer, recovery); fired (recovery) recovered:
+    // armed {7} (it arrives, is lost); armed [7] and armed [] (timer); fired [7] and fired [] So 5 + 3 + 5 states, and
+    // (3 + 2x2 + 2x1) + (3 + 2 + 1) + (2 + 2x1) steps.
     let sender = Toy::new().on_start(|it, _| {
         it.send(1, 7);
         it.arm(1, 1..1);
@@ -253,10 +251,10 @@ fn in_partial_synchrony_timers_wait_from_some_moment_on() {
 
 #[test]
 fn in_partial_synchrony_only_later_timers_keep_their_order() {
-    // The request arms timer 1 for 1 and timer 2 for 2 seconds.
-    // Not yet synchronous: not asked (2 steps); none fired (3), 1 (2), 2 (2), both in two orders (1 + 1).
-    // Synchronous: not asked (1), then none (1), 1 (1), 1 and 2. Asked before, the part of each timer's time that has passed
-    // is unknown: none (2), 1 (1), 2 (1), in which the other one is due at a later time than above or at once; 2 and 1.
+    // The request arms timer 1 for 1 and timer 2 for 2 seconds. Not yet synchronous: not asked (2 steps); none fired
+    // (3), 1 (2), 2 (2), both in two orders (1 + 1). Synchronous: not asked (1), then none (1), 1 (1), 1 and 2. Asked
+    // before, the part of each timer's time that has passed is unknown: none (2), 1 (1), 2 (1), in which the other one
+    // is due at a later time than above or at once; 2 and 1.
     let armed = Toy::new()
         .on_request(|it, _| {
             it.arm(1, 1..1);
@@ -275,11 +273,11 @@ fn in_partial_synchrony_only_later_timers_keep_their_order() {
 
 #[test]
 fn in_partial_synchrony_an_earlier_timer_may_still_have_time() {
-    // Timer 1 (3) is armed from the start; the request arms timer 2 (1).
-    // Not yet synchronous: not asked, and none (3 steps) or 1 (2) fired; asked, and none (3), 1 (2), 2 (2), 1 2 (1), 2 1 (1).
-    // Synchronous, timer 1 has between no time left and 3. Not asked: none (2), 1 (1). Asked before: none (2), from where
-    // either comes first: 1 (1), timer 2 being due in at most 1; 2 (1), timer 1 in at most 3. Asked now: none (2), from where
-    // either comes first too: 1, as before; 2 (1), timer 1 in at most 2. Asked after 1: 1 (1), timer 2 in 1. 1 2; 2 1.
+    // Timer 1 (3) is armed from the start; the request arms timer 2 (1). Not yet synchronous: not asked, and none (3
+    // steps) or 1 (2) fired; asked, and none (3), 1 (2), 2 (2), 1 2 (1), 2 1 (1). Synchronous, timer 1 has between no
+    // time left and 3. Not asked: none (2), 1 (1). Asked before: none (2), from where either comes first: 1 (1), timer
+    // 2 being due in at most 1; 2 (1), timer 1 in at most 3. Asked now: none (2), from where either comes first too: 1,
+    // as before; 2 (1), timer 1 in at most 2. Asked after 1: 1 (1), timer 2 in 1. 1 2; 2 1.
     let process = Toy::with_timers([(1, 3..3)]).on_request(|it, _| it.arm(2, 1..1));
     let system = System::new([process])
         .timing(IN_THE_END)

@@ -37,8 +37,8 @@ fn a_timer_that_is_set_anew_is_one_timer() {
 
 #[test]
 fn a_timer_can_be_cancelled() {
-    // The message cancels the timer. Armed {7}: it arrives, the timer fires; cancelled; fired {7}, where the message changes
-    // nothing and stays.
+    // The message cancels the timer. Armed {7}: it arrives, the timer fires; cancelled; fired {7}, where the message
+    // changes nothing and stays.
     let timed = Toy::with_timers([(1, 1..1)]).on_message(|it, _, _| it.out.cancel_timer(1));
     let system = System::new([timed, Toy::sending([(0, 7)])])
         .sometimes("cancelled")

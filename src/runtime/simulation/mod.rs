@@ -41,6 +41,7 @@
 //! Liveness properties are not judged: a run that ends decides nothing about infinite ones. A `finally` is judged where
 //! a run comes to rest. What a system [explores only while](System::explore_while) something holds is no bound here.
 
+mod any;
 mod chance;
 mod conditions;
 mod failure;

@@ -1,7 +1,6 @@
 //! Expands states: computes the successors of a state.
 
 use super::direct::Direct;
-use super::hash;
 use super::interned::Interned;
 use super::judge::Judge;
 use super::ordinary::Ordinary;
@@ -192,7 +191,7 @@ impl<'a> Expander<'a> {
     /// Expands some states, chosen by their rows, with both the general and the direct code, and compares the
     /// successors.
     fn compare_ways(&mut self, direct: Direct) -> Direct {
-        if !hash::of_row(0, &self.here).is_multiple_of(COMPARED) {
+        if !self.here.hashed(0).is_multiple_of(COMPARED) {
             return direct;
         }
         let (mut short, mut long) = (Vec::new(), Vec::new());
@@ -265,7 +264,7 @@ impl<'a> Expander<'a> {
         if !ordinary.write((&self.here, begin), &mut self.cells, id, reaction, taken, &mut self.row) {
             return false;
         }
-        if cfg!(debug_assertions) && hash::of_row(0, &self.here).is_multiple_of(COMPARED) {
+        if cfg!(debug_assertions) && self.here.hashed(0).is_multiple_of(COMPARED) {
             let written = self.row.clone();
             self.perform(enabled);
             assert_eq!(written, self.row, "the short way leads elsewhere");

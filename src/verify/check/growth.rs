@@ -1,7 +1,7 @@
 //! Values that grow without an end in sight, which make a system infinite: a round, a term, a log.
 //!
-//! New values keep coming for a long time in finite systems too. In an infinite one a number in them, or their length, becomes
-//! larger and larger in the order in which they were found.
+//! New values keep coming for a long time in finite systems too. In an infinite one a number in them, or their length,
+//! becomes larger and larger in the order in which they were found.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -20,7 +20,8 @@ pub(super) enum Growth {
     Length,
 }
 
-/// Returns what grows among the first `values` values, if anything does. `shown` returns the text of a value by its number.
+/// Returns what grows among the first `values` values, if anything does. `shown` returns the text of a value by its
+/// number.
 pub(super) fn growth(values: usize, shown: impl Fn(u32) -> String) -> Option<Growth> {
     if values < PARTS {
         return None;

@@ -1,6 +1,5 @@
 //! Fast hashes of small numbers, the same in every run. Colliding keys are told apart by comparison.
 
-use super::rows::{Quad, Row};
 use std::hash::{BuildHasherDefault, Hasher};
 
 const MULTIPLIER: u64 = 0x9E37_79B9_7F4A_7C15;
@@ -47,13 +46,8 @@ pub(super) fn of_word(number: u64) -> u64 {
 }
 
 /// Returns the hash of a row's quads, which depends on the seed.
-pub(super) fn of_quads(seed: u64, quads: impl Iterator<Item = Quad>) -> u64 {
+pub(super) fn of_quads(seed: u64, quads: impl Iterator<Item = u64>) -> u64 {
     avalanche(quads.fold(seed, fold))
-}
-
-/// Returns the hash of a row.
-pub(super) fn of_row(seed: u64, row: &Row) -> u64 {
-    of_quads(seed, row.quads().iter().copied())
 }
 
 /// Returns the hash of two numbers, which depends on their order.

@@ -2,7 +2,6 @@
 
 use super::conditions::Conditions;
 use super::doubt::Doubt;
-use super::hash;
 use super::rows::{Row, Word};
 use super::source::{Numbers, Source};
 use super::state::write_all;
@@ -94,7 +93,7 @@ impl Memory {
     fn by_part(&mut self, part: &[u32], judge: impl FnOnce() -> Result<bool, String>) -> Result<bool, String> {
         self.row.clear();
         write_all(part, &mut self.row);
-        let hash = hash::of_row(0, &self.row);
+        let hash = self.row.hashed(0);
         for verdict in [self.last, !self.last] {
             if self.parts[usize::from(verdict)].find_by(hash, self.row.quads()).is_some() {
                 self.last = verdict;

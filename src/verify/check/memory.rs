@@ -6,13 +6,13 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Returns the bytes of memory that this process uses, where the system tells.
+/// Returns the resident memory of this process in bytes, if the operating system reports it.
 pub fn resident() -> Option<u64> {
     kibibytes(&fs::read_to_string("/proc/self/status").ok()?, "VmRSS:")
 }
 
-/// Returns the bytes of memory that are available to this process: the free memory of the machine, or the rest that a
-/// control group around the process allows, whichever is least.
+/// Returns the bytes of memory available to this process: the machine's available memory or the remaining allowance of
+/// an enclosing cgroup, whichever is less.
 pub fn available() -> Option<u64> {
     let machine = kibibytes(&fs::read_to_string("/proc/meminfo").ok()?, "MemAvailable:")?;
     let groups = groups(&fs::read_to_string("/proc/self/cgroup").unwrap_or_default());

@@ -1,4 +1,4 @@
-//! The engine: explores a [`System`](crate::system::System) exhaustively.
+//! The model checker: explores every reachable state of a [`System`](crate::system::System).
 //!
 //! ```
 //! # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -8,44 +8,45 @@
 //! check(&system).unique_states(3).verified();
 //! ```
 //!
-//! # What a verdict means
+//! # Verdicts
 //!
-//! | verdict | meaning |
-//! | --- | --- |
-//! | [`Verdict::Verified`] | every reachable state was found; each `always` holds in all of them, and its premise, if it has one, in one; each `sometimes` in one; each `finally` in all that are quiescent, and there is one; no fair run violates a liveness property; what is claimed with a probability has it; nothing panicked |
-//! | [`Verdict::Violated`] | a property is violated: by a shortest run (a liveness property by a short run that ends in a cycle or at rest), or because no state satisfies it (`sometimes`), or its premise (`always`) |
-//! | [`Verdict::Incomplete`] | a bound was hit, or a cut left out what a liveness property depends on. This proves nothing, and [`Check::verified`] does not pass it |
+//! - [`Verdict::Verified`]: every reachable state was explored, every property holds and nothing panicked. Nothing
+//!   holds vacuously: some state satisfies each premise, and some state is quiescent if there is a `finally`.
+//! - [`Verdict::Violated`]: a property has a shortest counterexample (for liveness, a short run that ends in a cycle or
+//!   stays in its last state), or no state satisfies a `sometimes` or the premise of an `always`.
+//! - [`Verdict::Incomplete`]: the search reached a limit, or a liveness property is [undecided](Undecided). This proves
+//!   nothing, and [`Check::verified`] fails.
 //!
-//! The assumptions that make a system finite are part of it, and are repeated in [`Report::assumptions`].
+//! [`Report::assumptions`] lists the assumptions that make the system finite.
 //!
-//! stateright's own [`ActorModel`](::stateright::actor::ActorModel)s can be checked unchanged: `check(&model)` takes
-//! the place of `model.checker().spawn_bfs()`. See [`Check::reads`].
+//! stateright's [`ActorModel`](::stateright::actor::ActorModel)s can be checked unchanged: replace
+//! `model.checker().spawn_bfs()` with `check(&model)`. See [`Check::reads`].
 //!
-//! # Systems with too many states
+//! # Large state spaces
 //!
-//! [`Check::max_steps`] limits the length of runs, and [`Check::walk`] makes random walks. Both find violations.
-//! Without one the verdict is [`Verdict::Incomplete`]: the report says how far the search came, and that this proves
-//! nothing.
+//! [`Check::max_steps`] bounds the length of runs, and [`Check::walk`] makes random walks. Both can find violations. If
+//! they find none, the verdict is [`Verdict::Incomplete`] and the report says how far the search got.
 //!
 //! # How it works
 //!
-//! A step of an actor depends on one process and one event. So processes, messages and histories are interned as small
-//! numbers, a reaction is computed once and remembered, and a state is a short row of numbers. The set of visited
-//! states is exact: rows are found by their hashes, and then compared. A property is evaluated once for each value of
-//! the parts of a state that it reads.
+//! A step depends on one process and one event. Processes, messages and histories are therefore interned as small
+//! integers, each reaction is computed once and cached, and a state is a short row of integers. The visited set is
+//! exact: rows are looked up by hash and then compared. A property is evaluated once per distinct value of the part of
+//! the state that it reads.
 //!
-//! Liveness properties are judged on the graph of all states and steps, when that is complete. The fairness of steps is
-//! defined by [`System::fairness`](crate::system::System::fairness).
+//! Liveness is checked on the complete state graph, under the assumptions of
+//! [`System::fairness`](crate::system::System::fairness).
 //!
-//! Where a system declares processes [interchangeable] or a [normal form], each state is replaced by the representative
-//! of its class, and the declaration is tested on every state. A counterexample is searched for once more from the
-//! initial state, through the classes on its way: so it is a run of the system itself.
+//! With [interchangeable] processes or a [normal form], each state is replaced by its class representative, and the
+//! declaration is validated on every state. A counterexample is then rebuilt from the initial state, so it is a run of
+//! the unreduced system.
 //!
 //! Counts, verdicts and counterexamples do not depend on threads, hash seeds or build flags. A search that finds a
-//! violation finishes its level. Of several shortest counterexamples it shows the least in the order of steps.
+//! violation finishes its breadth-first level, and reports the shortest counterexample that is least in step order.
 //!
 //! [interchangeable]: crate::system::System::interchangeable
 //! [normal form]: crate::system::System::normalise
+#![doc(alias = "model checker", alias = "model checking")]
 
 mod arena;
 mod claims;
@@ -85,10 +86,9 @@ mod walk;
 pub use memory::{available as available_memory, resident as resident_memory};
 pub use options::{Options, Progress};
 pub use refused::Refused;
-pub use report::{Limit, PropertyReport, Report, Undecided, Verdict};
+pub use report::{Limit, PropertyReport, Report, Undecided, Verdict, Walked, Walks};
 pub use stateright::{History, Shareable};
 pub use subject::{Inside, Subject};
-pub use walk::{Walked, Walks};
 
 use crate::system::{Kind, NO_PANIC, Reads, Trace, last_panic};
 use common::Common;
@@ -107,7 +107,7 @@ pub fn check<S: Subject>(subject: &S) -> Check<'_, S> {
     Check { subject, options: Options::default(), reads: Vec::new(), unique: None, generated: None }
 }
 
-/// A check in preparation, made by [`check()`].
+/// A builder for a model-checking run, created by [`check()`].
 #[must_use = "a check does nothing until it is run"]
 pub struct Check<'a, S: Subject> {
     subject: &'a S,
@@ -128,26 +128,26 @@ impl<S: Subject> Check<'_, S> {
     ///
     /// # Panics
     ///
-    /// When the number is 0.
+    /// Panics if `threads` is 0.
     pub fn threads(mut self, threads: usize) -> Self {
         self.options.threads = Some(NonZeroUsize::new(threads).expect("`threads` is 0 but must be at least 1"));
         self
     }
 
-    /// Ends the search, as [`Verdict::Incomplete`], when more than this number of states was found.
+    /// Stops the search with [`Verdict::Incomplete`] after it finds more than `states` states.
     pub fn max_states(mut self, states: u64) -> Self {
         self.options.max_states = Some(states);
         self
     }
 
-    /// Ends the search, as [`Verdict::Incomplete`], when this process uses more than this number of bytes.
+    /// Stops the search with [`Verdict::Incomplete`] when this process uses more than `bytes` bytes of memory.
     pub fn max_memory(mut self, bytes: u64) -> Self {
         self.options.max_memory = Some(bytes);
         self
     }
 
-    /// Ends the search, as [`Verdict::Incomplete`], when all states were judged that this number of steps leads to. A
-    /// property that is [violated](Check::violates) in this number of steps is found.
+    /// Stops the search with [`Verdict::Incomplete`] after checking all states within `steps` steps. Any
+    /// [violation](Check::violates) of up to that length is found.
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -165,8 +165,7 @@ impl<S: Subject> Check<'_, S> {
         self
     }
 
-    /// Ends the search, as [`Verdict::Incomplete`], at this depth, which counts states. The former name of
-    /// [`Check::max_steps`], which is one less.
+    /// The former name of [`Check::max_steps`]. Depth counts states, so `max_depth(n + 1)` equals `max_steps(n)`.
     pub fn max_depth(mut self, depth: usize) -> Self {
         self.options.max_depth = Some(depth);
         self
@@ -190,31 +189,31 @@ impl<S: Subject> Check<'_, S> {
         self
     }
 
-    /// Explores the system.
+    /// Runs the check and returns the report.
     ///
     /// # Panics
     ///
-    /// When the system is [refused](Refused), with the reason.
+    /// Panics if the system is [rejected](Refused).
     #[track_caller]
     pub fn run(self) -> Report {
         self.try_run().unwrap_or_else(|refused| panic!("{refused}"))
     }
 
-    /// Explores the system.
+    /// Runs the check and returns the report.
     ///
     /// # Errors
     ///
-    /// When the system contradicts itself, and when a declaration about it is false.
+    /// Returns an error if the system's settings conflict, or a declaration about it (such as a symmetry) is false.
     pub fn try_run(self) -> Result<Report, Refused> {
         unless_refused(|| explore(&*self.inside().0, &self.options))
     }
 
-    /// Explores the system at random: makes `walks`, and judges each state on their way. For systems that are too large
-    /// to be explored. The verdict is [`Verdict::Violated`], with a run, or [`Verdict::Incomplete`]; a `sometimes` that
-    /// was reached counts as verified.
+    /// Makes random walks and checks each state on them. Use it for systems too large to explore. The verdict is
+    /// [`Verdict::Violated`], with a counterexample, or [`Verdict::Incomplete`]. A `sometimes` that is reached counts
+    /// as verified.
     ///
-    /// One thread walks. The limits of [`Options`] apply, and all visited states are kept in memory. Where the number
-    /// of states is known ([`Check::unique_states`]), the report tells which part of them was visited.
+    /// Walks run on one thread, obey the limits in [`Options`], and keep all visited states in memory. If
+    /// [`Check::unique_states`] gives the total number of states, the report includes the fraction visited.
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -222,7 +221,7 @@ impl<S: Subject> Check<'_, S> {
     /// use synod::check::{Verdict, Walks, check};
     /// # let system = System::new(vec![BestEffort::<u8>::new(3); 3]).script(0, Script::at_any_time([Broadcast(7)]));
     ///
-    /// // One process tells two others: 1 + 1 + 2 + 1 states, of which a single run sees all but one.
+    /// // One process sends to two others: 1 + 1 + 2 + 1 states, of which a single run sees all but one.
     /// let report = check(&system).unique_states(5).walk(Walks { seed: 7, count: 1, steps: 10 });
     /// assert_eq!((report.verdict, report.unique), (Verdict::Incomplete, 4));
     /// assert_eq!(report.walked.unwrap().share, Some(0.8));
@@ -230,21 +229,21 @@ impl<S: Subject> Check<'_, S> {
     ///
     /// # Panics
     ///
-    /// When the system is [refused](Refused), and when it has more states than expected.
+    /// Panics if the system is [rejected](Refused), or has more states than expected.
     #[track_caller]
     pub fn walk(self, walks: Walks) -> Report {
         self.try_walk(walks).unwrap_or_else(|refused| panic!("{refused}"))
     }
 
-    /// Explores the system at random, as [`Check::walk`] does.
+    /// Like [`Check::walk`], but returns an error if the system is rejected.
     ///
     /// # Errors
     ///
-    /// When the system contradicts itself, and when a declaration about it is false.
+    /// Returns an error if the system's settings conflict, or a declaration about it is false.
     ///
     /// # Panics
     ///
-    /// When the system has more states than expected.
+    /// Panics if the system has more states than expected.
     pub fn try_walk(self, walks: Walks) -> Result<Report, Refused> {
         let mut report = unless_refused(|| explore_at_random(&*self.inside().0, &self.options, walks))?;
         if let Some(total) = self.unique {
@@ -255,11 +254,12 @@ impl<S: Subject> Check<'_, S> {
         Ok(report)
     }
 
-    /// Explores the system, and expects that every property holds.
+    /// Runs the check and asserts that every property holds.
     ///
     /// # Panics
     ///
-    /// When a property does not hold, the search was cut short, or a count is not as expected: with the whole report.
+    /// Panics if a property is violated, the search is incomplete, or a state count differs from the expected one. The
+    /// message contains the report.
     #[track_caller]
     pub fn verified(self) -> Report {
         let (unique, generated) = (self.unique, self.generated);
@@ -269,11 +269,11 @@ impl<S: Subject> Check<'_, S> {
         report
     }
 
-    /// Explores the system, and expects that `property` is violated first, by a run of this number of steps.
+    /// Runs the check and asserts that `property` is violated first, by a run of exactly `steps` steps.
     ///
     /// # Panics
     ///
-    /// When that is not so, or when a count is not as expected: with the whole report.
+    /// Panics if it is not, or if a state count differs from the expected one. The message contains the report.
     #[track_caller]
     pub fn violates(mut self, property: &str, steps: usize) -> Report {
         let (unique, generated) = (self.unique, self.generated);
@@ -287,11 +287,11 @@ impl<S: Subject> Check<'_, S> {
         report
     }
 
-    /// Explores the system, and expects that `property` is violated first, by a run of any length.
+    /// Runs the check and asserts that `property` is violated first, by a run of any length.
     ///
     /// # Panics
     ///
-    /// When that is not so, or when a count is not as expected: with the whole report.
+    /// Panics if it is not, or if a state count differs from the expected one. The message contains the report.
     #[track_caller]
     pub fn violated(mut self, property: &str) -> Report {
         let (unique, generated) = (self.unique, self.generated);

@@ -10,12 +10,12 @@ use std::time::Duration;
 pub struct Options {
     /// The number of threads; by default, the number of cores.
     pub threads: Option<NonZeroUsize>,
-    /// Ends the search when more than this number of states was found. Tested after each round of some thousands.
+    /// Stops the search after it finds more than this many states. Checked every few thousand states.
     pub max_states: Option<u64>,
     /// Ends the search when this process uses this number of bytes.
     pub max_memory: Option<u64>,
-    /// Ends the search when all states down to this depth were judged. The depth counts states, the initial one too:
-    /// one more than [`Options::max_steps`], which counts steps, as verdicts do.
+    /// Stops the search after checking all states up to this depth. Depth counts states, including the initial one, so
+    /// it is one more than [`Options::max_steps`].
     pub max_depth: Option<usize>,
     /// Ends the search after this time.
     pub max_time: Option<Duration>,
@@ -23,16 +23,15 @@ pub struct Options {
     pub interrupt: Option<Arc<AtomicBool>>,
     /// Receives the progress of the search. Without it, a long search reports its progress on standard error.
     pub progress: Option<Arc<Progress>>,
-    /// The property whose run is wanted even where another property is violated first.
+    /// A property whose trace to report even if another property is violated first.
     pub trace: Option<String>,
-    /// The seed by which the order of steps and the hashes of states are changed. Only the duration of the search may
-    /// depend on it: tests show that.
+    /// A seed that perturbs step order and state hashes. It affects only the running time.
     pub shuffle: Option<u64>,
 }
 
 impl Options {
-    /// Ends the search when all states were judged that this number of steps leads to: a violation in 7 steps is found
-    /// with 7, and not with 6.
+    /// Stops the search after checking all states within `steps` steps: a 7-step violation is found with 7, but not
+    /// with 6.
     pub fn max_steps(self, steps: usize) -> Self {
         Options { max_depth: Some(steps.saturating_add(1)), ..self }
     }

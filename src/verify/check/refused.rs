@@ -8,7 +8,7 @@ use std::error::Error;
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
-/// The reason why a system cannot be checked. It is then neither verified nor violated.
+/// The error for a system that cannot be checked, because its settings conflict or a declaration about it is false.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refused {

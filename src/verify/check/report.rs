@@ -1,6 +1,5 @@
 //! The report of a check.
 
-use super::walk::Walked;
 use crate::system::{Kind, Probability, Trace, counted};
 use std::fmt;
 use std::time::Duration;
@@ -8,11 +7,11 @@ use std::time::Duration;
 /// The outcome of a check, or of one property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Verdict {
-    /// The property or the whole system holds, as it was stated.
+    /// The property, or every property of the system, holds under the stated assumptions.
     Verified,
-    /// It is violated.
+    /// A property is violated.
     Violated,
-    /// A bound was hit before the search was complete. This proves nothing.
+    /// The search reached a limit or left a property undecided. This proves nothing.
     Incomplete,
 }
 
@@ -30,7 +29,7 @@ impl Verdict {
 /// The limit that ended a search before it was complete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Limit {
-    /// The budget of memory.
+    /// The memory limit.
     Memory,
     /// The number of states.
     States,
@@ -38,9 +37,9 @@ pub enum Limit {
     Depth,
     /// The time.
     Time,
-    /// The user.
+    /// An interrupt from the user.
     Interrupt,
-    /// The walks: the states were visited at random.
+    /// The search made random walks instead of exploring every state.
     Walks,
 }
 
@@ -68,20 +67,20 @@ impl Limit {
     }
 }
 
-/// The reason why a property of whole runs was left open, though no limit ended the search.
+/// The reason why a liveness property is undecided although the search reached no limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Undecided {
-    /// No run violates the property as far as runs are known, but a [cut](crate::system::System::explore_while) leaves
-    /// some of them unfinished.
+    /// No explored run violates the property, but a [state constraint](crate::system::System::explore_while) truncates
+    /// some runs.
     Cut,
-    /// Among [normal forms](crate::system::System::normalise) a run seems to violate the property, but no run of the
-    /// original states was found along it.
+    /// A counterexample among [normal forms](crate::system::System::normalise) could not be confirmed on the original
+    /// states.
     NormalForm,
-    /// It speaks of a [probability](crate::system::System::with_probability), and a run may go round in a circle before it is
+    /// The property is [probabilistic](crate::system::System::with_probability), and a run can cycle before it is
     /// decided.
     Circle,
-    /// Its probability is a fraction that takes more than 64 bits.
+    /// The exact probability does not fit in a 64-bit fraction.
     Digits,
 }
 
@@ -125,19 +124,19 @@ impl fmt::Display for Undecided {
 pub struct PropertyReport {
     /// The name of the property.
     pub name: &'static str,
-    /// The kind of claim.
+    /// The kind of property.
     pub kind: Kind,
     /// Whether the property holds. `Incomplete` also when the search ended at the violation of another property.
     pub verdict: Verdict,
-    /// The reason why the property was left open, where it was neither a limit nor another violation.
+    /// Why the property is undecided, if the cause is neither a limit nor another violation.
     pub undecided: Option<Undecided>,
-    /// The length of a shortest run that violates the property (or, for `sometimes`, that reaches it), in steps. `None`
-    /// where the property is violated because something never happens: no single run shows that.
+    /// The number of steps in a shortest counterexample or, for `sometimes`, a shortest witness. `None` if there is no
+    /// such run, as when the property is violated because something never happens.
     pub steps: Option<usize>,
-    /// The exact [probability](crate::system::System::with_probability) that was found, where one is claimed. The run then shows
-    /// how it can fail.
+    /// The exact minimum [probability](crate::system::System::with_probability), for a probabilistic property. If it is
+    /// too low, the trace shows a failing run.
     pub probability: Option<Probability>,
-    /// The trace of that run, where it was asked for; always there for the first violated property.
+    /// The trace of that run, if requested. The first violated property always has its trace.
     pub trace: Option<Trace>,
 }
 
@@ -146,20 +145,20 @@ pub struct PropertyReport {
 pub struct Report {
     /// The outcome.
     pub verdict: Verdict,
-    /// The properties as the system states them, and last the one that nothing panics.
+    /// The properties in declaration order, followed by the built-in "no panic".
     pub properties: Vec<PropertyReport>,
     /// The number of different states that were found.
     pub unique: u64,
-    /// The number of [interchangeable](crate::system::System::interchangeable) processes. With them, `unique` counts
-    /// classes of states that differ by their names alone.
+    /// The number of [interchangeable](crate::system::System::interchangeable) processes. If it is not 0, `unique`
+    /// counts symmetry classes.
     pub interchangeable: usize,
-    /// The number of states without interchangeable processes, the sum of the sizes of all classes: where there are
-    /// such processes and the search was complete. (At most `u128::MAX`.)
+    /// The number of states without symmetry reduction, saturating at `u128::MAX`. Present only if the system has
+    /// interchangeable processes and the search was complete.
     pub orbits: Option<u128>,
-    /// The number of steps that were taken, and 1 for the initial state.
+    /// The number of steps taken, plus 1 for the initial state.
     pub generated: u64,
-    /// The length of the longest of the shortest runs to each state, in states: the initial one counts as 1. Of a search
-    /// that ended at the limit of depth, that limit; after random walks, of runs through the states seen.
+    /// The search depth in states, where the initial state has depth 1. If the search reached its depth limit, this is
+    /// the limit. After random walks, only runs through visited states count.
     pub depth: usize,
     /// The time that the check took.
     pub time: Duration,
@@ -171,8 +170,8 @@ pub struct Report {
     pub assumptions: Vec<String>,
     /// The limit that ended the search before it was complete.
     pub limit: Option<Limit>,
-    /// The number of calls of handlers. (This number and `cells` depend on threads with interchangeable processes: each
-    /// thread draws random images of its own.)
+    /// The number of handler calls. With interchangeable processes, this and `cells` depend on the number of threads,
+    /// because each thread draws its own random permutations.
     pub handler_calls: u64,
     /// The numbers of different processes, messages and histories.
     pub cells: [usize; 3],
@@ -180,7 +179,7 @@ pub struct Report {
     pub quiescent: bool,
     /// The message of a property's panic, if one panicked.
     pub panic: Option<String>,
-    /// The report on the walks, if the states were visited at random.
+    /// Statistics on the random walks, if any were made.
     pub walked: Option<Walked>,
 }
 
@@ -206,7 +205,7 @@ impl Report {
     ///
     /// # Panics
     ///
-    /// When the system has no property of that name.
+    /// Panics if the system has no property with this name.
     pub fn property(&self, name: &str) -> &PropertyReport {
         self.properties
             .iter()
@@ -214,7 +213,7 @@ impl Report {
             .unwrap_or_else(|| panic!("the system has no property \"{name}\""))
     }
 
-    /// Returns the first of the violated properties: the one with the shortest run; of several, the one stated first.
+    /// Returns the violated property with the shortest counterexample. Ties go to the property declared first.
     pub fn first_violation(&self) -> Option<&PropertyReport> {
         let violated = self.properties.iter().filter(|p| p.verdict == Verdict::Violated);
         violated.min_by_key(|property| property.steps.unwrap_or(usize::MAX))
@@ -266,5 +265,40 @@ impl fmt::Display for Report {
             writeln!(f, "\n{name} is violated by:\n{trace}")?;
         }
         Ok(())
+    }
+}
+
+/// Parameters for random walks. Walks are reproducible on every machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Walks {
+    /// The seed of the first walk. Each later walk adds 1.
+    pub seed: u64,
+    /// The number of walks.
+    pub count: u64,
+    /// The largest number of steps in a walk.
+    pub steps: usize,
+}
+
+/// Statistics on random walks.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Walked {
+    /// The walks that were requested.
+    pub walks: Walks,
+    /// The number of walks started. It is lower than requested if a violation or a limit ended the search.
+    pub begun: u64,
+    /// The number of walks that reached a terminal state.
+    pub ended: u64,
+    /// The number of steps of the longest walk.
+    pub longest: usize,
+    /// The fraction of all states that was visited, from 0 to 1, if the total is known.
+    pub share: Option<f64>,
+}
+
+impl fmt::Display for Walked {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Walks { seed, count, steps } = self.walks;
+        write!(f, "{} of {count} random walks of at most {steps} steps from seed {seed}: ", self.begun)?;
+        write!(f, "{} terminated, the longest has {} steps", self.ended, self.longest)?;
+        self.share.map_or(Ok(()), |share| write!(f, ", {:.1} % of all states were visited", share * 100.0))
     }
 }

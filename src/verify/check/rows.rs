@@ -59,6 +59,11 @@ impl DerefMut for Row {
 }
 
 impl Row {
+    /// Returns the hash of the row for this seed.
+    pub fn hashed(&self, seed: u64) -> u64 {
+        hash::of_quads(seed, self.quads.iter().copied())
+    }
+
     pub fn quads(&self) -> &[Quad] {
         &self.quads
     }
@@ -154,7 +159,7 @@ impl Mail {
     /// Adds a row, with its hash for this seed.
     pub fn push(&mut self, seed: u64, row: &Row) {
         self.quads.extend_from_slice(row.quads());
-        self.hashes.push(hash::of_row(seed, row));
+        self.hashes.push(row.hashed(seed));
         self.ends.push(self.quads.len() as u32);
     }
 

@@ -66,8 +66,8 @@ pub(super) trait Source: Sync {
     ///
     /// The message of the condition's panic.
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String>;
-    /// Returns the number of the random choice that is made in a step, if one is. Asked where a probability is claimed, which no
-    /// model of stateright does.
+    /// Returns the number of the random choice that is made in a step, if one is. Asked where a probability is claimed,
+    /// which no model of stateright does.
     fn choice(&self, _step: &NumberedStep) -> Option<u32> {
         None
     }

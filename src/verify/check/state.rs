@@ -11,8 +11,8 @@ pub(super) const LARGE: Word = Word::MAX;
 /// The number of words that say which messages are aged.
 const AGED_WORDS: u32 = u64::BITS / Word::BITS;
 
-/// Turns states into rows and back. A row has the processes, the history, the faults so far, which messages are aged, if
-/// they age, and the messages.
+/// Turns states into rows and back. A row has the processes, the history, the faults so far, which messages are aged,
+/// if they age, and the messages.
 ///
 /// On a set network the messages are a set of bits, otherwise a list of numbers.
 pub(super) struct Codec {

@@ -5,14 +5,14 @@ use super::source::Source;
 use crate::event::{Data, Module};
 use crate::system::{AnySystem, System};
 
-/// A subject that [`check`](super::check()) can explore.
+/// A system or model that [`check`](super::check()) can explore.
 pub trait Subject {
     /// Returns the subject as the engine sees it.
     #[doc(hidden)]
     fn inside(&self) -> Inside<'_>;
 }
 
-/// A subject as the engine sees it: in numbers, with access to the values behind them.
+/// The checker's internal representation of a [`Subject`].
 pub struct Inside<'a>(pub(super) Box<dyn Source + 'a>);
 
 impl<A: Module, H: Data> Subject for System<A, H> {

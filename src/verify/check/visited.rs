@@ -132,7 +132,7 @@ impl Visited {
 
     /// Returns the place of an equal row, if there is one.
     pub fn find(&self, row: &Row) -> Option<Place> {
-        self.find_by(hash::of_row(self.seed, row), row.quads())
+        self.find_by(row.hashed(self.seed), row.quads())
     }
 
     /// Does the same as [`Visited::find`], for a row with this hash.

@@ -11,52 +11,16 @@
 
 use super::common::Common;
 use super::expander::Expander;
-use super::report::Limit;
+use super::report::{Limit, Walked, Walks};
 use super::rows::Row;
 use super::share::{Explored, Share};
 use super::source::NumberedStep;
 use super::visited::{Place, Visited};
 use crate::random::Random;
-use std::fmt;
 use std::ops::Range;
 
 /// The number of steps after which the walks look at the limits.
 const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
-
-/// The random walks to be made. The same walks through the same system are the same on every machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Walks {
-    /// The seed of the first walk; each further walk has the next number.
-    pub seed: u64,
-    /// The number of walks.
-    pub count: u64,
-    /// The largest number of steps in a walk.
-    pub steps: usize,
-}
-
-/// The report on random walks.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Walked {
-    /// The walks that were requested.
-    pub walks: Walks,
-    /// The number of walks that were begun: fewer than requested when a violation was found or a limit hit.
-    pub begun: u64,
-    /// The number of walks that came to a state in which nothing was left to do.
-    pub ended: u64,
-    /// The number of steps of the longest walk.
-    pub longest: usize,
-    /// The part of all states that was seen, from 0 to 1, where it is known how many there are.
-    pub share: Option<f64>,
-}
-
-impl fmt::Display for Walked {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Walks { seed, count, steps } = self.walks;
-        write!(f, "{} of {count} random walks of at most {steps} steps from seed {seed}: ", self.begun)?;
-        write!(f, "{} terminated, the longest has {} steps", self.ended, self.longest)?;
-        self.share.map_or(Ok(()), |share| write!(f, ", {:.1} % of all states were visited", share * 100.0))
-    }
-}
 
 /// Makes the walks. Returns the visited states, in levels, and the report on the walks.
 pub(super) fn walk(common: &Common<'_>, walks: Walks) -> (Explored, Walked) {

@@ -1,7 +1,7 @@
 //! Linearizability: every operation seems to happen at one moment between its call and its answer.
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; Herlihy and Wing, *Linearizability: A Correctness
-//! Condition for Concurrent Objects* (1990).
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; Herlihy and Wing, *Linearizability: A
+//! Correctness Condition for Concurrent Objects* (1990).
 //!
 //! Cost: with k open operations there are at most k! · e ways in which they may have happened so far, each with one
 //! object; usually far fewer, because ways that leave the same object and the same answers are one. An answer or a
@@ -12,8 +12,8 @@ use crate::rename::{self, Rename, Renaming};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Judges whether an object is linearizable. The judgement is exact: the judge is dissatisfied as soon as no
-/// explanation is left, and not before.
+/// An incremental linearizability checker. It is exact: it reports a violation as soon as no linearization remains, and
+/// no earlier.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Linearizable<O: Object> {
     /// The open operations.
@@ -54,7 +54,7 @@ where
 }
 
 impl<O: Object> Linearizable<O> {
-    /// Creates a judge of an object on which nothing has been called yet.
+    /// Creates a checker with `object` as the initial state.
     pub fn new(object: O) -> Self {
         let way = Way { object, happened: BTreeMap::new(), adrift: Vec::new() };
         Linearizable { open: BTreeMap::new(), ways: BTreeSet::from([way]) }

@@ -1,21 +1,19 @@
-//! Judges: checkers of histories, which decide whether the answers that applications got are consistent.
+//! Consistency checkers: decide whether a history of operations is linearizable, or satisfies a weaker model.
 //!
-//! | judge | for | satisfied when |
-//! | --- | --- | --- |
-//! | [`Linearizable`] | any [`Object`] | every operation could have happened at one moment between its call and its answer |
-//! | [`Regular`] | a register with one writer | every read returns the value that was written last before it began, or one that was being written meanwhile |
-//! | [`Safe`] | a register with one writer | every read that overlaps no write returns the value that was written last |
+//! - [`Linearizable`], for any [`Object`]: every operation takes effect atomically between its invocation and response.
+//! - [`Regular`], for a single-writer register: a read returns the last value written before it began, or the value of
+//!   a concurrent write.
+//! - [`Safe`], for a single-writer register: a read that overlaps no write returns the last value written.
 //!
-//! These judges belong to systems that are checked. The records of the clients of a running store are judged afterwards
-//! by [`linearizable()`], see [`recorded`]; those of any other object, and under weaker models, by [`models`].
+//! These are incremental checkers ([`Judge`]s), for use in model checking. To check a history recorded from a running
+//! key-value store, use [`linearizable()`] in [`recorded`]. For other objects and weaker models, use [`models`].
 //!
-//! A judge hears of calls, answers and crashes as they happen, and remembers no more than it needs to judge later
-//! events: an answered operation is forgotten, except for its effect on what is still possible. So a judge is as small
-//! as the history of a [`System`](crate::system::System) can be, and two histories after which the same may happen are
-//! one state. Once a judge is dissatisfied it stays so: no continuation explains the events so far.
+//! An incremental checker receives invocations (*calls*), responses (*answers*) and crashes as they occur. It keeps
+//! only what later events depend on, so it makes a compact history for a [`System`](crate::system::System): histories
+//! that allow the same futures are one state. A violation is permanent.
 //!
-//! A process that crashes leaves its open operations without an answer. Each of them may have happened, may still
-//! happen at any later time, or may never happen. When the process recovers, it is a new client.
+//! A crash leaves the process's pending operations without a response. Each may have taken effect, may do so at any
+//! later time, or may never do so. A recovered process counts as a new client.
 //!
 //! ```
 //! use stateright::actor::Id;
@@ -26,12 +24,13 @@
 //! let mut judge = Linearizable::new(Register::<u8>::default());
 //! judge.call(write, Operation::Write(7));
 //! judge.call(read, Operation::Read);
-//! judge.answer(read, Answer::Value(Some(7))); // the write has happened, though it is not answered yet
+//! judge.answer(read, Answer::Value(Some(7))); // the pending write has taken effect
 //! assert!(judge.is_satisfied());
 //! judge.call(later, Operation::Read);
-//! judge.answer(later, Answer::Value(None)); // so nobody may find the register empty any more
+//! judge.answer(later, Answer::Value(None)); // so a later read must not find it empty
 //! assert!(!judge.is_satisfied());
 //! ```
+#![doc(alias = "linearizability", alias = "jepsen")]
 
 mod linearizable;
 pub mod models;
@@ -42,6 +41,7 @@ mod safe;
 #[cfg(test)]
 mod tests;
 
+pub use self::Judge as HistoryChecker;
 pub use linearizable::Linearizable;
 pub use recorded::linearizable;
 pub use register::{Answer, Operation, Register};
@@ -52,47 +52,47 @@ use crate::event::Data;
 use crate::rename::Rename;
 use stateright::actor::Id;
 
-/// The name of an operation.
+/// The identifier of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Call {
     /// The process at which the operation was called.
     pub process: Id,
-    /// A number that distinguishes the operation from others that are open at the process.
+    /// A number that is unique among the pending operations of the process.
     pub number: u64,
 }
 
-/// A judge of an object: it hears of operations, and decides whether their answers can be explained.
+/// An incremental consistency checker: it receives the events of a history and reports whether they are consistent.
 pub trait Judge: Data {
     /// An operation that can be called.
     type Operation: Data;
     /// An answer to a call.
     type Answer: Data;
 
-    /// Notes that an operation is called.
+    /// Records the invocation of an operation.
     ///
     /// # Panics
     ///
-    /// When an operation of that name is open.
+    /// Panics if an operation with this identifier is pending.
     fn call(&mut self, call: Call, operation: Self::Operation);
 
-    /// Notes that a call is answered. An answer to a call that is not open has no explanation.
+    /// Records a response. A response to an operation that is not pending is a violation.
     fn answer(&mut self, call: Call, answer: Self::Answer);
 
-    /// Notes that a call is refused: it has had no effect, and will have none. A refusal of a call that is not open has
-    /// no explanation.
+    /// Records that an operation was rejected and never takes effect. Rejecting an operation that is not pending is a
+    /// violation.
     fn refuse(&mut self, call: Call);
 
-    /// Notes that a process crashes: its open calls will not be answered.
+    /// Records a crash. The process's pending operations never get a response.
     fn crash(&mut self, process: Id);
 
-    /// Returns whether the events so far can be explained.
+    /// Returns `true` if the history so far is consistent.
     fn is_satisfied(&self) -> bool;
 
-    /// Returns whether no call is open: each was answered or refused, or its process has crashed.
+    /// Returns `true` if every operation has completed, was rejected, or belongs to a crashed process.
     fn is_idle(&self) -> bool;
 }
 
-/// The sequential specification of an object: its behaviour when one operation happens after the other.
+/// The sequential specification of an object: its behavior when operations run one at a time.
 pub trait Object: Data {
     /// An operation on the object.
     type Operation: Data;
@@ -102,12 +102,12 @@ pub trait Object: Data {
     /// Applies an operation; returns the answer.
     fn apply(&mut self, operation: &Self::Operation) -> Self::Answer;
 
-    /// Returns whether an operation leaves every object as it is, so that later answers do not depend on whether it has
-    /// happened.
+    /// Returns `true` if the operation is read-only in every state.
     fn changes_nothing(operation: &Self::Operation) -> bool;
 
-    /// Returns whether the object can come to give this answer to an operation: at once, or after some of the others, in any order. It may say
-    /// yes too often, and never no: the sooner it says no, the faster [recorded histories](models) are judged.
+    /// Returns whether `operation` could return `answer`, now or after some of `others` in any order.
+    ///
+    /// This prunes the search of [recorded histories](models). A wrong `true` only costs time; `false` must be certain.
     fn could_answer<'a>(
         &self,
         operation: &Self::Operation,
@@ -118,17 +118,21 @@ pub trait Object: Data {
         true
     }
 
-    /// Returns whether this state is of no use to an operation, which has to get this answer if there is one. States that are of no use to
-    /// any of some operations have to allow the same orders of them, and are searched as one: such as texts that are replaced before anybody
-    /// reads them. It may say no too often, and never yes.
+    /// Returns whether this state is irrelevant to `operation`, which must return `answer` if one is given.
+    ///
+    /// The search merges states that are irrelevant to all remaining operations, such as texts that are overwritten
+    /// before any read. Such states must allow the same orders of those operations. A wrong `false` only costs time;
+    /// `true` must be certain.
     fn is_useless_to(&self, operation: &Self::Operation, answer: Option<&Self::Answer>) -> bool {
         let _ = (operation, answer);
         false
     }
 
-    /// Returns whether an answer tells that another operation has happened before. If not, the answer would have been the same without it.
-    /// `None` where neither is certain: then [causal consistency](models::Model::Causal) cannot be judged, and violations are explained with
-    /// more operations than necessary.
+    /// Returns whether `operation` observed `other`: `Some(true)` if `answer` shows that `other` came first,
+    /// `Some(false)` if the response would be the same without it, and `None` if neither is certain.
+    ///
+    /// With `None`, [causal consistency](models::Model::Causal) cannot be checked, and reports of violations list more
+    /// operations than necessary.
     fn tells_of(operation: &Self::Operation, answer: &Self::Answer, other: &Self::Operation) -> Option<bool> {
         let _ = (operation, answer, other);
         None

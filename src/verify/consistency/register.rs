@@ -3,7 +3,7 @@
 use super::Object;
 use crate::rename::Rename;
 
-/// A register with a value, which it lacks before the first write.
+/// A read/write register. It holds `None` until the first write.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Register<V>(pub Option<V>);
 
@@ -16,12 +16,12 @@ pub enum Operation<V> {
     Write(V),
 }
 
-/// An answer of a register.
+/// A register's response.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Answer<V> {
-    /// To a read.
+    /// The value that a read returned.
     Value(Option<V>),
-    /// To a write.
+    /// A write completed.
     Written,
 }
 

@@ -1,7 +1,7 @@
 //! Regularity of a register with one writer.
 //!
-//! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Lamport, *On Interprocess Communication*
-//! (1986).
+//! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Lamport, *On Interprocess
+//! Communication* (1986).
 
 use super::{Answer, Call, Judge, Operation};
 use crate::event::Data;
@@ -9,8 +9,8 @@ use crate::rename::Rename;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Judges whether a register with one writer is regular: a read returns the value that was written last before it
-/// began, or one that was being written meanwhile. A write that a crash cut off counts as being written ever after.
+/// An incremental checker for a regular single-writer register: a read returns the last value written before it began,
+/// or the value of a concurrent write. A write interrupted by a crash stays concurrent forever.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Regular<V> {
     /// The value of the last write that was answered; `None` before the first.
@@ -35,7 +35,7 @@ struct Write<V> {
 }
 
 impl<V> Default for Regular<V> {
-    /// Creates a judge of a register on which nothing has been called yet.
+    /// Creates a checker for an empty register.
     fn default() -> Self {
         let (cut_off, reading) = (BTreeSet::new(), BTreeMap::new());
         Regular { last: None, writing: None, cut_off, reading, satisfied: true }
@@ -74,7 +74,7 @@ impl<V: Data> Judge for Regular<V> {
 
     /// # Panics
     ///
-    /// When a read of that name is open, or when a write is called while another is open.
+    /// Panics if a read with this identifier is pending, or if two writes overlap.
     fn call(&mut self, call: Call, operation: Operation<V>) {
         let fresh = match operation {
             Operation::Read => self.reading.insert(call, BTreeSet::from([self.last.clone()])).is_none(),

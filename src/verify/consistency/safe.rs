@@ -8,8 +8,8 @@ use crate::rename::Rename;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 
-/// Judges whether a register with one writer is safe: a read that overlaps no write returns the value that was written last. A write that
-/// a crash cut off counts as being written ever after; one that is refused, until the refusal.
+/// An incremental checker for a safe single-writer register: a read that overlaps no write returns the last value
+/// written. A write interrupted by a crash stays concurrent forever; a rejected write, until its rejection.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Safe<V> {
     regular: Regular<V>,
@@ -18,7 +18,7 @@ pub struct Safe<V> {
 }
 
 impl<V> Default for Safe<V> {
-    /// Creates a judge of a register on which nothing has been called yet.
+    /// Creates a checker for an empty register.
     fn default() -> Self {
         Safe { regular: Regular::default(), excused: BTreeSet::new() }
     }
@@ -30,7 +30,7 @@ impl<V: Data> Judge for Safe<V> {
 
     /// # Panics
     ///
-    /// When a read of that name is open, or when a write is called while another is open.
+    /// Panics if a read with this identifier is pending, or if two writes overlap.
     fn call(&mut self, call: Call, operation: Operation<V>) {
         self.regular.call(call, operation);
         self.excused.extend(self.regular.reads_during_a_write());

@@ -1,13 +1,11 @@
 //! The messages in flight that were sent before the last tick, and arrive before the next one.
 
-use super::global::Global;
-use std::cmp::Ordering;
-
 /// The largest number of messages in flight when time passes in ticks.
-const MESSAGES_MAX: usize = u64::BITS as usize;
+pub(super) const MESSAGES_MAX: usize = u64::BITS as usize;
 
 /// What is said where there are more.
-const TOO_MANY: &str = "more than 64 messages are in flight, the limit for tick-based timing: send fewer messages";
+pub(super) const TOO_MANY: &str =
+    "more than 64 messages are in flight, the limit for tick-based timing: send fewer messages";
 
 /// The places of the aged messages among those in flight, as bits. Of equal messages the aged ones are first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -23,77 +21,26 @@ impl Aged {
         places.filter(|place| self.has(*place)).count()
     }
 
-    fn before(place: usize) -> u64 {
+    pub(super) fn before(place: usize) -> u64 {
         1_u64.checked_shl(place as u32).map_or(u64::MAX, |bit| bit - 1)
     }
 
-    fn open(&mut self, place: usize) {
+    pub(super) fn open(&mut self, place: usize) {
         let (before, behind) = (self.0 & Self::before(place), self.0 & !Self::before(place));
         assert!(behind.leading_zeros() > 0, "{TOO_MANY}");
         self.0 = before | behind << 1;
     }
 
-    fn close(&mut self, place: usize) {
+    pub(super) fn close(&mut self, place: usize) {
         let before = Self::before(place);
         self.0 = self.0 & before | self.0 >> 1 & !before;
-    }
-}
-
-impl<P, E, H> Global<P, E, H> {
-    /// Puts a message in flight, at this place.
-    pub(super) fn insert_message(&mut self, place: usize, envelope: E) {
-        self.network.insert(place, envelope);
-        if self.aged != Aged::default() {
-            self.aged.open(place);
-        }
-    }
-
-    /// Takes the message at this place out of flight.
-    pub(super) fn remove_message(&mut self, place: usize) {
-        self.network.remove(place);
-        if self.aged != Aged::default() {
-            self.aged.close(place);
-        }
-    }
-
-    /// Takes all messages out of flight but those that are to be kept, given whether each is aged.
-    pub(super) fn retain_messages(&mut self, mut keep: impl FnMut(&E, bool) -> bool) {
-        let (before, mut place) = (self.aged, 0);
-        let mut kept = 0;
-        self.aged = Aged::default();
-        self.network.retain(|envelope| {
-            let is_aged = before.has(place);
-            place += 1;
-            let keeps = keep(envelope, is_aged);
-            if keeps {
-                self.aged.0 |= u64::from(is_aged).checked_shl(kept).unwrap_or(0);
-                kept += 1;
-            }
-            keeps
-        });
-    }
-
-    /// Puts the messages in flight in this order, each with its age.
-    pub(crate) fn sort_messages(&mut self, compare: impl Fn(&E, &E) -> Ordering) {
-        let messages = std::mem::take(&mut self.network).into_iter().enumerate();
-        let mut messages: Vec<(E, bool)> = messages.map(|(place, message)| (message, self.aged.has(place))).collect();
-        messages.sort_by(|(one, is_aged), (other, is_other)| compare(one, other).then(is_other.cmp(is_aged)));
-        let bit = |(place, (_, is_aged)): (u32, &(E, bool))| u64::from(*is_aged).checked_shl(place).unwrap_or(0);
-        self.aged = Aged((0..).zip(&messages).map(bit).sum());
-        self.network = messages.into_iter().map(|(message, _)| message).collect();
-    }
-
-    /// All messages in flight are aged from now on.
-    pub(super) fn age_messages(&mut self) {
-        assert!(self.network.len() <= MESSAGES_MAX, "{TOO_MANY}");
-        self.aged = Aged(Aged::before(self.network.len()));
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::system::Spent;
+    use crate::system::{Global, Spent};
     use std::panic::{AssertUnwindSafe, catch_unwind};
 
     fn in_flight(messages: &[(char, bool)]) -> Global<(), char, ()> {

@@ -4,9 +4,10 @@ use super::System;
 use super::property::{Kind, Messages, Predicate, Processes, Property, View, everything, history, messages, processes};
 use crate::event::{Data, Module};
 
-/// A claim without its condition, as [`System::always`] and its like begin it. Each method gives the condition, for the
-/// part of a state that it reads, and returns the system. The less a claim reads, the less often it is evaluated.
+/// A property builder, returned by [`System::always`] and similar methods. Supply the condition with the method for the
+/// part of the state that it reads. The less a property reads, the less often it is evaluated.
 #[must_use = "a property needs a condition: call `that`, `history`, `processes`, `messages` or `everything`"]
+#[doc(alias = "PropertyBuilder")]
 pub struct Claim<A: Module, H: Data> {
     system: System<A, H>,
     name: &'static str,
@@ -20,14 +21,13 @@ impl<A: Module, H: Data> Claim<A, H> {
         Claim { system, name, kind, premise: None }
     }
 
-    /// Restricts the claim to the states that satisfy a premise, and claims that there is such a state: for an `always`
-    /// that would hold just as well if nothing happened. The claim is vacuous, and violated, where the whole system has
-    /// no such state.
+    /// Restricts an `always` property to the states that satisfy `premise`, and requires that such a state exists. If
+    /// none does, the property is vacuous and counts as violated.
     ///
-    /// Premise and claim are judged in the same state. So where the claim reads a fact that a history remembers for
-    /// ever (that something was done twice), the premise must stay true as well.
+    /// The premise and the condition are evaluated in the same state. If the condition reads a fact that the history
+    /// keeps forever (such as a duplicate delivery), the premise must stay true too.
     ///
-    /// The less the two read the better. If both read the same, the claim costs no more than one without a premise.
+    /// A premise adds no cost if it reads the same part of the state as the condition.
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -54,31 +54,32 @@ impl<A: Module, H: Data> Claim<A, H> {
         Claim { premise: Some(premise), ..self }
     }
 
-    /// Claims a condition on the history alone, which is the cheapest.
+    /// Sets a condition that reads only the history. This is the cheapest kind.
     pub fn history(self, test: impl Fn(&H) -> bool + Send + Sync + 'static) -> System<A, H> {
         self.that(history(test))
     }
 
-    /// Claims a condition on the processes alone.
+    /// Sets a condition that reads only the processes.
     pub fn processes(self, test: impl Fn(Processes<'_, A>) -> bool + Send + Sync + 'static) -> System<A, H> {
         self.that(processes(test))
     }
 
-    /// Claims a condition on the messages in flight alone.
+    /// Sets a condition that reads only the messages in flight.
     pub fn messages(self, test: impl Fn(Messages<'_, A>) -> bool + Send + Sync + 'static) -> System<A, H> {
         self.that(messages(test))
     }
 
-    /// Claims a condition on the whole state, which is evaluated in every state.
+    /// Sets a condition that reads the whole state. It is evaluated in every state.
     pub fn everything(self, test: impl Fn(View<'_, A, H>) -> bool + Send + Sync + 'static) -> System<A, H> {
         self.that(everything(test))
     }
 
-    /// Claims a predicate that was made before.
+    /// Sets an existing predicate as the condition.
     ///
     /// # Panics
     ///
-    /// When the system has a property of that name already, and when a premise was given for anything but an `always`.
+    /// Panics if the system already has a property with this name, or if a premise was given for a kind other than
+    /// `always`.
     pub fn that(self, predicate: Predicate<A, H>) -> System<A, H> {
         let Claim { system, name, kind, premise } = self;
         match kind {

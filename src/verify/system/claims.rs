@@ -8,32 +8,33 @@ use super::property::{Kind, Predicate, Property};
 use crate::event::{Data, Module};
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Claims that a condition holds in every reachable state. The methods of [`Claim`] give the condition. With a
-    /// premise ([`Claim::given`]), it is claimed only of the states that satisfy the premise, and there must be one.
+    /// Adds an invariant: the condition must hold in every reachable state. Supply the condition through the returned
+    /// [`Claim`], and optionally a premise with [`Claim::given`].
+    #[doc(alias = "invariant", alias = "safety")]
     pub fn always(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::Always))
     }
 
-    /// Claims that some reachable state satisfies a condition: that the events which the other properties are about do
-    /// happen.
+    /// Adds a reachability property: some reachable state must satisfy the condition. Use it to show that other
+    /// properties are not vacuous.
     pub fn sometimes(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::Sometimes))
     }
 
-    /// Claims that a condition holds in every quiescent state, and that there is one.
+    /// Adds a property that must hold in every quiescent state. At least one such state must exist.
     ///
-    /// A state is quiescent when no step changes anything, except faults, recoveries that are not fair, and deliveries
-    /// on which no property may count. (On [fair-loss](super::Network::fair_loss) links, properties may count on messages that
-    /// are sent again and again.)
+    /// A state is quiescent if no step changes it, apart from faults, recoveries that are not fair, and deliveries that
+    /// are not guaranteed. On [fair-loss](super::Network::fair_loss) links, delivery is guaranteed for messages that
+    /// are retransmitted forever.
     pub fn finally(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::Finally))
     }
 
-    /// Claims that in every fair run a condition holds eventually. [`System::fairness`] defines fair runs.
+    /// Adds a liveness property: in every fair run, the condition must eventually hold. See [`System::fairness`].
     ///
-    /// In a system with a liveness property (this one or one of the four below) every fate of a message is a step:
-    /// unlimited loss too, and a delivery that the receiver ignores, which consumes the message (on a network that is a
-    /// set, it stays). All properties are judged in that state space.
+    /// In a system with any liveness property, everything that happens to a message is an explicit step. That includes
+    /// unlimited loss, and a delivery that the receiver ignores, which consumes the message unless duplication is
+    /// unlimited. All properties are checked in this state space.
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -47,39 +48,38 @@ impl<A: Module, H: Data> System<A, H> {
     ///         .eventually("delivered everywhere").history(|delivered| *delivered == 2)
     /// };
     /// check(&system(Network::unordered())).verified();
-    /// // The broadcast is made once, and lost; then nothing has to happen any more.
+    /// // The broadcast is lost and never retransmitted.
     /// check(&system(Network::unordered().fair_loss())).violates("delivered everywhere", 2);
-    /// // Nobody has to broadcast at all.
+    /// // Without fair requests, the broadcast may never be made.
     /// let silent = system(Network::unordered()).fairness(Fair::Requests, Fairness::None);
     /// check(&silent).violates("delivered everywhere", 0);
     /// ```
+    #[doc(alias = "liveness")]
     pub fn eventually(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::Eventually))
     }
 
-    /// Claims that in every fair run a condition holds from some moment on.
+    /// Adds a liveness property: in every fair run, the condition must hold from some point on.
     pub fn eventually_always(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::EventuallyAlways))
     }
 
-    /// Claims that from every reachable state a state is reachable that satisfies a condition. That needs no fairness:
-    /// a run may always take the steps that it may leave out. (So messages of a process that stopped can arrive as long
-    /// as they are in flight.)
+    /// Adds a property that, from every reachable state, some state that satisfies the condition is reachable. Fairness
+    /// plays no role: optional steps count too, such as delivering a message from a crashed process.
     pub fn always_possibly(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::AlwaysPossibly))
     }
 
-    /// Claims that a condition holds eventually with this probability at least, whatever the scheduler does. `(8, 9)` is
-    /// 8/9. The report tells the [exact probability](crate::check::PropertyReport::probability) that was found.
+    /// Adds a property that the condition eventually holds with probability at least `least`, under every scheduler.
+    /// `(8, 9)` means 8/9. The report gives the [exact probability](crate::check::PropertyReport::probability).
     ///
-    /// Only random choices (`choose_random` of an actor) have probabilities: each value of a choice is as likely as any
-    /// other, and one that is given twice is twice as likely. All else is up to the scheduler: when a choice is made, which
-    /// message arrives next, who crashes. It has seen all choices that were made, and knows nothing of others. It has to be
-    /// [fair](System::fairness). ([`System::eventually`] lets the scheduler make the choices too.)
+    /// Only an actor's `choose_random` calls are probabilistic. Values are drawn uniformly, so one that is listed twice
+    /// is twice as likely. The scheduler controls everything else: when a choice is made, which message arrives next,
+    /// and which process crashes. It knows past choices but not future ones, and must be [fair](System::fairness). With
+    /// [`System::eventually`], the scheduler controls the choices too.
     ///
-    /// Runs have to end, or to satisfy the condition: where one may go round in a circle before, the claim is left open. So
-    /// it is where a cut leaves runs unfinished. Each state stands for itself: a system with this claim has no
-    /// interchangeable processes and no normal form.
+    /// The property is undecided if a run can cycle before the condition holds, or if a state constraint truncates
+    /// runs. The system must not have interchangeable processes or a normal form.
     ///
     /// ```
     /// # use std::borrow::Cow;
@@ -116,29 +116,28 @@ impl<A: Module, H: Data> System<A, H> {
     /// };
     /// let report = check(&claimed((3, 4))).verified();
     /// assert_eq!(report.property("one shows heads").probability, Some((3, 4).into()));
-    /// // A shortest run in which it does not come to pass: both show tails.
+    /// // A shortest failing run: both show tails.
     /// check(&claimed((4, 5))).violates("one shows heads", 2);
     /// ```
     pub fn with_probability(self, name: &'static str, least: impl Into<Probability>) -> Claim<A, H> {
         Claim::new(self, name, Some(Kind::WithProbability(least.into())))
     }
 
-    /// Claims that in every fair run, whenever `premise` holds, `conclusion` holds then or later.
+    /// Adds a liveness property: in every fair run, whenever `premise` holds, `conclusion` must hold then or later.
     ///
     /// # Panics
     ///
-    /// When the system has a property of that name already.
+    /// Panics if the system already has a property with this name.
     pub fn leads_to(self, name: &'static str, premise: Predicate<A, H>, conclusion: Predicate<A, H>) -> Self {
         self.property(Property::leads_to(name, premise, conclusion))
     }
 
-    /// States a property.
+    /// Adds a property.
     ///
     /// # Panics
     ///
-    /// When there is one of that name already, or the name is [`NO_PANIC`], a property that every system has. When it
-    /// is of kind [`Kind::LeadsTo`] and has no premise; when it has one and is neither of that kind nor an `always`. When it
-    /// claims a probability of 0, which says nothing.
+    /// Panics if the name is already taken or is [`NO_PANIC`], if a [`Kind::LeadsTo`] property has no premise, if a
+    /// kind other than that or [`Kind::Always`] has one, or if the minimum probability is 0.
     pub fn property(mut self, property: Property<A, H>) -> Self {
         assert!(
             self.properties.iter().all(|other| other.name != property.name),
@@ -162,7 +161,7 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Removes a property, for a system that is built on one with more claims than are wanted.
+    /// Removes a property. Use it to derive one system from another.
     ///
     /// ```
     /// # use synod::broadcast::best_effort::BestEffort;
@@ -173,7 +172,7 @@ impl<A: Module, H: Data> System<A, H> {
     ///
     /// # Panics
     ///
-    /// When the system has no property of that name.
+    /// Panics if the system has no property with this name.
     pub fn without_property(mut self, name: &str) -> Self {
         let stated = self.properties.len();
         self.properties.retain(|property| property.name != name);
@@ -182,8 +181,9 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Cuts the state space: explores only states that satisfy a condition. `name` says what is left out, and stands in
-    /// the verdict.
+    /// Adds a state constraint: only states that satisfy the condition are explored. `name` describes the constraint in
+    /// the report.
+    #[doc(alias = "constraint")]
     pub fn explore_while(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, None)
     }
@@ -193,7 +193,7 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Returns the properties, in the order in which they were stated.
+    /// Returns the properties, in declaration order.
     pub fn properties(&self) -> &[Property<A, H>] {
         &self.properties
     }

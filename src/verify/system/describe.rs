@@ -4,7 +4,7 @@ use super::{Faults, Limit, Rules, System, Timing};
 use crate::event::{Data, Module};
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Returns the assumptions that make the system finite or that it takes for granted, a line for each.
+    /// Returns the system's assumptions and bounds, one per line.
     pub fn assumptions(&self) -> Vec<String> {
         let mut requests = Vec::new();
         for script in &self.scripts {

@@ -272,8 +272,8 @@ impl<M: Cells> Survey<'_, M> {
         }
     }
 
-    /// Adds the step in which a unit of time passes, unless a message or a timer comes first. Where no timer is armed, time
-    /// changes nothing: a message that may still take long can do all that one can which has to arrive soon.
+    /// Adds the step in which a unit of time passes, unless a message or a timer comes first. Where no timer is armed,
+    /// time changes nothing: a message that may still take long can do all that one can which has to arrive soon.
     fn tick(&mut self) {
         if self.rules.timing.is_in_ticks() && self.waiting && !self.pressing {
             self.push(Step::Tick, Duty::Due);

@@ -5,10 +5,10 @@ use super::process::Envelope;
 use stateright::actor::Id;
 use std::sync::Arc;
 
-/// The number of times that a fault may strike, and the processes that it may strike.
+/// A fault budget: how many faults may occur, and at which processes.
 ///
-/// `Faults::at_most(2)` strikes any process; [`Faults::among`] and [`Faults::at_once`] narrow it down. A plain number
-/// converts into it.
+/// `Faults::at_most(2)` applies to any process; narrow it with [`Faults::among`] and [`Faults::at_once`]. A `u8`
+/// converts into a budget.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Faults {
     pub(crate) total: Limit,
@@ -22,7 +22,7 @@ impl Faults {
         Faults { total: Limit::None, at_once: None, among: None }
     }
 
-    /// Allows at most so many faults in a run, in total.
+    /// Allows at most `budget` faults per run.
     pub fn at_most(budget: u8) -> Self {
         Faults { total: budget.into(), ..Faults::none() }
     }
@@ -69,28 +69,28 @@ impl From<u8> for Faults {
     }
 }
 
-/// The messages that a Byzantine process may send: for its id, every message and its receiver.
+/// Maps the ID of a Byzantine process to the messages that it may send.
 pub type Lies<W> = Arc<dyn Fn(Id) -> Vec<Envelope<W>> + Send + Sync>;
 
 /// The message by which the others hear of a stop, for the id of the process that has stopped.
 pub(crate) type Obituaries<W> = Arc<dyn Fn(Id) -> W + Send + Sync>;
 
-/// The end of a process.
+/// The kind of a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum CrashKind {
-    /// The process stops for good.
+    /// Crash-stop: the process never recovers.
     Stop,
-    /// The process recovers at some time, with what it had stored.
+    /// Crash-recovery: the process may restart from its stored state.
     Recovery,
 }
 
-/// A crash in the middle of a step. Messages that were sent stay in flight, but no property may count on them any more.
+/// A crash during a step. Messages already sent stay in flight, but their delivery is no longer guaranteed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Death {
-    /// The crash comes before anything was durable: the input is gone, and no effect of the step is seen but the messages that
-    /// [may leave early](crate::system::System::sending_early).
+    /// The crash precedes the durable write. The input is lost, and the only visible effects are messages that [may be
+    /// sent early](crate::system::System::sending_early).
     BeforeSave(CrashKind),
-    /// The crash comes after the step was durable, but the application above saw only so many of its indications.
+    /// The crash follows the durable write. The application received only the given number of indications.
     AfterSave(CrashKind, u8),
 }
 
@@ -102,12 +102,10 @@ impl Death {
     }
 }
 
-/// The used part of the budgets, and the few facts that concern the system as a whole.
-///
-/// Unlimited faults are not counted.
+/// The fault budgets used so far, and other system-wide state. Unlimited faults are not counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Spent {
-    /// The number of processes that crashed for good.
+    /// The number of crash-stop faults.
     pub stops: u8,
     /// The number of crashes from which a process may recover.
     pub crashes: u8,
@@ -119,9 +117,9 @@ pub struct Spent {
     pub losses: u8,
     /// The number of messages that were delivered and stayed in flight.
     pub duplications: u8,
-    /// The number of times that the network was cut.
+    /// The number of partitions that have occurred.
     pub cuts: u8,
-    /// The partition in force.
+    /// The index of the active partition.
     pub cut: Option<u8>,
     /// Whether a partially synchronous system has become synchronous.
     pub stable: bool,

@@ -7,7 +7,7 @@ use super::global::{Global, Step};
 use super::local::Local;
 use super::process::{Cell, Envelope};
 use super::timing::Due;
-use super::words::{self, EnvelopeInWords, ProcessInWords, StepInWords};
+use super::words::{self, EnvelopeInWords, ProcessInWords, StepInWords, readable};
 use crate::event::Data;
 use std::fmt::{self, Debug};
 use std::sync::Arc;
@@ -15,32 +15,6 @@ use std::time::Duration;
 
 /// The length at which lines are broken.
 pub(super) const WIDTH: usize = 96;
-
-/// Returns the `Debug` text of a value, with process ids as `p0`, `p1`, …, on one line.
-pub fn readable(value: &dyn Debug) -> String {
-    let text = format!("{value:?}");
-    let mut readable = String::with_capacity(text.len());
-    let mut rest = text.as_str();
-    while let Some(place) = rest.find("Id(") {
-        let (before, id) = rest.split_at(place);
-        readable.push_str(before);
-        let digits = id[3..].find(')').map(|end| &id[3..3 + end]);
-        let inside_a_word = before.ends_with(|c: char| c.is_alphanumeric() || c == '_');
-        match digits {
-            Some(digits) if !inside_a_word && !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()) => {
-                readable.push('p');
-                readable.push_str(digits);
-                rest = &id[3 + digits.len() + 1..];
-            }
-            _ => {
-                readable.push_str("Id(");
-                rest = &id[3..];
-            }
-        }
-    }
-    readable.push_str(rest);
-    readable
-}
 
 /// Breaks a text into lines of at most [`WIDTH`] characters, at spaces where there are any; lines after the first are
 /// indented.

@@ -4,14 +4,15 @@
 //! over the storage of cells: as shared plain values for stateright and its Explorer ([`plain`](super::plain)), as
 //! small interned numbers with a memory of every reaction for the engine ([`check`](crate::check)).
 
-use super::aged::Aged;
+use super::aged::{Aged, MESSAGES_MAX, TOO_MANY};
 use super::fault::{CrashKind, Death, Spent};
 use super::local::{Cause, Sort};
 use super::timing::Tick;
 use stateright::actor::Id;
+use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// A state of the system, generic over the storage of cells.
+/// A global state, generic over how processes, messages and the history are stored.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Global<P, E, H> {
     /// The processes, by id.
@@ -35,16 +36,16 @@ pub enum Step<E, L> {
         envelope: E,
         /// Whether the message also stays in flight: it was duplicated.
         kept: bool,
-        /// Whether the receiver dies while it handles the message.
+        /// The receiver's crash while it handles the message, if any.
         death: Option<Death>,
     },
-    /// A process acts by itself: request, timeout, random choice, recovery.
+    /// A process takes a local step: a request, timeout, random choice or recovery.
     Act {
         /// The process that acts.
         process: Id,
         /// The event.
         local: L,
-        /// Whether the process dies in the step.
+        /// The process's crash during the step, if any.
         death: Option<Death>,
     },
     /// A message is lost.
@@ -55,14 +56,14 @@ pub enum Step<E, L> {
     Crash(Id, CrashKind),
     /// A process turns Byzantine.
     Corrupt(Id),
-    /// A Byzantine process sends a message. The time that the message takes is also its choice, so it arrives at once.
+    /// A Byzantine process sends a message. It also controls the delay, so the message arrives in the same step.
     Lie {
         /// The message, with its receiver.
         envelope: E,
-        /// Whether the receiver dies while it handles the message.
+        /// The receiver's crash while it handles the message, if any.
         death: Option<Death>,
     },
-    /// The network is cut: this partition comes into force.
+    /// The partition with this index begins.
     Cut(u8),
     /// The network heals.
     Heal,
@@ -209,4 +210,55 @@ pub(crate) enum Duty {
     Due,
     /// The step may be left out for ever: a fault, or a delivery on which no property may count.
     Free,
+}
+
+impl<P, E, H> Global<P, E, H> {
+    /// Puts a message in flight, at this place.
+    pub(super) fn insert_message(&mut self, place: usize, envelope: E) {
+        self.network.insert(place, envelope);
+        if self.aged != Aged::default() {
+            self.aged.open(place);
+        }
+    }
+
+    /// Takes the message at this place out of flight.
+    pub(super) fn remove_message(&mut self, place: usize) {
+        self.network.remove(place);
+        if self.aged != Aged::default() {
+            self.aged.close(place);
+        }
+    }
+
+    /// Takes all messages out of flight but those that are to be kept, given whether each is aged.
+    pub(super) fn retain_messages(&mut self, mut keep: impl FnMut(&E, bool) -> bool) {
+        let (before, mut place) = (self.aged, 0);
+        let mut kept = 0;
+        self.aged = Aged::default();
+        self.network.retain(|envelope| {
+            let is_aged = before.has(place);
+            place += 1;
+            let keeps = keep(envelope, is_aged);
+            if keeps {
+                self.aged.0 |= u64::from(is_aged).checked_shl(kept).unwrap_or(0);
+                kept += 1;
+            }
+            keeps
+        });
+    }
+
+    /// Puts the messages in flight in this order, each with its age.
+    pub(crate) fn sort_messages(&mut self, compare: impl Fn(&E, &E) -> Ordering) {
+        let messages = std::mem::take(&mut self.network).into_iter().enumerate();
+        let mut messages: Vec<(E, bool)> = messages.map(|(place, message)| (message, self.aged.has(place))).collect();
+        messages.sort_by(|(one, is_aged), (other, is_other)| compare(one, other).then(is_other.cmp(is_aged)));
+        let bit = |(place, (_, is_aged)): (u32, &(E, bool))| u64::from(*is_aged).checked_shl(place).unwrap_or(0);
+        self.aged = Aged((0..).zip(&messages).map(bit).sum());
+        self.network = messages.into_iter().map(|(message, _)| message).collect();
+    }
+
+    /// All messages in flight are aged from now on.
+    pub(super) fn age_messages(&mut self) {
+        assert!(self.network.len() <= MESSAGES_MAX, "{TOO_MANY}");
+        self.aged = Aged(Aged::before(self.network.len()));
+    }
 }

@@ -9,15 +9,15 @@ use crate::event::{Data, Module};
 type Struck<A, H> = fn(View<'_, A, H>) -> bool;
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Claims of each fault that the system allows, and that shows in its states, that it happens: "a process stops",
-    /// "a crash", "a recovery", "an omission", "a process turns Byzantine", "a loss", "a duplication", "a cut", "a heal".
+    /// Adds a `sometimes` property for each allowed fault, to show that it occurs: "a process stops", "a crash", "a
+    /// recovery", "an omission", "a process turns Byzantine", "a loss", "a duplication", "a cut" and "a heal".
     ///
-    /// Unlimited losses, duplications and omissions are not counted, so no state shows them; nor does one show a recovery
-    /// from crashes without limit. To be called when the network and the faults are stated.
+    /// Unlimited losses, duplications and omissions, and recoveries from unlimited crashes, leave no record in the
+    /// state and get no property. Call this after setting the network and the faults.
     ///
     /// # Panics
     ///
-    /// When the system has a property of one of these names already.
+    /// Panics if the system already has a property with one of these names.
     pub fn sometimes_each_fault(self) -> Self {
         let rules = &self.rules;
         let may = |limit| limit != Limit::None;

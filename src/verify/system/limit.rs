@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-/// The number of times that the environment may do something: none, at most so many in a run, or any.
+/// How many times the environment may do something in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]
 pub enum Limit {
     /// Never.
     #[default]
     None,
-    /// At most so many times in a run. A run that has used the budget up goes on without.
+    /// At most this many times. The run then continues without the event.
     Budget(u8),
     /// Any number of times.
     Unlimited,

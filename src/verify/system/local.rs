@@ -12,20 +12,20 @@ use crate::step::{self, Change, Effects, Input};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// An event by which a process can act by itself, without a message.
+/// A local event: one that a process handles without receiving a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Local<R, T, X> {
     /// The application makes its next request.
     Request(R),
     /// A timer fires.
     Timeout(T),
-    /// The choice pending under a key falls on a value.
+    /// The random choice pending under a key resolves to a value.
     Random(String, X),
     /// The process recovers from a crash.
     Recover,
 }
 
-/// An event by which a process of actor `A` can act by itself.
+/// A local event of actor `A`.
 pub type LocalOf<A> =
     Local<<A as Module>::Request, <A as stateright::actor::Actor>::Timer, <A as stateright::actor::Actor>::Random>;
 
@@ -260,9 +260,10 @@ impl<A: Module, H: Data> System<A, H> {
     /// death after the step was durable differs from a crash after the step in the indications that the application has
     /// not seen. Sent messages stay in flight in both cases, and need not arrive.
     ///
-    /// Where messages [leave early](System::sending_early), a death before anything is durable differs from one after the step
-    /// if the step changes what is stored, and the process recovers: of one that stopped for good nobody reads it. All of these
-    /// messages are in flight then. That some had not left yet is the same, since they need not arrive.
+    /// Where messages [leave early](System::sending_early), a death before anything is durable differs from one after
+    /// the step if the step changes what is stored, and the process recovers: of one that stopped for good nobody reads
+    /// it. All of these messages are in flight then. That some had not left yet is the same, since they need not
+    /// arrive.
     fn deaths(
         &self,
         me: Id,

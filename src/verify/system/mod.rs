@@ -1,33 +1,35 @@
-//! The closed system: actors, and around them the network, the faults, the clock and the applications.
+//! System models for model checking: actors together with their network, faults, timing and client requests.
 //!
-//! A [`System`] has everything that a checker needs: [`check`](crate::check) explores it exhaustively, and it implements
-//! [`stateright::Model`], so that every stateright checker and the Explorer work on it.
+//! A [`System`] is a closed model: it contains everything that a model checker needs. [`check`](crate::check) explores
+//! it exhaustively. It also implements [`stateright::Model`], so stateright's checkers and Explorer accept it.
 //!
 //! # The fault model
 //!
-//! | part | choices |
-//! | --- | --- |
-//! | network | [`Network`]: unordered or FIFO; loss, duplication, a cap on equal copies, partitions |
-//! | processes | [`System::crash_stop`], [`System::crash_recovery`], [`System::omission`], [`System::byzantine`], each with a budget and the processes that it may strike |
-//! | a crash inside a step | before the step is durable (its input is gone, and nothing of it is seen but what [may be sent early](System::sending_early)), or after it (its last indications may be lost) |
-//! | messages of a crashed process | can still be delivered, but no property may count on it: a broadcast is cut off without extra steps |
-//! | timing | [`Timing`]: asynchronous, synchronous, partially synchronous; a budget of firings for each timer |
-//! | applications | [`Script`]: for each process, requests in order, or choices between requests |
-//! | steps that must eventually happen | [`System::fairness`], for liveness properties |
+//! - **Network** ([`Network`]): unordered or FIFO, with loss, duplication, partitions and a cap on identical messages.
+//! - **Process faults**: [`System::crash_stop`], [`System::crash_recovery`], [`System::omission`] and
+//!   [`System::byzantine`], each with a budget and a set of affected processes.
+//! - **Crashes during a step**: before the step is durable, the input is lost and only messages that [may be sent
+//!   early](System::sending_early) are visible. After it, the step's last indications may be lost.
+//! - **Messages from a crashed process** may still be delivered, but need not be. This models a partial broadcast
+//!   without extra steps.
+//! - **Timing** ([`Timing`]): asynchronous, synchronous or partially synchronous, with a budget of firings per timer.
+//! - **Workload** ([`Script`]): for each process, a sequence of requests or of choices between requests.
+//! - **Fairness** ([`System::fairness`]): the steps that must eventually happen, for liveness properties.
 //!
-//! A *budget* belongs to the environment: a run that has used it up goes on without further faults, and is a run like
-//! any other. A *cut* ([`System::explore_while`]) leaves runs unfinished. Both are repeated in the verdict.
+//! A *budget* limits the environment: a run that has used it up continues without further faults. A *state constraint*
+//! ([`System::explore_while`], called a *cut* in the API) truncates runs instead. The report lists both.
 //!
-//! # States taken for one another
+//! # State reduction
 //!
-//! Processes that differ by their names alone are declared [interchangeable](System::interchangeable). Data that matter
-//! only in relation to one another are renumbered by a [normal form](System::normalise). Then the check explores one
-//! state of each class. Both are claims about the system, which the check tests as it goes.
+//! Declare processes that differ only in their IDs [interchangeable](System::interchangeable) (symmetry reduction). Use
+//! a [normal form](System::normalise) to renumber values of which only the relative order matters. The checker then
+//! explores one state per equivalence class, and validates the declaration during the search.
 //!
 //! # Structure
 //!
-//! `local` is the reaction of one process, `enabled` and `perform` are the steps of the system. Both exist once, for
-//! stateright (cells kept as plain values) and for the engine (cells interned).
+//! `local` defines the reaction of one process; `enabled` and `perform` define the steps of the system. stateright and
+//! Synod's checker share this code: the former stores plain values, the latter interns them.
+#![doc(alias = "model")]
 
 mod aged;
 mod any;
@@ -70,7 +72,6 @@ pub use claim::Claim;
 pub use diagram::svg;
 pub use fairness::{Fair, Fairness};
 pub use fault::{CrashKind, Death, Faults, Lies, Spent};
-pub use format::readable;
 pub use global::{Global, Step};
 pub use limit::Limit;
 pub use local::{Local, LocalOf};
@@ -87,7 +88,8 @@ pub use reduction::Parts;
 pub use script::Script;
 pub use small_map::SmallMap;
 pub use timing::{Due, Timing};
-pub use trace::{InFlight, Mark, Trace, TraceStep};
+pub use trace::{InFlight, Trace, TraceStep};
+pub use words::{Mark, readable};
 
 /// The former name of [`SmallMap`].
 #[deprecated(note = "renamed to `SmallMap`")]
@@ -114,7 +116,7 @@ use crate::step::MayPrecedeSave;
 use stateright::actor::Id;
 use std::sync::Arc;
 
-/// A closed system: actors, all that may happen to them, and the claims about it.
+/// A closed system model: actors, their environment, and the properties to check.
 ///
 /// ```
 /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -152,12 +154,11 @@ pub struct System<A: Module, H: Data = ()> {
 }
 
 impl<A: Module> System<A> {
-    /// Creates a system of these actors, whose ids are their places. At first it has no faults, no requests and no
-    /// claims: the other methods add them.
+    /// Creates a system of `actors`, whose IDs are their indices. It has no faults, requests or properties yet.
     ///
     /// # Panics
     ///
-    /// Without actors, or with more than 255.
+    /// Panics if there are no actors, or more than 255.
     pub fn new(actors: impl IntoIterator<Item = A>) -> Self {
         let actors: Arc<[Arc<A>]> = actors.into_iter().map(Arc::new).collect();
         assert!(!actors.is_empty(), "a system must have at least one actor");
@@ -178,14 +179,14 @@ impl<A: Module> System<A> {
         }
     }
 
-    /// Keeps a history: `observer` sees requests, indications and crashes in their order, and keeps no more of them
-    /// than the properties read. An order that is kept needlessly can triple the number of states.
+    /// Records a history, starting from `first`. `observer` receives requests, indications and crashes in order.
     ///
-    /// Call this method before the first property is stated.
+    /// The history is part of the state, so keep only what the properties read: recording an order that no property
+    /// needs can triple the number of states.
     ///
     /// # Panics
     ///
-    /// When a property, a normal form or interchangeable processes have been stated already.
+    /// Panics if a property, a normal form or interchangeable processes have already been declared.
     pub fn observing<H: Data>(
         self,
         first: H,
@@ -218,11 +219,11 @@ impl<A: Module> System<A> {
 }
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Sets the network between the processes. By default it is unordered, and neither loses nor duplicates messages.
+    /// Sets the network. The default is unordered, without loss or duplication.
     ///
     /// # Panics
     ///
-    /// When the network contradicts itself (FIFO with duplication, a cap of no copies), or names a process that does not
+    /// Panics if the network's settings conflict (FIFO with duplication, `copies(0)`) or name a process that does not
     /// exist.
     pub fn network(mut self, network: Network) -> Self {
         network.refuse_nonsense(self.actors.len());
@@ -230,7 +231,7 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Lets processes crash for good.
+    /// Allows crash-stop faults: a crashed process never recovers.
     pub fn crash_stop(mut self, faults: impl Into<Faults>) -> Self {
         let stops = faults.into();
         stops.refuse_nonsense("crash-stop", self.actors.len());
@@ -238,19 +239,25 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Tells of each process that crashes for good: every other process gets a message, as if from itself. It takes any time, and is lost
-    /// only where the network loses messages. [`Oracle`](crate::detector::oracle::Oracle) is the failure detector that hears these.
+    /// Notifies every other process of each crash-stop fault, with a message that appears to come from the receiver
+    /// itself. The message may be delayed arbitrarily, and is lost only if the network loses messages. The failure
+    /// detector [`Oracle`](crate::detector::oracle::Oracle) consumes these messages.
     ///
-    /// `obituary` returns the message, for the id of the process that has stopped: `Obituary`, or with links beside the detector
-    /// `|stopped| Either::First(Obituary(stopped))`.
+    /// `obituary` builds the crash notification from the ID of the crashed process: pass `Obituary`, or `|stopped|
+    /// Either::First(Obituary(stopped))` if links run beside the detector.
     pub fn obituaries(self, obituary: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
         System { obituaries: Some(Arc::new(obituary)), ..self }
     }
 
-    /// Lets processes crash, and recover with what they had stored. Messages to a process that crashes may be lost, so
-    /// the network needs unlimited loss; this is verified when the system is checked.
+    /// Notifies the other processes of each crash-stop fault. Equivalent to [`System::obituaries`].
+    pub fn crash_notifications(self, notification: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
+        self.obituaries(notification)
+    }
+
+    /// Allows crash-recovery faults: a process restarts from its stored state. Messages to a crashed process may be
+    /// lost, so the network must have unlimited loss; the checker enforces this.
     ///
-    /// No property may count on a recovery, unless [`System::fair_recovery`] is called.
+    /// Recovery is not guaranteed unless you call [`System::fair_recovery`].
     pub fn crash_recovery(mut self, faults: impl Into<Faults>) -> Self {
         let recoveries = faults.into();
         recoveries.refuse_nonsense("crash-recovery", self.actors.len());
@@ -258,16 +265,17 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Promises that every crashed process eventually recovers.
+    /// Assumes that every crashed process eventually recovers.
     pub fn fair_recovery(mut self) -> Self {
         self.rules.fair_recovery = true;
         self
     }
 
-    /// Lets messages leave before what their step saves is durable, where `may_precede_save` says that they
-    /// [may](MayPrecedeSave): the algorithm's declaration, which a [node](crate::runtime::node::Builder::sending_early) is given
-    /// too. A process may then crash when the first messages of a step have left, up to the first one that has to wait, and
-    /// recover with what was durable before the step.
+    /// Allows messages to be sent before their step is durable, if `may_precede_save` [permits it](MayPrecedeSave).
+    /// Pass the same predicate to the [node](crate::runtime::node::Builder::sending_early).
+    ///
+    /// A process may then crash after sending the messages of a step up to the first one that must wait, and recover
+    /// with the state that was durable before the step.
     ///
     /// ```
     /// # use synod::check::check;
@@ -290,7 +298,7 @@ impl<A: Module, H: Data> System<A, H> {
     ///         })
     /// };
     /// check(&system(|_| false)).verified();
-    /// // To ask for a promise commits nobody to anything; to give one does.
+    /// // A promise must be durable before it is sent.
     /// check(&system(|message| matches!(message, Message::Promise { .. }))).violates("a promise is kept", 2);
     /// ```
     pub fn sending_early(
@@ -300,11 +308,11 @@ impl<A: Module, H: Data> System<A, H> {
         System { early: Some(Arc::new(may_precede_save)), ..self }
     }
 
-    /// Lets processes fail to send or to receive single messages.
+    /// Allows omission faults: a process fails to send or receive individual messages.
     ///
     /// # Panics
     ///
-    /// When `faults` limits the number of processes at the same time: an omission is over at once.
+    /// Panics if `faults` sets [`Faults::at_once`], which does not apply to omissions.
     pub fn omission(mut self, faults: impl Into<Faults>) -> Self {
         let omissions = faults.into();
         omissions.refuse_nonsense("omission", self.actors.len());
@@ -316,10 +324,12 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Lets processes turn Byzantine: from then on they send any of the `lies` at any time, and react to nothing.
+    /// Allows Byzantine faults: a Byzantine process ignores its inputs, and may send any of the given messages at any
+    /// time.
     ///
-    /// `lies` returns, for the id of a liar, every message that it might send, with its receiver. There must be
-    /// finitely many; forged senders and unknown receivers are refused when the system is checked.
+    /// `lies` maps the ID of a Byzantine process to the finite list of messages that it may send, each with its
+    /// receiver. It cannot forge the sender, and the checker rejects unknown receivers.
+    #[doc(alias = "liars")]
     pub fn byzantine(
         mut self,
         faults: impl Into<Faults>,
@@ -339,36 +349,42 @@ impl<A: Module, H: Data> System<A, H> {
         System { lies: Some(lies), ..self }
     }
 
-    /// Lets a [liar](System::byzantine) quote only what was said: a lie is told only where `was_said` holds of the history and the lie. So
-    /// a lie can carry the [signature](crate::signature) of a correct process once that process has signed, and not before.
+    /// Restricts [Byzantine](System::byzantine) messages to those for which `was_said(history, message)` is true. Use
+    /// it to model unforgeable [signatures](crate::signature): a Byzantine process can relay a correct process's
+    /// signature only after that process has signed.
     pub fn quoting(self, was_said: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
         System { quotable: Some(Arc::new(was_said)), ..self }
     }
 
-    /// Sets the meaning of timers. By default a timer may fire at any time.
+    /// Restricts the messages that Byzantine processes may send. Equivalent to [`System::quoting`].
+    pub fn restrict_byzantine(self, allowed: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
+        self.quoting(allowed)
+    }
+
+    /// Sets the timing model. By default a timer may fire at any time.
     ///
     /// # Panics
     ///
-    /// When the unit of time is zero.
+    /// Panics if the unit of time is zero.
     pub fn timing(mut self, timing: Timing) -> Self {
         timing.refuse_nonsense();
         self.rules.timing = timing;
         self
     }
 
-    /// Limits how often each timer of each process fires in a run: for runs that would never end otherwise, and, with a
-    /// budget of 0, for runs in which no process gives up waiting.
+    /// Limits how many times each timer of each process fires in a run. Use it to bound runs that would otherwise be
+    /// infinite. With a budget of 0, no process ever times out.
     pub fn firings(mut self, budget: u8) -> Self {
         self.rules.firings = budget.into();
         self
     }
 
-    /// Sets the requests of the application above process `id`.
+    /// Sets the requests that the application makes at process `id`.
     ///
     /// # Panics
     ///
-    /// When there is no such process, or when it has a script already; when a place of the script is empty or offers the same request
-    /// twice.
+    /// Panics if the process does not exist or already has a script, or if a position of the script is empty or offers
+    /// the same request twice.
     #[track_caller]
     pub fn script(self, id: usize, script: Script<A::Request, A::Indication>) -> Self {
         let is_free = self.scripts.get(id).is_none_or(|script| script.places.is_empty());
@@ -376,11 +392,11 @@ impl<A: Module, H: Data> System<A, H> {
         self.replace_script(id, script)
     }
 
-    /// Replaces the script of process `id`, in a system that is derived from another. Otherwise like [`System::script`].
+    /// Like [`System::script`], but replaces any existing script. Use it to derive one system from another.
     ///
     /// # Panics
     ///
-    /// When there is no such process, or when a place of the script is empty or offers the same request twice.
+    /// Panics if the process does not exist, or if a position of the script is empty or offers the same request twice.
     #[track_caller]
     pub fn replace_script(mut self, id: usize, script: Script<A::Request, A::Indication>) -> Self {
         assert!(id < self.actors.len(), "a script is for process {id}, which does not exist");

@@ -9,7 +9,7 @@ use crate::event::{Data, Module};
 use stateright::{Model, Path};
 use std::fmt;
 
-/// The name of the property that every system has: no handler, observer or property panics.
+/// The name of the built-in property that no handler, observer or property panics.
 pub const NO_PANIC: &str = "no panic";
 
 /// The largest number of properties that stateright can have: it takes function pointers, and each property needs one
@@ -75,7 +75,7 @@ impl fmt::Display for Verdicts {
 }
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Calls `look` with the parts of a state.
+    /// Calls `look` with a view of `state`.
     pub fn view<T>(&self, state: &State<A, H>, look: impl FnOnce(View<'_, A, H>) -> T) -> T {
         let processes: Vec<_> = state.processes.iter().map(|process| &**process).collect();
         let messages: Vec<_> = state.network.iter().map(|envelope| &**envelope).collect();
@@ -135,17 +135,15 @@ impl<A: Module, H: Data> Model for System<A, H> {
         Some(next)
     }
 
-    /// Returns the properties in their order, and last the one that nothing panics.
+    /// Returns the properties in declaration order, followed by [`NO_PANIC`].
     ///
-    /// Liveness properties are left out: stateright could not judge them where runs go in circles.
-    ///
-    /// For stateright, `finally` is an `always` that speaks of quiescent states. It judges states one by one, so unlike
-    /// the engine it cannot tell that there is no quiescent state at all, nor that the premise of an `always` never
-    /// holds.
+    /// Liveness properties are omitted, because stateright cannot check them on cyclic runs. `finally` becomes an
+    /// `always` over quiescent states. stateright checks states one at a time, so unlike Synod's checker it does not
+    /// detect that no state is quiescent or that a premise never holds.
     ///
     /// # Panics
     ///
-    /// With more than 32 properties.
+    /// Panics if there are more than 32 properties.
     fn properties(&self) -> Vec<stateright::Property<Self>> {
         let claims: Vec<_> = self.properties.iter().map(|property| (property.name, property.kind)).collect();
         let mut properties = told(&claims, &conditions!(System::as_stated));
@@ -166,7 +164,7 @@ impl<A: Module, H: Data> Model for System<A, H> {
         Some(format!("{next:?}\n\n{}", self.verdicts(&next)))
     }
 
-    /// Returns the verdict of each property on the state shown, and the space-time diagram of the way to it, as HTML.
+    /// Returns HTML with each property's result in the last state of `path`, and the path's space-time diagram.
     fn as_svg(&self, path: Path<Self::State, Self::Action>) -> Option<String> {
         let steps: Vec<_> = path.clone().into_actions();
         let verdicts = self.verdicts(path.last_state());

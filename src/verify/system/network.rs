@@ -3,15 +3,14 @@
 use super::limit::Limit;
 use stateright::actor::Id;
 
-/// The network between the processes of a [`System`](super::System).
+/// The network model of a [`System`](super::System).
 ///
-/// | choice | meaning |
-/// | --- | --- |
-/// | order | unordered (any message in flight may arrive next), or first in, first out for each pair of processes |
-/// | loss | takes a message out of flight; on a FIFO network, the head of a channel. Without limit, it may be fair |
-/// | duplication | delivers a message and keeps it; without limit, messages in flight are a set that only grows |
-/// | copies | at most so many equal copies in flight; surplus ones are lost, so that retransmission stays finite |
-/// | partitions | pairs that can be cut: their messages wait until the heal |
+/// - **Order**: unordered (any message in flight may arrive next), or FIFO for each pair of processes.
+/// - **Loss** drops a message; on a FIFO network, the head of a channel. Unlimited loss may be fair.
+/// - **Duplication** delivers a message and keeps it in flight. If it is unlimited, the messages in flight form a set
+///   that only grows.
+/// - **Copies** caps identical messages in flight and drops the excess, so that retransmission stays finite.
+/// - **Partitions** delay messages between two sides until the network heals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Network {
     pub(super) fifo: bool,
@@ -24,7 +23,7 @@ pub struct Network {
     pub(super) lasting: bool,
 }
 
-/// One way to cut the network: messages between its two sides wait.
+/// A possible network partition. Messages between its two sides are delayed until it heals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Partition {
     pub(crate) sides: [Vec<usize>; 2],
@@ -58,21 +57,20 @@ impl Network {
         Network { fifo: true, ..Network::unordered() }
     }
 
-    /// Lets the network lose messages.
+    /// Allows message loss.
     ///
-    /// On an unordered asynchronous network, unlimited loss takes no steps: a message may simply stay in flight, and no
-    /// property may count on its arrival. (Where a [liveness property](super::System::eventually) is stated, it takes
-    /// steps.)
+    /// On an unordered asynchronous network, unlimited loss adds no steps: a message simply stays in flight, and its
+    /// delivery is not guaranteed. It does add steps if the system has a [liveness
+    /// property](super::System::eventually).
     pub fn loss(self, limit: impl Into<Limit>) -> Self {
         Network { loss: limit.into(), fair: false, ..self }
     }
 
-    /// Lets the network lose any number of messages, but not all copies of a message that is sent again and again:
-    /// fair-loss links.
+    /// Models fair-loss links: any number of messages may be lost, but one that is retransmitted forever eventually
+    /// arrives.
     ///
-    /// The same as [`Limit::Unlimited`] loss, but `finally` counts on the arrival of messages that are sent again and
-    /// again: by a timer that fires for ever and changes nothing else, or in answer to a message that arrives again and
-    /// again.
+    /// Unlike with [`Limit::Unlimited`] loss, `finally` may rely on messages that are retransmitted forever, either by
+    /// a timer that changes nothing else or in response to another such message.
     pub fn fair_loss(self) -> Self {
         Network { loss: Limit::Unlimited, fair: true, ..self }
     }
@@ -82,16 +80,15 @@ impl Network {
         Network { duplication: limit.into(), ..self }
     }
 
-    /// Limits the equal messages in flight between two processes to `copies`; surplus ones are lost.
+    /// Limits identical messages in flight between two processes to `copies`, and drops the excess.
     ///
-    /// Protocols that retransmit need this limit: without it, the messages in flight would be without bound.
+    /// Protocols that retransmit need this limit to keep the state space finite.
     pub fn copies(self, copies: u8) -> Self {
         Network { copies: Some(copies), ..self }
     }
 
-    /// Lets the network be cut between `left` and `right`: messages between the two sides wait until it heals. There
-    /// may be several partitions; one is in force at a time, and together they happen at most [`Network::cuts`] times
-    /// (once by default).
+    /// Allows a partition between `left` and `right`, which delays their messages until it heals. You can declare
+    /// several. One is active at a time, and at most [`Network::cuts`] occur in a run (one by default).
     pub fn partition(mut self, left: impl IntoIterator<Item = usize>, right: impl IntoIterator<Item = usize>) -> Self {
         let sides = [left.into_iter().collect(), right.into_iter().collect()];
         self.partitions.push(Partition { sides });
@@ -99,15 +96,19 @@ impl Network {
         self
     }
 
-    /// Sets the number of times that the network may be cut, in total.
+    /// Sets how many partitions may occur in a run.
     pub fn cuts(self, budget: u8) -> Self {
         Network { cuts: budget, ..self }
     }
 
-    /// Lets a partition last for ever. (By default every partition heals at some time, and `finally` may count on
-    /// that.)
+    /// Allows a partition to last forever. By default every partition eventually heals, and `finally` may rely on that.
     pub fn lasting(self) -> Self {
         Network { lasting: true, ..self }
+    }
+
+    /// Sets how many partitions may occur in a run. Equivalent to [`Network::cuts`].
+    pub fn max_partitions(self, budget: u8) -> Self {
+        self.cuts(budget)
     }
 
     pub(crate) fn is_fifo(&self) -> bool {

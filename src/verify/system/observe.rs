@@ -3,7 +3,7 @@
 use crate::event::Module;
 use stateright::actor::Id;
 
-/// An event between a process and the application above it, or one that befalls the process as a whole.
+/// An event that the observer sees: a request, an indication or a process fault.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Observation<R, I> {
     /// The application made a request.
@@ -20,7 +20,7 @@ pub enum Observation<R, I> {
         /// The indication.
         indication: I,
     },
-    /// The process crashed, for good or not.
+    /// The process crashed, whether or not it can recover.
     Crash {
         /// The process that crashed.
         process: Id,

@@ -252,8 +252,8 @@ impl Rules {
         });
     }
 
-    /// Lets a unit of time pass. A message that was sent before the last tick and need not arrive, never will, but for one
-    /// that a partition holds up.
+    /// Lets a unit of time pass. A message that was sent before the last tick and need not arrive, never will, but for
+    /// one that a partition holds up.
     fn tick<M: Cells>(&self, cells: &mut M, state: &mut StateIn<M>) {
         if self.timing.bounds_messages(state.spent.stable) {
             let cut = state.spent.cut;

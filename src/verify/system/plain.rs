@@ -7,8 +7,8 @@ use super::local::{self, Cause, LocalOf, Outcome, Sort};
 use super::observe::ObservationOf;
 use super::process::{Cell, EnvelopeOf, Life, Process};
 use super::timing::Tick;
-use super::trace::Mark;
-use super::words::{self, EnvelopeInWords, LocalInWords, StepInWords, Words};
+use super::trace::{Trace, trace};
+use super::words::{self, EnvelopeInWords, LocalInWords, Mark, StepInWords, Words};
 use crate::event::{Data, Module};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -162,4 +162,15 @@ pub(crate) fn observe<A: Module, H: Data>(
         }
     })?;
     Ok(Arc::new(kept))
+}
+
+impl<A: Module, H: Data> System<A, H> {
+    /// Returns the trace of the run that takes `steps`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if a step is not enabled when it is taken.
+    pub fn trace(&self, steps: &[Action<A>]) -> Trace {
+        trace(&self.rules, &mut Plain(self), &Plain(self), steps)
+    }
 }

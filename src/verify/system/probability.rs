@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 
-/// A probability: an exact fraction, in lowest terms. It is made of two numbers, `(8, 9)`.
+/// An exact probability, stored as a fraction in lowest terms. Create one from a pair such as `(8, 9)`.
 ///
 /// ```
 /// use synod::system::Probability;
@@ -19,9 +19,9 @@ pub struct Probability {
 }
 
 impl Probability {
-    /// What never happens.
+    /// Probability 0.
     pub const ZERO: Self = Probability { numerator: 0, denominator: 1 };
-    /// What is certain.
+    /// Probability 1.
     pub const ONE: Self = Probability { numerator: 1, denominator: 1 };
 
     /// Returns the numerator of the fraction in lowest terms.
@@ -34,8 +34,8 @@ impl Probability {
         self.denominator
     }
 
-    /// Returns the mean of probabilities, of which each counts so often; `None` when its fraction takes too many digits, or
-    /// when there are none.
+    /// Returns the mean of probabilities, of which each counts so often; `None` when its fraction takes too many
+    /// digits, or when there are none.
     pub(crate) fn mean(all: impl IntoIterator<Item = (Self, u64)>) -> Option<Self> {
         let (mut sum, mut parts, mut count) = (0_u128, 1_u128, 0_u128);
         for (Probability { numerator, denominator }, times) in all {
@@ -61,11 +61,11 @@ fn greatest_common_divisor(mut one: u128, mut other: u128) -> u128 {
 }
 
 impl From<(u64, u64)> for Probability {
-    /// Makes a fraction of its numerator and its denominator.
+    /// Creates a probability from a numerator and a denominator.
     ///
     /// # Panics
     ///
-    /// When it is more than 1, or has the denominator 0.
+    /// Panics if the fraction exceeds 1 or the denominator is 0.
     fn from((numerator, denominator): (u64, u64)) -> Self {
         assert!(
             denominator > 0 && numerator <= denominator,

@@ -18,25 +18,25 @@ pub struct Envelope<W> {
     pub message: W,
 }
 
-/// Whether a process lives, and its volatile state while it does.
+/// The status of a process, with its volatile state while it is up.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Life<S> {
     /// The process runs, in this state.
     Up(S),
     /// The process crashed, and may recover.
     Down,
-    /// The process crashed for good.
+    /// The process crashed permanently.
     Stopped,
-    /// The process is Byzantine: it sends any of its lies, whatever it receives.
+    /// The process is Byzantine: it ignores its inputs and may send any of its declared messages.
     Byzantine,
     /// A handler panicked, with this message. The check reports it as a violation.
     Panicked(String),
 }
 
-/// The parts of one process, as data: see [`Process`] for the process of an actor.
+/// The complete state of one process. [`Process`] names this type for a given actor.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Cell<S, D, T, X> {
-    /// Whether the process lives, and its state.
+    /// The status and volatile state.
     pub life: Life<S>,
     /// The durable part, which survives a crash.
     pub storage: Option<D>,
@@ -44,12 +44,12 @@ pub struct Cell<S, D, T, X> {
     pub timers: SmallMap<T, Due>,
     /// The number of times that each timer has fired, where firings are limited.
     pub fired: SmallMap<T, u8>,
-    /// The random choices that are pending: by key, the values, in order.
+    /// The pending random choices: the sorted candidate values for each key.
     #[rename(each_sorted)]
     pub choices: BTreeMap<String, Vec<X>>,
     /// The number of requests of the script that have been made.
     pub asked: u16,
-    /// The place of the last request among those that its script offered, while the next request waits for its answer.
+    /// While a request awaits its response, its index among the alternatives that the script offered.
     pub waiting: Option<usize>,
 }
 

@@ -1,7 +1,8 @@
 //! Properties of a system: what they claim, and what of a state they read.
 //!
 //! A property names what it reads, so that a checker can remember its answer: one that reads the history is evaluated
-//! once for each history that occurs, not once for each state. The type of its argument sees to it that it reads no more.
+//! once for each history that occurs, not once for each state. The type of its argument sees to it that it reads no
+//! more.
 
 use super::fault::Spent;
 use super::probability::Probability;
@@ -11,37 +12,37 @@ use stateright::actor::Id;
 use std::fmt;
 use std::sync::Arc;
 
-/// What a property claims.
+/// The kind of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
-    /// It holds in every reachable state; with a [premise](Property::premise), in every one that satisfies that, and there is
-    /// one.
+    /// The condition holds in every reachable state. With a [premise](Property::premise), it holds in every state that
+    /// satisfies the premise, and such a state exists.
     Always,
-    /// Some reachable state satisfies it: the system is not vacuous.
+    /// Some reachable state satisfies the condition.
     Sometimes,
-    /// It holds in every quiescent state (one in which no step changes anything, except faults, recoveries that nobody
-    /// promised and deliveries that nobody may count on), and there is such a state.
+    /// The condition holds in every quiescent state, and such a state exists. See
+    /// [`System::finally`](super::System::finally).
     Finally,
-    /// In every fair run it holds eventually.
+    /// In every fair run, the condition eventually holds.
     Eventually,
-    /// In every fair run, whenever the premise holds, it holds then or later.
+    /// In every fair run, whenever the premise holds, the condition holds then or later.
     LeadsTo,
-    /// In every fair run it holds from some moment on.
+    /// In every fair run, the condition holds from some point on.
     EventuallyAlways,
-    /// From every reachable state, one is reachable in which it holds.
+    /// From every reachable state, a state that satisfies the condition is reachable.
     AlwaysPossibly,
-    /// It holds eventually with this probability at least, whatever a fair scheduler does.
+    /// The condition eventually holds with at least this probability, under every fair scheduler.
     WithProbability(Probability),
 }
 
 impl Kind {
-    /// Whether it speaks of whole runs, or of what is reachable from where, and not of single states.
+    /// Returns `true` if the property concerns whole runs or reachability between states, rather than single states.
     pub fn is_liveness(self) -> bool {
         !matches!(self, Kind::Always | Kind::Sometimes | Kind::Finally)
     }
 
-    /// "always", "sometimes", "finally", "eventually", "leads to", "eventually always", "always possibly" or "with
-    /// probability".
+    /// Returns "always", "sometimes", "finally", "eventually", "leads to", "eventually always", "always possibly" or
+    /// "with probability".
     pub fn name(self) -> &'static str {
         match self {
             Kind::Always => "always",
@@ -66,7 +67,7 @@ impl fmt::Display for Kind {
     }
 }
 
-/// What a [`Predicate`] reads of a state.
+/// The part of a state that a [`Predicate`] reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Reads {
     /// The history that the observer keeps.
@@ -75,7 +76,7 @@ pub enum Reads {
     Processes,
     /// The messages in flight.
     Messages,
-    /// All of that, and what was spent of the budgets.
+    /// The whole state, including the fault budgets used.
     Everything,
 }
 
@@ -91,31 +92,32 @@ pub(crate) enum Test<A: Module, H> {
     Everything(Arc<dyn Fn(View<'_, A, H>) -> bool + Send + Sync>),
 }
 
-/// A predicate on the history alone: the cheapest.
+/// Returns a predicate that reads only the history. This is the cheapest kind.
 pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
     Predicate { test: Test::History(Arc::new(test)) }
 }
 
-/// A predicate on the processes alone.
+/// Returns a predicate that reads only the processes.
 ///
-/// Where the closure calls methods of the actor's own state, name the actor in its argument, `|p: Processes<'_, Office>|`:
-/// the compiler reads the closure before it knows the system. The methods of [`Claim`](super::Claim) need no such help.
+/// If the closure calls methods of the actor's state, annotate its argument, as in `|p: Processes<'_, Office>|`: the
+/// compiler cannot infer the actor yet. The methods of [`Claim`](super::Claim) need no annotation.
 pub fn processes<A: Module, H>(test: impl Fn(Processes<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
     Predicate { test: Test::Processes(Arc::new(test)) }
 }
 
-/// A predicate on the messages in flight alone. On naming the actor, see [`processes`].
+/// Returns a predicate that reads only the messages in flight. See [`processes`] on type annotations.
 pub fn messages<A: Module, H>(test: impl Fn(Messages<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
     Predicate { test: Test::Messages(Arc::new(test)) }
 }
 
-/// A predicate on the whole state: evaluated in every state. On naming the actor, see [`processes`].
+/// Returns a predicate that reads the whole state, and is evaluated in every state. See [`processes`] on type
+/// annotations.
 pub fn everything<A: Module, H>(test: impl Fn(View<'_, A, H>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
     Predicate { test: Test::Everything(Arc::new(test)) }
 }
 
 impl<A: Module, H> Predicate<A, H> {
-    /// What it reads.
+    /// Returns the part of a state that the predicate reads.
     pub fn reads(&self) -> Reads {
         match self.test {
             Test::History(_) => Reads::History,
@@ -167,33 +169,34 @@ impl<A: Module, H> Clone for Test<A, H> {
     }
 }
 
-/// A named claim about a system.
+/// A named property of a system.
 pub struct Property<A: Module, H> {
-    /// Its name, unique within the system.
+    /// The name, unique within the system.
     pub name: &'static str,
-    /// What it claims.
+    /// The kind of property.
     pub kind: Kind,
-    /// Of which states.
+    /// The condition.
     pub predicate: Predicate<A, H>,
-    /// For [`Kind::LeadsTo`]: the states from which on it must hold eventually. For [`Kind::Always`], where it speaks of some
-    /// states only: which. For no other kind.
+    /// The trigger of a [`Kind::LeadsTo`] property, or the optional restriction of a [`Kind::Always`] property. Must be
+    /// `None` for other kinds.
     pub premise: Option<Predicate<A, H>>,
 }
 
 impl<A: Module, H> Property<A, H> {
-    /// A claim of any kind but [`Kind::LeadsTo`].
+    /// Creates a property of any kind except [`Kind::LeadsTo`].
     pub fn new(name: &'static str, kind: Kind, predicate: Predicate<A, H>) -> Self {
         Property { name, kind, predicate, premise: None }
     }
 
-    /// The claim that `premise` leads to `conclusion`.
+    /// Creates the property that `premise` leads to `conclusion`.
     pub fn leads_to(name: &'static str, premise: Predicate<A, H>, conclusion: Predicate<A, H>) -> Self {
         Property { name, kind: Kind::LeadsTo, predicate: conclusion, premise: Some(premise) }
     }
 }
 
 impl<A: Module, H: Data> Property<A, H> {
-    /// The same claim, with a predicate that says by itself what holds in every state: who judges one need not know the premise.
+    /// The same claim, with a predicate that says by itself what holds in every state: who judges one need not know the
+    /// premise.
     pub(super) fn of_every_state(self) -> Self {
         match &self.premise {
             Some(premise) if self.kind == Kind::Always => {
@@ -221,37 +224,37 @@ impl<A: Module> Clone for Processes<'_, A> {
 impl<A: Module> Copy for Processes<'_, A> {}
 
 impl<'a, A: Module> Processes<'a, A> {
-    /// How many there are, dead ones included.
+    /// Returns the number of processes, including crashed ones.
     pub fn count(&self) -> usize {
         self.0.len()
     }
 
-    /// Process `id`.
+    /// Returns process `id`.
     ///
     /// # Panics
     ///
-    /// When there is none with this id.
+    /// Panics if the process does not exist.
     pub fn get(&self, id: Id) -> &'a Process<A> {
         self.0[usize::from(id)]
     }
 
-    /// All of them, in the order of their ids.
+    /// Returns all processes, in ID order.
     pub fn iter(&self) -> impl Iterator<Item = (Id, &'a Process<A>)> + use<'a, A> {
         self.0.iter().enumerate().map(|(id, process)| (Id::from(id), *process))
     }
 
-    /// The states of those that are up.
+    /// Returns the volatile states of the processes that are up.
     pub fn states(&self) -> impl Iterator<Item = (Id, &'a A::State)> + use<'a, A> {
         self.iter().filter_map(|(id, process)| Some((id, process.state()?)))
     }
 
-    /// What is stored, by processes up or down.
+    /// Returns the stored states of all processes that have one, up or down.
     pub fn stored(&self) -> impl Iterator<Item = (Id, &'a A::Storage)> + use<'a, A> {
         self.iter().filter_map(|(id, process)| Some((id, process.storage.as_ref()?)))
     }
 }
 
-/// The messages in flight. Equal ones stand beside one another; on a FIFO network each channel is in its order.
+/// The messages in flight. Identical messages are adjacent; on a FIFO network, each channel is in send order.
 pub struct Messages<'a, A: Module>(pub(crate) &'a [&'a EnvelopeOf<A>]);
 
 impl<A: Module> Clone for Messages<'_, A> {
@@ -262,26 +265,26 @@ impl<A: Module> Clone for Messages<'_, A> {
 impl<A: Module> Copy for Messages<'_, A> {}
 
 impl<'a, A: Module> Messages<'a, A> {
-    /// How many there are.
+    /// Returns the number of messages.
     pub fn count(&self) -> usize {
         self.0.len()
     }
 
-    /// All of them.
+    /// Returns an iterator over the messages.
     pub fn iter(&self) -> impl Iterator<Item = &'a EnvelopeOf<A>> + use<'a, A> {
         self.0.iter().copied()
     }
 }
 
-/// A whole state.
+/// A view of a whole state.
 pub struct View<'a, A: Module, H> {
     /// The processes.
     pub processes: Processes<'a, A>,
     /// The messages in flight.
     pub messages: Messages<'a, A>,
-    /// What the observer has kept.
+    /// The history that the observer has recorded.
     pub history: &'a H,
-    /// What was spent of the budgets.
+    /// The fault budgets used so far.
     pub spent: &'a Spent,
 }
 

@@ -42,35 +42,34 @@ pub(crate) struct NormalForm<A: Module, H: Data> {
     pub function: Arc<dyn Fn(State<A, H>) -> State<A, H> + Send + Sync>,
 }
 
-/// The parts of a state, to be brought into a normal form: see [`System::normalise`].
+/// A mutable state, passed to the function given to [`System::normalise`].
 pub struct Parts<A: Module, H> {
-    /// The processes, by id; as many as before.
+    /// The processes, by ID. Their number must not change.
     pub processes: Vec<Process<A>>,
-    /// The messages in flight. Their order matters on a FIFO network alone, and there within a channel.
+    /// The messages in flight. Order matters only within a channel of a FIFO network.
     pub messages: Vec<EnvelopeOf<A>>,
     /// The history that the observer has kept.
     pub history: H,
 }
 
 impl<A: Module, H: Data> System<A, H> {
-    /// Declares that these processes differ by their names alone: the check explores one state of each class of states
-    /// that differ by a permutation of them. To be called once for each group of such processes.
+    /// Enables symmetry reduction for a group of processes that differ only in their IDs. The checker explores one
+    /// state per orbit under permutations of the group. Call this once per group.
     ///
-    /// The number of classes is exactly the number of orbits, and the check counts the states that they stand for
-    /// ([`Report::orbits`](crate::check::Report::orbits)). It tests the declaration as it goes: it judges all images of
-    /// each class by all properties, beyond four interchangeable processes one random image, and compares the
-    /// successors of a random image with the images of the successors. A system whose actors, scripts, faults,
-    /// partitions, observer or properties tell the processes apart, or keep an id where it is not renamed, ends the
-    /// check with an error.
+    /// The reduction is exact, and [`Report::orbits`](crate::check::Report::orbits) counts the states represented. The
+    /// checker validates the declaration during the search. It evaluates every property on all permutations of each
+    /// state (on one random permutation above four processes), and compares the successors of a random permutation with
+    /// the permuted successors. The check fails with an error if actors, scripts, faults, partitions, the observer or
+    /// properties distinguish the processes, or if an ID is not renamed.
     ///
-    /// Properties of fair runs are refused: fairness towards a process does not survive renaming.
-    ///
-    /// Stateright's checkers ignore the declaration: they explore all states.
+    /// Properties that depend on fairness are rejected, because renaming does not preserve fairness. stateright's
+    /// checkers ignore the declaration and explore all states.
     ///
     /// # Panics
     ///
-    /// When the group has fewer than two processes, or one that does not exist or stands in a group already, when there
-    /// are more than 30 interchangeable processes, or when the system has a [normal form](System::normalise).
+    /// Panics if the group has fewer than two processes, a process does not exist or is already in a group, more than
+    /// 30 processes are interchangeable, or the system has a [normal form](System::normalise).
+    #[doc(alias = "symmetry")]
     pub fn interchangeable(mut self, processes: impl IntoIterator<Item = usize>) -> Self
     where
         A::State: Rename,
@@ -109,28 +108,26 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Brings each state into a normal form before it is compared with others: states with the same normal form count
-    /// as one.
+    /// Converts each state to a normal (canonical) form before comparing it, so that states with the same normal form
+    /// count as one.
     ///
-    /// Use it for data that matter only in relation to one another, such as ballots that are renumbered by rank, so
-    /// that a run that raises them for ever comes back to an earlier state. `function` changes the parts of a state in
-    /// place; the used part of the budgets stays as it is. Two states may have the same normal form only if the same
-    /// may happen in both.
+    /// Use it for values of which only the relative order matters. For example, renumbering ballots by rank turns a run
+    /// that raises them forever into a cycle. `function` edits the state in place and cannot change the fault budgets
+    /// used. Two states may share a normal form only if they have the same behavior.
     ///
-    /// The check tests that as it goes: the normal form of a normal form is itself, every property judges a state and
-    /// its normal form alike, and the successors of both have the same normal forms. If `function` breaks one of these
-    /// rules, the check ends with an error. `name` stands in the error, and in every verdict.
+    /// The checker validates this during the search: normalizing must be idempotent, every property must give the same
+    /// result for a state and its normal form, and their successors must have the same normal forms. Otherwise the
+    /// check fails with an error. `name` appears in that error and in the report.
     ///
-    /// `function` must not exchange processes: a promise of fairness to one process (see [`System::fairness`]) is not
-    /// one to another. Fairness towards messages or timers cannot be seen in normal forms: a lasso is shown when it is
-    /// fair also on the original states, and where the absence of one depends on such promises, the verdict is
-    /// `Incomplete`.
+    /// `function` must not permute processes, because [fairness](System::fairness) is per process. Fairness for
+    /// messages and timers is not visible in normal forms. A lasso is therefore reported only if it is also fair on the
+    /// original states, and the verdict is `Incomplete` if ruling one out depends on such fairness.
     ///
-    /// Stateright's checkers ignore normal forms: they explore the original states.
+    /// stateright's checkers ignore normal forms and explore the original states.
     ///
     /// # Panics
     ///
-    /// When the system has a normal form or [interchangeable](System::interchangeable) processes already.
+    /// Panics if the system already has a normal form or [interchangeable](System::interchangeable) processes.
     pub fn normalise(
         mut self,
         name: &'static str,
@@ -145,8 +142,12 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Returns the same system, in which each state stands for itself: to test that a reduction loses nothing, and to
-    /// measure its gain.
+    /// Converts each state to a normal form. Equivalent to [`System::normalise`].
+    pub fn normalize(self, name: &'static str, function: impl Fn(&mut Parts<A, H>) + Send + Sync + 'static) -> Self {
+        self.normalise(name, function)
+    }
+
+    /// Disables state reduction. Use it to test that a reduction loses nothing, or to measure its gain.
     pub fn without_reduction(mut self) -> Self {
         self.reduction = Reduction::None;
         self

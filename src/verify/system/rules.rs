@@ -3,11 +3,14 @@
 //! Code that is compiled anew for each actor stays out of this module, and out of the engine: a search is the same code
 //! for every system.
 
-use super::fairness::Stated;
+use super::fairness::{Fair, FairAction, FairStep, Fairness, Stated};
 use super::fault::{CrashKind, Faults};
+use super::global::Step;
 use super::limit::Limit;
+use super::local::Local;
 use super::network::Network;
 use super::timing::Timing;
+use stateright::actor::Id;
 
 /// The network, the faults and the clock of a system.
 #[derive(Clone, Debug)]
@@ -89,8 +92,8 @@ impl Rules {
         !self.live && !self.network.fifo && self.timing == Timing::Asynchronous
     }
 
-    /// Returns whether a message takes a step even where its receiver ignores it, since something waits for that: the next message
-    /// of a FIFO channel, or time.
+    /// Returns whether a message takes a step even where its receiver ignores it, since something waits for that: the
+    /// next message of a FIFO channel, or time.
     pub fn ignoring_is_a_step(&self, stable: bool) -> bool {
         self.network.fifo || self.timing.in_step(stable) || self.timing.is_in_ticks()
     }
@@ -115,5 +118,58 @@ impl Rules {
             "unlimited duplication requires asynchronous timing, because endless deliveries block timers: \
              limit the duplication",
         )
+    }
+}
+
+impl Rules {
+    /// Returns the fairness of steps of this sort, as stated, or else as `finally` counts on them.
+    pub(crate) fn fairness(&self, what: Fair) -> Fairness {
+        let otherwise = || match what {
+            Fair::Deliveries if self.network.fair => Fairness::Strong,
+            Fair::Deliveries if self.network.loss == Limit::Unlimited => Fairness::None,
+            Fair::Recovery if !self.fair_recovery => Fairness::None,
+            _ => Fairness::Weak,
+        };
+        self.fairness[what as usize].unwrap_or_else(otherwise)
+    }
+
+    fn fairness_of_delivery(&self, from: Id, to: Id) -> Fairness {
+        if self.may_omit_for_ever(from.into(), to.into()) { Fairness::None } else { self.fairness(Fair::Deliveries) }
+    }
+
+    /// Returns the fair action that a step takes, given whether a message that arrives in it comes from a process that
+    /// is up.
+    pub(crate) fn fair_action(&self, step: &FairStep, from_up: bool) -> Option<(FairAction, Fairness)> {
+        let (action, fairness) = match step {
+            Step::Deliver { envelope, kept: false, death: None } if from_up => {
+                let (from, to) = (envelope.from, envelope.to);
+                let fairness = self.fairness_of_delivery(from, to);
+                if self.network.fifo {
+                    (FairAction::DeliverHead { from, to }, fairness)
+                } else {
+                    (FairAction::Deliver(envelope.message), fairness)
+                }
+            }
+            Step::Act { process, local, death: None } => {
+                let (action, what) = match local {
+                    Local::Request(_) => (FairAction::Request(*process), Fair::Requests),
+                    Local::Timeout(timer) => (FairAction::Fire(*process, *timer), Fair::Timers),
+                    Local::Random(key, _) => (FairAction::Choose(*process, key.clone()), Fair::Choices),
+                    Local::Recover => (FairAction::Recover(*process), Fair::Recovery),
+                };
+                (action, self.fairness(what))
+            }
+            Step::Heal if !self.network.lasting => (FairAction::Heal, Fairness::Weak),
+            Step::Stabilise => (FairAction::Stabilise, Fairness::Weak),
+            Step::Tick => (FairAction::Tick, Fairness::Strong),
+            _ => return None,
+        };
+        (fairness != Fairness::None).then_some((action, fairness))
+    }
+
+    /// Returns the stated fairness in words.
+    pub(super) fn describe_fairness(&self) -> String {
+        let words = Fair::ALL.map(|what| format!("{} {}", what.name(), self.fairness(what).name()));
+        format!("fairness: {}", words.join(", "))
     }
 }

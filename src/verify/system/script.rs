@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-/// The requests that the application above one process makes, in order.
+/// The workload of one process: the requests that its application makes, in order.
 ///
-/// At each place of the script stands one request, or several of which the application makes one, whichever it likes.
+/// Each position holds one request, or several from which the application chooses nondeterministically.
 #[derive(Clone)]
+#[doc(alias = "workload")]
 pub struct Script<R, I> {
     /// For each place, the requests that may be made there.
     pub(crate) places: Vec<Vec<R>>,
@@ -13,19 +14,20 @@ pub struct Script<R, I> {
 }
 
 impl<R, I> Script<R, I> {
-    /// No request.
+    /// Creates a script without requests.
     pub fn silent() -> Self {
         Script { places: Vec::new(), answers: None }
     }
 
-    /// Each request at any time after the one before.
+    /// Creates a script that makes each request at any time after the previous one.
     pub fn at_any_time(requests: impl IntoIterator<Item = R>) -> Self {
         Self::choosing(requests.into_iter().map(|request| [request]))
     }
 
-    /// Each request after the answer to the one before; `answers` says whether an indication answers a request.
+    /// Creates a script that makes each request after the response to the previous one. `answers` returns whether an
+    /// indication is the response to a request.
     ///
-    /// After a recovery the next request may be made, though the one that the crash cut off is never answered.
+    /// After a recovery the script continues, although the interrupted request never gets a response.
     pub fn in_turn(
         requests: impl IntoIterator<Item = R>,
         answers: impl Fn(&R, &I) -> bool + Send + Sync + 'static,
@@ -33,13 +35,14 @@ impl<R, I> Script<R, I> {
         Self::at_any_time(requests).waiting_for(answers)
     }
 
-    /// At each place one of the requests that stand there, at any time after the one before: `[[yes, no], [done]]`.
+    /// Creates a script that chooses one request at each position, at any time after the previous one: `[[yes, no],
+    /// [done]]`.
     pub fn choosing(places: impl IntoIterator<Item = impl IntoIterator<Item = R>>) -> Self {
         let places = places.into_iter().map(|requests| requests.into_iter().collect()).collect();
         Script { places, answers: None }
     }
 
-    /// Each request after the answer to the one before, as in [`Script::in_turn`].
+    /// Makes each request wait for the response to the previous one, as in [`Script::in_turn`].
     pub fn waiting_for(self, answers: impl Fn(&R, &I) -> bool + Send + Sync + 'static) -> Self {
         Script { answers: Some(Arc::new(answers)), ..self }
     }

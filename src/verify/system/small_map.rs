@@ -1,12 +1,13 @@
 //! A map with few entries: the timers of a process.
 //!
-//! The standard library's map is good at many entries, and is several thousand lines of code that are compiled anew for each
-//! type of key: with an actor for each mutant that was a tenth of all that the models are. A process has a handful of timers.
+//! The standard library's map is good at many entries, and is several thousand lines of code that are compiled anew for
+//! each type of key: with an actor for each mutant that was a tenth of all that the models are. A process has a handful
+//! of timers.
 
 use crate::rename::{Rename, Renaming};
 use std::fmt;
 
-/// A map as a list, in the order of its keys. Finding an entry takes time in proportion to the number of entries.
+/// A map for few entries, stored as a sorted vector. Insertion and removal take linear time.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SmallMap<K, V> {
     entries: Vec<(K, V)>,

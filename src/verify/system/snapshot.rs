@@ -8,10 +8,10 @@ use crate::event::Module;
 use stateright::actor::Id;
 
 impl<A: Module> System<A> {
-    /// Returns the names of what should always hold, and does not in a [snapshot](crate::snapshot). `recorded` is what each process has
-    /// recorded of it, in the order of their ids: its state, and the messages that were under way to it.
+    /// Returns the names of the `always` properties that a [snapshot](crate::snapshot) violates. `recorded` gives each
+    /// process's state and incoming in-flight messages, in ID order.
     ///
-    /// The claims may read states and messages. What processes have stored, and their timers, are in no snapshot.
+    /// Properties may read states and messages. A snapshot contains no storage or timers.
     ///
     /// ```
     /// use synod::broadcast::best_effort::{BestEffort, Message};
@@ -19,10 +19,10 @@ impl<A: Module> System<A> {
     /// use synod::system::System;
     ///
     /// let system = System::new(vec![BestEffort::<char>::new(2); 2])
-    ///     .always("nothing is under way").messages(|messages| messages.count() == 0);
-    /// // Best-effort broadcast has no state. One message was under way, from process 0 to process 1.
+    ///     .always("nothing is in flight").messages(|messages| messages.count() == 0);
+    /// // Best-effort broadcast has no state. One message was in flight, from process 0 to process 1.
     /// let recorded = [((), vec![]), ((), vec![(Id::from(0), Message('a'))])];
-    /// assert_eq!(system.violated_in_snapshot(recorded), ["nothing is under way"]);
+    /// assert_eq!(system.violated_in_snapshot(recorded), ["nothing is in flight"]);
     /// ```
     pub fn violated_in_snapshot(
         &self,

@@ -4,46 +4,53 @@ use crate::rename::Rename;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The meaning of timers.
+/// The timing model: how timers relate to message delays.
+///
+/// There are two synchronous models, each with a partially synchronous variant. [`Timing::Synchronous`] supports
+/// symmetry reduction and normal forms, but not simulation. [`Timing::Ticks`] supports simulation, but neither
+/// reduction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum Timing {
     /// A timer may fire at any time, and a message may take any time.
     #[default]
     Asynchronous,
-    /// A message takes at most one unit, and a timer fires only when no message can be delivered and no armed timer of
-    /// any process is due earlier. Timers whose ranges overlap fire in either order.
+    /// A message takes at most one unit. A timer fires only when no message can be delivered and no timer of any
+    /// process is due earlier. Timers with overlapping ranges fire in either order.
     ///
-    /// Ranges are kept as intervals, each for itself, so where ranges are not points the system has the runs of every
-    /// real clock and perhaps a few more: what always holds in it, holds.
+    /// Each timer's range is tracked as an independent interval. This over-approximates real clocks, so an invariant
+    /// that holds in the model holds for them too.
+    ///
+    /// Unlike [`Timing::Ticks`], this model supports symmetry reduction and normal forms, but cannot be simulated.
     Synchronous {
-        /// The largest time that a message takes; durations of timers are rounded outwards to multiples of it.
+        /// The maximum message delay. Timer ranges are rounded outward to multiples of it.
         unit: Duration,
     },
-    /// The system is asynchronous up to an unknown moment, and synchronous from then on.
+    /// Asynchronous until an unknown global stabilization time, and [`Timing::Synchronous`] from then on.
     PartiallySynchronous {
-        /// The same as for [`Timing::Synchronous`].
+        /// The maximum message delay after stabilization. Timer ranges are rounded outward to multiples of it.
         unit: Duration,
     },
-    /// Time passes in steps of one unit, the ticks. A message takes at most one unit, so it arrives before the second tick
-    /// after it was sent; a timer that is set for three units fires after the third tick, and before the fourth.
+    /// Time advances in ticks of one unit. A message takes at most one unit, so it arrives before the second tick after
+    /// it was sent. A timer set for three units fires between the third and fourth ticks.
     ///
-    /// Here a message takes time, while in a [synchronous](Timing::Synchronous) system no timer fires while one is in flight.
-    /// So a time-out can be too short: a question and its answer take up to two units, and a process that waits for the
-    /// answer has to wait for three, which are more than two. Clocks that differ in speed are ranges, such as 3 to 4 units.
+    /// Unlike in [`Timing::Synchronous`], a timer can fire while a message is in flight, so a timeout can be too short.
+    /// A round trip takes up to two units, so its timeout must be three. Model clock drift with ranges, such as 3 to 4
+    /// units.
     ///
-    /// A timer that is armed again and again changes the state with each tick, so the system never rests: claim what is to
-    /// happen by [`eventually`](crate::system::System::eventually) and not by `finally`. States cannot be taken for one
-    /// another by [`interchangeable`](crate::system::System::interchangeable) or
-    /// [`normalise`](crate::system::System::normalise), and at most 64 messages may be in flight at a tick.
+    /// A periodic timer changes the state on every tick, so the system is never quiescent: use
+    /// [`eventually`](crate::system::System::eventually) instead of `finally`. At most 64 messages may be in flight at
+    /// a tick.
+    ///
+    /// This model can be simulated, but does not support [`interchangeable`](crate::system::System::interchangeable) or
+    /// [`normalise`](crate::system::System::normalise).
     Ticks {
-        /// The time between two ticks, which is also the largest that a message takes; durations of timers are rounded
-        /// outwards to multiples of it.
+        /// The tick length and maximum message delay. Timer ranges are rounded outward to multiples of it.
         unit: Duration,
     },
-    /// The same, but a message may take any time up to an unknown moment. Messages that are in flight at that moment arrive
-    /// before the second tick after it.
+    /// Like [`Timing::Ticks`], but message delays are unbounded until an unknown global stabilization time. Messages in
+    /// flight at that time arrive before the second tick after it.
     PartialTicks {
-        /// The same as for [`Timing::Ticks`].
+        /// The tick length, and the maximum message delay after stabilization.
         unit: Duration,
     },
 }

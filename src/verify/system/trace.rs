@@ -1,6 +1,5 @@
 //! A run as a numbered list of steps that a person can follow, and that a diagram can be drawn from.
 
-use super::System;
 use super::caught::last_panic;
 use super::clock::Clock;
 use super::describe::counted;
@@ -8,17 +7,16 @@ use super::fault::Death;
 use super::format;
 use super::global::{Cells, StateIn, Step, StepIn};
 use super::local::Local;
-use super::plain::{Action, Plain};
 use super::process::Envelope;
 use super::rules::Rules;
-use super::words::{StepInWords, Words};
-use crate::event::{Data, Module};
+use super::words::{Mark, StepInWords, Words};
 use std::fmt;
 
-/// A run from the initial state on.
+/// A readable record of a run from the initial state.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "counterexample")]
 pub struct Trace {
-    /// How many processes there are.
+    /// The number of processes.
     pub processes: usize,
     /// The steps, in order.
     pub steps: Vec<TraceStep>,
@@ -26,13 +24,13 @@ pub struct Trace {
     pub in_flight: Vec<InFlight>,
     /// The state at the end.
     pub state: String,
-    /// For a run that repeats itself for ever: the number of the step to which it goes back. One more than there are
-    /// steps, when it comes to rest: then nothing happens any more, and nothing has to.
+    /// For an infinite run, the number of the step at which its cycle starts. If the run stays in its last state
+    /// forever, this is the number of steps plus one.
     pub loop_start: Option<usize>,
 }
 
 impl Trace {
-    /// How a run that has no end goes on after the last step, in words.
+    /// Describes how an infinite run continues after its last step. Returns `None` for a finite run.
     pub fn continuation(&self) -> Option<String> {
         let start = self.loop_start?;
         let rests = self.steps.last().map_or(0, |step| step.number) < start;
@@ -51,17 +49,17 @@ impl Trace {
 /// One step of a [`Trace`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TraceStep {
-    /// Counted from 1.
+    /// The step number, starting at 1.
     pub number: usize,
     /// The process that acts, if it is the step of a process.
     pub process: Option<usize>,
-    /// What it is, in one word: "deliver", "request", "crash", ….
+    /// The kind of step, such as "deliver", "request" or "crash".
     pub kind: &'static str,
-    /// What happens, as a sentence; where time counts, after the time since the start.
+    /// A description of the step. In timed systems it starts with the elapsed time.
     pub text: String,
-    /// What the process sends: receiver and message, in order.
+    /// The messages sent, in order, each with its receiver.
     pub sent: Vec<(usize, String)>,
-    /// What is to be drawn, in the order in which it happens.
+    /// The events to draw, in order.
     pub marks: Vec<Mark>,
 }
 
@@ -74,56 +72,8 @@ pub struct InFlight {
     pub from: usize,
     /// Its receiver.
     pub to: usize,
-    /// What it says.
+    /// The message text.
     pub message: String,
-}
-
-/// What a diagram shows of a step.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Mark {
-    /// A message arrives at the process of the step.
-    Arrival {
-        /// Its sender.
-        from: usize,
-        /// The step in which it was sent; 0 at the start; nothing for a lie, which was never in flight.
-        sent_in: Option<usize>,
-        /// What it says.
-        message: String,
-    },
-    /// A message is lost, or omitted by a faulty process.
-    Loss {
-        /// Its sender.
-        from: usize,
-        /// Its receiver.
-        to: usize,
-        /// The step in which it was sent.
-        sent_in: usize,
-        /// What it says.
-        message: String,
-    },
-    /// The application makes a request.
-    Request(String),
-    /// The application is told something.
-    Indication(String),
-    /// A timer fires, or a choice is made.
-    Local(String),
-    /// The process crashes.
-    Crash,
-    /// The process recovers.
-    Recovery,
-    /// Something that concerns the whole system.
-    Global(String),
-}
-
-impl<A: Module, H: Data> System<A, H> {
-    /// The trace of a run, given by its steps.
-    ///
-    /// # Panics
-    ///
-    /// When a step is not enabled where it is taken.
-    pub fn trace(&self, steps: &[Action<A>]) -> Trace {
-        trace(&self.rules, &mut Plain(self), &Plain(self), steps)
-    }
 }
 
 /// The trace of a run, given by its steps, in terms of how cells are kept.
@@ -179,8 +129,8 @@ impl<M: Cells> Follower<'_, M> {
         TraceStep { number, process, kind: format::kind(&in_words), text, sent, marks }
     }
 
-    /// When the message was sent that arrives in a step, or is lost. Of several equal ones the oldest is taken, unless it
-    /// stays.
+    /// When the message was sent that arrives in a step, or is lost. Of several equal ones the oldest is taken, unless
+    /// it stays.
     fn leaves(&mut self, step: &StepIn<M>) -> Option<usize> {
         let (envelope, stays) = match step {
             Step::Deliver { envelope, kept, .. } => (envelope, *kept || self.rules.network.is_set()),

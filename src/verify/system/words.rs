@@ -1,14 +1,13 @@
 //! Cells in words. Traces and diagrams are made of these words alone, so their code is compiled once, and not anew for
 //! each type of actor.
 
-use super::format::readable;
 use super::global::{Cells, StateIn, Step};
 use super::local::Local;
 use super::observe::Observation;
 use super::process::{Cell, Envelope, Life};
 use super::timing::Due;
-use super::trace::Mark;
 use crate::event::Data;
+use std::fmt::Debug;
 
 /// A message in words.
 pub(crate) type EnvelopeInWords = Envelope<String>;
@@ -92,4 +91,67 @@ pub(crate) fn seen<R: Data, I: Data>(seen: &[Observation<R, I>]) -> Vec<Mark> {
         });
     }
     marks
+}
+
+/// An event of a step, as a diagram shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Mark {
+    /// A message arrives at the process of the step.
+    Arrival {
+        /// Its sender.
+        from: usize,
+        /// The step that sent it: 0 at startup, and `None` for a Byzantine message, which is never in flight.
+        sent_in: Option<usize>,
+        /// The message text.
+        message: String,
+    },
+    /// A message is lost, or omitted by a faulty process.
+    Loss {
+        /// Its sender.
+        from: usize,
+        /// Its receiver.
+        to: usize,
+        /// The step in which it was sent.
+        sent_in: usize,
+        /// The message text.
+        message: String,
+    },
+    /// The application makes a request.
+    Request(String),
+    /// The application receives an indication.
+    Indication(String),
+    /// A timer fires, or a choice is made.
+    Local(String),
+    /// The process crashes.
+    Crash,
+    /// The process recovers.
+    Recovery,
+    /// A system-wide event.
+    Global(String),
+}
+
+/// Returns the one-line `Debug` text of a value, with process IDs written as `p0`, `p1`, and so on.
+pub fn readable(value: &dyn Debug) -> String {
+    let text = format!("{value:?}");
+    let mut readable = String::with_capacity(text.len());
+    let mut rest = text.as_str();
+    while let Some(place) = rest.find("Id(") {
+        let (before, id) = rest.split_at(place);
+        readable.push_str(before);
+        let digits = id[3..].find(')').map(|end| &id[3..3 + end]);
+        let inside_a_word = before.ends_with(|c: char| c.is_alphanumeric() || c == '_');
+        match digits {
+            Some(digits) if !inside_a_word && !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()) => {
+                readable.push('p');
+                readable.push_str(digits);
+                rest = &id[3 + digits.len() + 1..];
+            }
+            _ => {
+                readable.push_str("Id(");
+                rest = &id[3..];
+            }
+        }
+    }
+    readable.push_str(rest);
+    readable
 }

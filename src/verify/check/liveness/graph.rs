@@ -42,8 +42,8 @@ pub(super) trait Graph {
     /// Passes each step of a state to `found`, with the fair action that it takes, and its successor unless a cut
     /// leaves that out.
     fn steps(&mut self, state: State, found: &mut dyn FnMut(&Self::Step, Option<Promise>, Option<State>));
-    /// Returns whether a run may stay in a state for ever: each fair action that is possible there can be taken without a
-    /// change.
+    /// Returns whether a run may stay in a state for ever: each fair action that is possible there can be taken without
+    /// a change.
     fn may_stay(&self, state: State) -> bool;
     /// Returns the random choice that is made in a step, if one is.
     fn chosen(&self, step: &Self::Step) -> Option<Chosen>;

@@ -1,8 +1,8 @@
 //! Finds the least probability with which a run reaches a goal, whatever the scheduler does.
 //!
 //! In each state the scheduler takes a step, or has a pending choice made, whose value it does not choose. So the least
-//! probability is the least over the steps and the choices, and of a choice the mean over its values. Where runs end, one
-//! pass from their ends backwards finds it for all states.
+//! probability is the least over the steps and the choices, and of a choice the mean over its values. Where runs end,
+//! one pass from their ends backwards finds it for all states.
 
 use super::bits::Bits;
 use super::components::Components;
@@ -47,8 +47,8 @@ impl Odds {
     ///
     /// # Errors
     ///
-    /// The reason why there is no answer: a run may go round in a circle before it reaches the goal, a cut leaves it unfinished,
-    /// or the fraction takes too many digits.
+    /// The reason why there is no answer: a run may go round in a circle before it reaches the goal, a cut leaves it
+    /// unfinished, or the fraction takes too many digits.
     pub fn of<G: Graph>(graph: &mut G, goal: &Bits) -> Result<Self, Undecided> {
         let initial = graph.initial();
         let mut start = Bits::none(graph.count());
@@ -68,8 +68,8 @@ impl Odds {
         outcome.map(|()| Odds { probability: prospects[initial as usize].probability, prospects })
     }
 
-    /// Returns a shortest run that ends before the goal while the scheduler does its best, and the choices fall as it likes; of
-    /// several the one whose steps are least. There is one unless the goal is certain.
+    /// Returns a shortest run that ends before the goal while the scheduler does its best, and the choices fall as it
+    /// likes; of several the one whose steps are least. There is one unless the goal is certain.
     pub fn failing_run<G: Graph>(&self, graph: &mut G) -> Vec<Leg<G::Step>> {
         let prospect = |state: State| self.prospects[state as usize];
         let mut run: Vec<Leg<G::Step>> = Vec::new();
@@ -94,8 +94,8 @@ fn prospect<G: Graph>(graph: &mut G, prospects: &[Prospect], state: State) -> Re
     Ok(moves.into_iter().map(|(_, prospect)| prospect).chain(end).min().unwrap_or(Prospect::GOAL))
 }
 
-/// Returns the steps of a state that lead on, each with the prospect of the scheduler that decides for it: for the values of a
-/// choice that of the whole choice.
+/// Returns the steps of a state that lead on, each with the prospect of the scheduler that decides for it: for the
+/// values of a choice that of the whole choice.
 fn moves<G: Graph>(
     graph: &mut G,
     prospects: &[Prospect],
@@ -109,7 +109,8 @@ fn moves<G: Graph>(
     if is_cut {
         return Err(Undecided::Cut);
     }
-    // For each choice, and each value on which it may fall, how often the value is given, and the best prospect with it.
+    // For each choice, and each value on which it may fall, how often the value is given, and the best prospect with
+    // it.
     let mut choices: BTreeMap<u32, BTreeMap<u32, (u64, Prospect)>> = BTreeMap::new();
     for leg in &legs {
         let Some(chosen) = graph.chosen(&leg.step) else { continue };

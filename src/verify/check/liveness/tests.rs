@@ -9,6 +9,7 @@ use super::odds::Odds;
 use super::question::{self, Lasso, Question};
 use crate::check::report::Undecided;
 use crate::check::source::Promise;
+use crate::random::Random;
 use crate::system::Probability;
 use std::cmp::Ordering;
 
@@ -73,7 +74,8 @@ impl Graph for Sketch {
         self.promises(state).all(stays)
     }
 
-    /// A random choice is made in the steps from 100 on: the digits are its number, its value, and whether the process dies.
+    /// A random choice is made in the steps from 100 on: the digits are its number, its value, and whether the process
+    /// dies.
     fn chosen(&self, step: &u32) -> Option<Chosen> {
         (*step >= 100).then(|| Chosen { choice: step / 100, value: step / 10 % 10, dies: !step.is_multiple_of(10) })
     }
@@ -212,7 +214,8 @@ fn is_reachable_throughout(graph: &Sketch) -> bool {
 
 #[test]
 fn all_graphs_of_three_states_with_a_weak_and_a_strong_action() {
-    // Between any two states (and from each to itself) there is no step, one that is weakly fair, or one that is strongly fair.
+    // Between any two states (and from each to itself) there is no step, one that is weakly fair, or one that is
+    // strongly fair.
     let mut verdicts = [0; 6];
     for number in 0..3_usize.pow(9) {
         let arrow = |place: usize| [None, Some(WEAK), Some(STRONG)][number / 3_usize.pow(place as u32) % 3];
@@ -235,15 +238,12 @@ fn all_graphs_of_three_states_with_a_weak_and_a_strong_action() {
     assert!(verdicts.iter().all(|count| *count > 1000), "{verdicts:?}");
 }
 
-/// Pseudorandom numbers, the same in every run.
-struct Dice(u64);
+/// Draws random graphs.
+struct Dice(Random);
 
 impl Dice {
     fn below(&mut self, most: u64) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 >> 11) % most
+        self.0.next_number() % most
     }
 
     /// Returns a graph of up to seven states, all reachable, with up to four fair actions. Some steps are left out, and
@@ -292,7 +292,7 @@ fn renumbered(graph: &Sketch, dice: &mut Dice) -> (Sketch, Vec<State>) {
 
 #[test]
 fn random_graphs_whatever_the_numbers_of_their_states() {
-    let mut dice = Dice(0x5EED_1234_ABCD_0001);
+    let mut dice = Dice(Random::new(0x5EED_1234_ABCD_0001));
     let mut verdicts = [0; 6];
     let mut longest = 0;
     for _ in 0..20_000 {
@@ -322,8 +322,8 @@ fn random_graphs_whatever_the_numbers_of_their_states() {
 
 #[test]
 fn strong_fairness_takes_states_away_until_what_is_left_is_fair() {
-    // 0 ⇄ 1 ⇄ 2, and a strongly fair step leads from 2 to 3, another from 1 to 3. Going in circles through 2 is unfair, so 2
-    // is avoided; then going through 1 is; what is left is 0, where the run may stay.
+    // 0 ⇄ 1 ⇄ 2, and a strongly fair step leads from 2 to 3, another from 1 to 3. Going in circles through 2 is unfair,
+    // so 2 is avoided; then going through 1 is; what is left is 0, where the run may stay.
     let strong = |action| Some(Promise { action, strong: true, by_data: false });
     let steps = vec![
         vec![(0, None, Some(1))],
@@ -358,8 +358,8 @@ fn a_deep_graph_needs_no_deep_stack() {
     assert_eq!((lasso.prefix.len(), lasso.circle.len()), (0, count as usize));
 }
 
-/// Returns a graph of up to five states without circles, of which the last two are ends. The others have one random choice or two, in
-/// which the process may die, and perhaps a plain step.
+/// Returns a graph of up to five states without circles, of which the last two are ends. The others have one random
+/// choice or two, in which the process may die, and perhaps a plain step.
 fn game(dice: &mut Dice) -> Sketch {
     let count = 3 + dice.below(3) as State;
     let mut steps = vec![Vec::new(); count as usize];
@@ -382,8 +382,8 @@ fn game(dice: &mut Dice) -> Sketch {
     Sketch::new(0, steps)
 }
 
-/// Returns the probability of reaching the goal with one scheduler, which decides in each state by the digits of a number; and
-/// what is left of the number.
+/// Returns the probability of reaching the goal with one scheduler, which decides in each state by the digits of a
+/// number; and what is left of the number.
 fn with_scheduler(graph: &Sketch, goal: &Bits, mut number: usize) -> (Probability, usize) {
     let mut pick = |options: usize| {
         let picked = number % options;
@@ -409,7 +409,7 @@ fn with_scheduler(graph: &Sketch, goal: &Bits, mut number: usize) -> (Probabilit
 
 #[test]
 fn no_scheduler_does_worse_than_the_odds_and_one_does_as_badly() {
-    let mut dice = Dice(0x5EED_1234_ABCD_0003);
+    let mut dice = Dice(Random::new(0x5EED_1234_ABCD_0003));
     let (mut between, mut longest) = (0, 0);
     for _ in 0..1_000 {
         let mut graph = game(&mut dice);

@@ -3,12 +3,13 @@
 use super::Ground;
 use super::classes::Classes;
 use super::normal::NormalForms;
-use super::permutation::{Draws, Permutation};
+use super::permutation::Permutation;
 use crate::check::conditions::Conditions;
 use crate::check::hash::Map;
 use crate::check::refused::refuse;
 use crate::check::source::{Numbers, Source, Values};
 use crate::check::state::panicked;
+use crate::random::Random;
 use crate::system::{Kind, Spent};
 use std::sync::Arc;
 
@@ -43,7 +44,7 @@ impl Difference {
 pub(super) struct Guard<'a> {
     source: &'a dyn Source,
     conditions: Conditions,
-    draws: Draws,
+    random: Random,
     /// All permutations, where there are few; computed when they are first needed.
     all: Vec<Permutation>,
     /// The successors of normal forms, in their normal forms.
@@ -52,13 +53,19 @@ pub(super) struct Guard<'a> {
 
 impl<'a> Guard<'a> {
     pub fn new(source: &'a dyn Source) -> Self {
-        Guard { source, conditions: source.conditions(), draws: Draws::new(), all: Vec::new(), futures: Map::default() }
+        Guard {
+            source,
+            conditions: source.conditions(),
+            random: Random::new(0),
+            all: Vec::new(),
+            futures: Map::default(),
+        }
     }
 
     /// Compares a state with its images under permutations of interchangeable processes, and refuses the system when
     /// they differ.
     pub fn images(&mut self, classes: &mut Classes<'_>, ground: &mut Ground<'_, '_>, state: &Numbers, quiescent: bool) {
-        let drawn = classes.members.draw(&mut self.draws);
+        let drawn = classes.members.draw(&mut self.random);
         let few = classes.members.count() <= ALL_IMAGES_MAX;
         if few && self.all.is_empty() {
             self.all = classes.members.all();

@@ -2,6 +2,8 @@
 //!
 //! The interchangeable processes are its *members*, numbered group by group, each group in the order of ids.
 
+use crate::random::Random;
+
 /// The interchangeable processes.
 pub(super) struct Members {
     /// The ids of the members.
@@ -59,12 +61,12 @@ impl Members {
     }
 
     /// Draws one of these permutations, other than the identity.
-    pub fn draw(&self, draws: &mut Draws) -> Permutation {
+    pub fn draw(&self, random: &mut Random) -> Permutation {
         loop {
             let mut drawn = Permutation::identity(self.count());
             for group in self.ranges() {
                 for place in group.clone() {
-                    drawn.to.swap(place, place + draws.below(group.end - place));
+                    drawn.to.swap(place, place + random.below(group.end - place));
                 }
             }
             if !drawn.is_identity() {
@@ -134,23 +136,6 @@ impl Permutation {
     }
 }
 
-/// Pseudorandom numbers, the same in every run.
-pub(super) struct Draws(u64);
-
-impl Draws {
-    pub fn new() -> Self {
-        Draws(0x9E37_79B9_7F4A_7C15)
-    }
-
-    fn below(&mut self, bound: usize) -> usize {
-        // Xorshift is good enough for drawing, and needs no dependency.
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        ((self.0 >> 16) % bound as u64) as usize
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -184,7 +169,7 @@ mod tests {
     #[test]
     fn what_is_drawn_moves_somebody_and_reaches_everything() {
         let members = Members::new(5, &[vec![0, 1, 2], vec![3, 4]]);
-        let mut draws = Draws::new();
+        let mut draws = Random::new(0);
         let drawn: HashSet<_> = (0..500).map(|_| members.draw(&mut draws).to).collect();
         assert_eq!(drawn.len(), 11, "all but the identity");
     }

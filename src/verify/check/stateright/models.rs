@@ -3,7 +3,7 @@
 use super::cell::{Cell, CellOf, Life, LocalOf, offers, step};
 use super::desks::Desks;
 use super::network::{last_delivered, messages, rules};
-use super::rebuilt::Rebuilt;
+use super::rebuilt::{Kept, Rebuilt, Values};
 use super::{History, Shareable};
 use crate::check::conditions::Conditions;
 use crate::check::pool::Pool;
@@ -16,14 +16,6 @@ use stateright::actor::{ActorModel, ActorModelAction, Envelope, Id, LossyNetwork
 use std::cmp::Ordering;
 use std::sync::atomic::{self, AtomicU64};
 use std::sync::{Mutex, PoisonError};
-
-/// The part of a state besides the actors and the messages in flight.
-#[derive(PartialEq, Hash)]
-pub(super) struct Kept<H> {
-    pub history: H,
-    /// The message that a duplicating network delivered last: stateright keeps it in the state.
-    pub last: Option<u32>,
-}
 
 /// An event that a model's hooks observe.
 #[derive(PartialEq, Eq, Hash)]
@@ -272,9 +264,10 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     }
 
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
+        let values = Values { cells: &self.cells, envelopes: &self.envelopes, histories: &self.histories };
         let mut mine = self.rebuilt.mine();
-        let rebuilt = mine.get_or_insert_with(|| Rebuilt::new(self, state.history));
-        rebuilt.show(self, state)?;
+        let rebuilt = mine.get_or_insert_with(|| Rebuilt::new(&self.model.init_network, &values, state.history));
+        rebuilt.show(&values, state)?;
         caught(|| self.judge(condition, rebuilt))
     }
 
@@ -288,7 +281,7 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
     }
 
     fn trace(&self, run: &[NumberedStep]) -> Trace {
-        super::trace::trace(self, run)
+        super::trace::trace(self.model, run.iter().map(|step| self.lift(step)))
     }
 
     fn declare(&mut self, property: &str, reads: Reads) {

@@ -6,11 +6,11 @@ use crate::system::Reads;
 use stateright::actor::ActorModel;
 
 impl<A: Shareable, C: Clone + Sync, H: History> Check<'_, ActorModel<A, C, H>> {
-    /// Declares that a property reads only one part of a state. Then it is evaluated once for each value of that part,
-    /// and not once for each state. [`Reads::Processes`] means the actors' states, timers, choices and storages, and
-    /// [`Reads::Messages`] the network, without the message that it delivered last.
+    /// Declares that a property reads only one part of the state, so that it is evaluated once per distinct value of
+    /// that part instead of once per state. [`Reads::Processes`] covers the actors' states, timers, choices and
+    /// storage. [`Reads::Messages`] covers the network, except for its last delivered message.
     ///
-    /// The declaration is tested on a sample of the states.
+    /// The checker validates the declaration on a sample of states.
     ///
     /// ```
     /// # use synod::stateright;
@@ -37,8 +37,8 @@ impl<A: Shareable, C: Clone + Sync, H: History> Check<'_, ActorModel<A, C, H>> {
     ///
     /// # Panics
     ///
-    /// The check panics when the model has no such property, and when a property's verdict differs between two states
-    /// that agree on the declared part.
+    /// Panics if the model has no such property, or if the property gives different results for two states that agree
+    /// on the declared part. The panic occurs when the check runs.
     pub fn reads(mut self, property: &str, reads: Reads) -> Self {
         self.reads.push((property.to_string(), reads));
         self

@@ -5,8 +5,8 @@
 
 use super::Shareable;
 use super::cell::{CellOf, Life};
-use super::models::{Kept, Models};
 use super::network::patch;
+use crate::check::pool::Pool;
 use crate::check::source::Numbers;
 use stateright::actor::{ActorModelState, Envelope, Network};
 use std::sync::Arc;
@@ -47,13 +47,13 @@ impl<H> Shelf<H> {
 
 impl<A: Shareable, H: super::History> Rebuilt<A, H> {
     /// Creates a state without actors and messages, with this history.
-    pub fn new<C: Clone + Sync>(models: &Models<'_, A, C, H>, history: u32) -> Self {
-        let network = match &models.model.init_network {
+    pub fn new(first: &Network<A::Msg>, values: &Values<'_, A, H>, history: u32) -> Self {
+        let network = match first {
             Network::UnorderedDuplicating(..) => Network::new_unordered_duplicating([]),
             Network::UnorderedNonDuplicating(_) => Network::new_unordered_nonduplicating([]),
             Network::Ordered(_) => Network::new_ordered([]),
         };
-        let kept = models.histories.get(history);
+        let kept = values.histories.get(history);
         let mut rebuilt = Rebuilt {
             state: ActorModelState {
                 actor_states: Vec::new(),
@@ -71,7 +71,7 @@ impl<A: Shareable, H: super::History> Rebuilt<A, H> {
             envelopes: Vec::new(),
             shelf: Shelf([const { None }; 64]),
         };
-        rebuilt.show_last(models, &kept);
+        rebuilt.show_last(values, &kept);
         rebuilt
     }
 
@@ -80,8 +80,8 @@ impl<A: Shareable, H: super::History> Rebuilt<A, H> {
     /// # Errors
     ///
     /// The message of a handler's panic: stateright has no state for that.
-    pub fn show<C: Clone + Sync>(&mut self, models: &Models<'_, A, C, H>, numbers: &Numbers) -> Result<(), String> {
-        self.learn(models, numbers);
+    pub fn show(&mut self, values: &Values<'_, A, H>, numbers: &Numbers) -> Result<(), String> {
+        self.learn(values, numbers);
         for number in &numbers.processes {
             if let Life::Panicked(message) = &self.cells[*number as usize].life {
                 return Err(message.clone());
@@ -97,19 +97,19 @@ impl<A: Shareable, H: super::History> Rebuilt<A, H> {
             self.messages.clone_from(&numbers.network);
         }
         if self.history != numbers.history {
-            self.show_history(models, numbers.history);
+            self.show_history(values, numbers.history);
         }
         Ok(())
     }
 
     /// Fetches the values that are not known here yet.
-    fn learn<C: Clone + Sync>(&mut self, models: &Models<'_, A, C, H>, numbers: &Numbers) {
+    fn learn(&mut self, values: &Values<'_, A, H>, numbers: &Numbers) {
         let unknown = |number: &u32, known: usize| *number as usize >= known;
         if numbers.processes.iter().any(|number| unknown(number, self.cells.len())) {
-            models.cells.tell(&mut self.cells, |cell| cell.with_own_state());
+            values.cells.tell(&mut self.cells, |cell| cell.with_own_state());
         }
         if numbers.network.iter().any(|number| unknown(number, self.envelopes.len())) {
-            models.envelopes.tell(&mut self.envelopes, Arc::clone);
+            values.envelopes.tell(&mut self.envelopes, Arc::clone);
         }
     }
 
@@ -143,18 +143,33 @@ impl<A: Shareable, H: super::History> Rebuilt<A, H> {
         }
     }
 
-    fn show_history<C: Clone + Sync>(&mut self, models: &Models<'_, A, C, H>, number: u32) {
-        let kept = models.histories.get(number);
+    fn show_history(&mut self, values: &Values<'_, A, H>, number: u32) {
+        let kept = values.histories.get(number);
         let history = self.shelf.take(number).unwrap_or_else(|| kept.history.clone());
         let before = std::mem::replace(&mut self.state.history, history);
         self.shelf.put(self.history, before);
         self.history = number;
-        self.show_last(models, &kept);
+        self.show_last(values, &kept);
     }
 
-    fn show_last<C: Clone + Sync>(&mut self, models: &Models<'_, A, C, H>, kept: &Kept<H>) {
+    fn show_last(&mut self, values: &Values<'_, A, H>, kept: &Kept<H>) {
         if let Network::UnorderedDuplicating(_, last) = &mut self.state.network {
-            *last = kept.last.map(|number| (*models.envelopes.get(number)).clone());
+            *last = kept.last.map(|number| (*values.envelopes.get(number)).clone());
         }
     }
+}
+
+/// The part of a state besides the actors and the messages in flight.
+#[derive(PartialEq, Hash)]
+pub(super) struct Kept<H> {
+    pub history: H,
+    /// The message that a duplicating network delivered last: stateright keeps it in the state.
+    pub last: Option<u32>,
+}
+
+/// The values behind the numbers of a state.
+pub(super) struct Values<'a, A: Shareable, H> {
+    pub cells: &'a Pool<CellOf<A>>,
+    pub envelopes: &'a Pool<Envelope<A::Msg>>,
+    pub histories: &'a Pool<Kept<H>>,
 }

@@ -1,13 +1,11 @@
 //! The trace of a run of a model, performed and described by stateright.
 
-use super::cell::{Cell, CellOf, LocalOf};
-use super::models::Models;
+use super::cell::{Cell, CellOf, LocalOf, step};
 use super::network::messages;
 use super::{History, Shareable};
-use crate::check::source::NumberedStep;
 use crate::system::{Cause, CrashKind, InFlight, Local, Mark, Trace, TraceStep, caught, last_panic, readable};
 use stateright::Model;
-use stateright::actor::{ActorModelAction, ActorModelState, Envelope, Id, Network};
+use stateright::actor::{ActorModel, ActorModelAction, ActorModelState, Envelope, Id, Network};
 
 type ActionOf<A> = ActorModelAction<
     <A as stateright::actor::Actor>::Msg,
@@ -17,15 +15,15 @@ type ActionOf<A> = ActorModelAction<
 
 /// Returns the trace of a run from the initial state.
 pub(super) fn trace<A: Shareable, C: Clone + Sync, H: History>(
-    models: &Models<'_, A, C, H>,
-    run: &[NumberedStep],
+    model: &ActorModel<A, C, H>,
+    run: impl Iterator<Item = ActionOf<A>>,
 ) -> Trace {
     // A panic that was caught before belongs to another run.
     last_panic();
-    let mut follower = Follower::new(models);
-    let steps = (1..).zip(run).map(|(number, step)| follower.follow(number, &models.lift(step))).collect();
+    let mut follower = Follower::new(model);
+    let steps = (1..).zip(run).map(|(number, action)| follower.follow(number, &action)).collect();
     Trace {
-        processes: models.model.actors.len(),
+        processes: model.actors.len(),
         steps,
         in_flight: follower.in_flight(),
         state: follower.end(),
@@ -34,8 +32,8 @@ pub(super) fn trace<A: Shareable, C: Clone + Sync, H: History>(
 }
 
 /// Follows a run, and remembers in which step each message was sent.
-struct Follower<'m, 'a, A: Shareable, C, H: History> {
-    models: &'m Models<'a, A, C, H>,
+struct Follower<'a, A: Shareable, C, H: History> {
+    model: &'a ActorModel<A, C, H>,
     cells: Vec<CellOf<A>>,
     /// The state of stateright, or the message of its panic.
     state: Result<ActorModelState<A, H>, String>,
@@ -43,14 +41,14 @@ struct Follower<'m, 'a, A: Shareable, C, H: History> {
     sent: Vec<(Envelope<A::Msg>, usize)>,
 }
 
-impl<'m, 'a, A: Shareable, C: Clone + Sync, H: History> Follower<'m, 'a, A, C, H> {
-    fn new(models: &'m Models<'a, A, C, H>) -> Self {
-        let actors = models.model.actors.len();
+impl<'a, A: Shareable, C: Clone + Sync, H: History> Follower<'a, A, C, H> {
+    fn new(model: &'a ActorModel<A, C, H>) -> Self {
+        let actors = model.actors.len();
         let mut follower = Follower {
-            models,
+            model,
             cells: (0..actors).map(|_| Cell::unborn(None)).collect(),
-            state: caught(|| models.model.init_states().remove(0)),
-            sent: messages(&models.model.init_network).into_iter().map(|envelope| (envelope, 0)).collect(),
+            state: caught(|| model.init_states().remove(0)),
+            sent: messages(&model.init_network).into_iter().map(|envelope| (envelope, 0)).collect(),
         };
         for id in 0..actors {
             follower.react(0, id, Cause::Start);
@@ -59,7 +57,7 @@ impl<'m, 'a, A: Shareable, C: Clone + Sync, H: History> Follower<'m, 'a, A, C, H
     }
 
     fn follow(&mut self, number: usize, action: &ActionOf<A>) -> TraceStep {
-        let model = self.models.model;
+        let model = self.model;
         let (process, kind, marks) = self.describe(action);
         let sent = self.sent_in_step(number, action);
         if let Ok(state) = &self.state {
@@ -103,7 +101,7 @@ impl<'m, 'a, A: Shareable, C: Clone + Sync, H: History> Follower<'m, 'a, A, C, H
         id: usize,
         cause: Cause<&Envelope<A::Msg>, &LocalOf<A>>,
     ) -> Vec<Envelope<A::Msg>> {
-        let done = self.models.step(id, &self.cells[id], cause);
+        let done = step(&self.model.actors[id], Id::from(id), &self.cells[id], cause);
         self.cells[id] = done.cell;
         self.sent.extend(done.sent.iter().map(|envelope| (envelope.clone(), number)));
         done.sent
@@ -115,7 +113,7 @@ impl<'m, 'a, A: Shareable, C: Clone + Sync, H: History> Follower<'m, 'a, A, C, H
         match action {
             ActorModelAction::Deliver { src, dst, msg } => {
                 let envelope = Envelope { src: *src, dst: *dst, msg: msg.clone() };
-                let stays = matches!(self.models.model.init_network, Network::UnorderedDuplicating(..));
+                let stays = matches!(self.model.init_network, Network::UnorderedDuplicating(..));
                 let sent_in = Some(self.sent_in(&envelope, stays));
                 let message = readable(msg);
                 let mark = if self.is_actor(*src) {

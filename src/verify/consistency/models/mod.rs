@@ -1,25 +1,25 @@
-//! Judging recorded histories of any [`Object`], under nine models of consistency.
+//! Consistency models: checks recorded histories of any [`Object`] against nine models.
 //!
-//! A history satisfies a model if there is an order of its operations, or one for each view, in which the object gives the answers that were
-//! got, and which keeps what the model asks for:
+//! A history satisfies a model if its operations have an order (or one order per view) that produces the recorded
+//! responses and preserves what the model requires:
 //!
-//! | model | orders | which keep |
+//! | model | orders | must preserve |
 //! | --- | --- | --- |
-//! | [`Linearizable`](Model::Linearizable), [`StrictlySerializable`](Model::StrictlySerializable) | one | that an operation that was answered comes before all that were called later |
-//! | [`Sequential`](Model::Sequential) | one | the order of each client |
-//! | [`Serializable`](Model::Serializable) | one | nothing |
-//! | [`Causal`](Model::Causal) | one for each client, with the answers that it got | the order of each client, and what an answer tells of comes before it |
-//! | [`Fifo`](Model::Fifo) | the same | the order of each client |
-//! | [`ReadYourWrites`](Model::ReadYourWrites) | the same | that what the client has changed comes before all that it did later |
-//! | [`Regular`](Model::Regular) | one for each read | the order in time, as for linearizability |
-//! | [`Safe`](Model::Safe) | the same, but for reads during which something may change | the same |
+//! | [`Model::Linearizable`], [`Model::StrictlySerializable`] | one | real-time order |
+//! | [`Model::Sequential`] | one | each client's order |
+//! | [`Model::Serializable`] | one | nothing |
+//! | [`Model::Causal`] | one per client | each client's order, and writes before the reads that observe them |
+//! | [`Model::Fifo`] | one per client | each client's order |
+//! | [`Model::ReadYourWrites`] | one per client | the client's writes before its later operations |
+//! | [`Model::Regular`] | one per read | real-time order |
+//! | [`Model::Safe`] | one per read that overlaps no write | real-time order |
 //!
-//! For a [`Register`](super::Register) these are the usual definitions. Histories of a key-value store with single keys, as
-//! [`recorded`](super::recorded) has them, are judged faster there.
+//! A client's order must produce only that client's responses. For a [`Register`](super::Register) these are the usual
+//! definitions. [`recorded`](super::recorded) is faster for single-key operations on a key-value store.
 //!
 //! ```
 //! use synod::consistency::Object;
-//! use synod::consistency::models::{Finding, Model, Recorded, judge};
+//! use synod::consistency::models::{Finding, Model, Recorded, check_history};
 //!
 //! /// A counter, which is increased by one, or read.
 //! #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -45,19 +45,19 @@
 //!     }
 //! }
 //!
-//! // Somebody has increased it, and later somebody else finds 0.
+//! // Client 1 increments the counter, and client 2 later reads 0.
 //! let history: [Recorded<Counter>; 2] = [
 //!     Recorded { client: 1, operation: Operation::Increase, called: 0, answered: Some((1, 1)) },
 //!     Recorded { client: 2, operation: Operation::Read, called: 2, answered: Some((3, 0)) },
 //! ];
-//! let judge = |model| judge(&Counter::default(), &history, model);
-//! assert!(matches!(judge(Model::Linearizable), Ok(Finding::Violated(_))));
-//! assert_eq!(judge(Model::Sequential), Ok(Finding::Satisfied));
+//! let check = |model| check_history(&Counter::default(), &history, model);
+//! assert!(matches!(check(Model::Linearizable), Ok(Finding::Violated(_))));
+//! assert_eq!(check(Model::Sequential), Ok(Finding::Satisfied));
 //! ```
 //!
-//! Sources: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; Ahamad et al., *Causal Memory: Definitions, Implementation,
-//! and Programming* (1995); Lipton and Sandberg, *PRAM: A Scalable Shared Memory* (1988); Lamport, *On Interprocess Communication*
-//! (1986).
+//! Sources: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; Ahamad et al., *Causal Memory:
+//! Definitions, Implementation, and Programming* (1995); Lipton and Sandberg, *PRAM: A Scalable Shared Memory* (1988);
+//! Lamport, *On Interprocess Communication* (1986).
 
 mod precedence;
 mod rest;
@@ -67,6 +67,7 @@ mod tests;
 mod views;
 mod violation;
 
+pub use self::{judge as check_history, judge_within as check_history_within};
 pub use violation::Violation;
 
 use super::Object;
@@ -74,23 +75,23 @@ use search::{Found, search};
 use std::fmt;
 use views::views;
 
-/// The number of positions that [`judge`] visits before it gives up.
+/// The number of search states that [`judge`] visits before it gives up.
 pub const POSITIONS: u64 = 10_000_000;
 
-/// An operation of a client, as it was recorded.
+/// A recorded client operation.
 ///
-/// Moments are of one clock, which all clients share: nanoseconds, or places in an order of events. An answer and a call at the same moment
-/// count as concurrent.
+/// All timestamps must come from one clock, such as nanoseconds or event sequence numbers. A response and an invocation
+/// with the same timestamp are concurrent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recorded<O: Object> {
-    /// The client. It may have several operations open at once, which then have no order.
+    /// The client. Its concurrent operations are unordered.
     pub client: u64,
     /// The operation.
     pub operation: O::Operation,
-    /// The moment of the call.
+    /// The invocation time.
     pub called: u64,
-    /// The moment of the answer, and the answer. `None` when the client never got it: then the operation may have happened, may still happen
-    /// at any later time, or never. An operation that certainly has not happened, and will not, has no record at all.
+    /// The response time and the response. `None` means that the outcome is unknown: the operation may take effect at
+    /// any time after its invocation, or never. Omit operations that definitely had no effect.
     pub answered: Option<(u64, O::Answer)>,
 }
 
@@ -98,28 +99,28 @@ pub struct Recorded<O: Object> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Model {
-    /// Every operation seems to happen at one moment between its call and its answer.
+    /// Every operation takes effect atomically between its invocation and response.
     Linearizable,
-    /// The same, where operations are transactions on several objects.
+    /// Linearizability for transactions on several objects.
     StrictlySerializable,
-    /// Everyone sees the same order, and each client finds its own operations there in the order in which it called them.
+    /// All clients see one order, which preserves each client's own order.
     Sequential,
-    /// Transactions have the effects of some order, in which each happens at once.
+    /// Transactions have the same effect as some serial order.
     Serializable,
-    /// Nobody sees an effect without its causes.
+    /// No client sees an effect without its causes.
     Causal,
-    /// Everyone sees what a client has changed in the order in which it did so. Also called PRAM consistency.
+    /// All clients see each client's writes in the order it issued them. Also called PRAM consistency.
     Fifo,
-    /// Each client sees what it has changed itself.
+    /// Each client sees its own writes.
     ReadYourWrites,
-    /// A read returns what was written last before it began, or what was being written meanwhile.
+    /// A read returns the last value written before it began, or the value of a concurrent write.
     Regular,
-    /// The same for reads during which nothing is written. Others may return anything.
+    /// A read that overlaps no write returns the last value written. Other reads may return anything.
     Safe,
 }
 
 impl Model {
-    /// All of them.
+    /// All models.
     pub const ALL: [Model; 9] = [
         Model::Linearizable,
         Model::StrictlySerializable,
@@ -132,8 +133,8 @@ impl Model {
         Model::Safe,
     ];
 
-    /// Returns what a history is called that satisfies the model: "linearizable", "strictly-serializable", "sequential", "serializable",
-    /// "causal", "fifo", "read-your-writes", "regular" or "safe".
+    /// Returns "linearizable", "strictly-serializable", "sequential", "serializable", "causal", "fifo",
+    /// "read-your-writes", "regular" or "safe".
     pub fn name(self) -> &'static str {
         match self {
             Model::Linearizable => "linearizable",
@@ -149,33 +150,33 @@ impl Model {
     }
 }
 
-/// What a judge finds.
+/// The result of checking a history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Finding {
     /// The history satisfies the model.
     Satisfied,
-    /// It does not.
+    /// The history violates the model.
     Violated(Violation),
-    /// The search was cut short.
+    /// The search reached its limit.
     Undecided {
-        /// The number of positions that were allowed to be visited.
+        /// The limit on search states.
         positions: u64,
     },
 }
 
-/// The reason why a history cannot be judged.
+/// The error for a history that cannot be checked.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unjudged {
     /// An operation was answered before it was called.
     AnsweredBeforeCalled {
-        /// The place of its record in the history.
+        /// The index of its record in the history.
         record: usize,
     },
-    /// The answer could be owed to several operations, or the object does not say to which: then nobody knows the causes.
+    /// A response could stem from several operations, or the object does not say from which, so causality is unknown.
     Ambiguous {
-        /// The place of its record in the history.
+        /// The index of its record in the history.
         record: usize,
     },
 }
@@ -197,23 +198,23 @@ impl fmt::Display for Unjudged {
 
 impl std::error::Error for Unjudged {}
 
-/// Judges a history of an object whose first state is `first`.
+/// Checks a history against `model`, starting from the object state `first`.
 ///
-/// Cost: a history with k operations open at the same time has up to n · 2ᵏ positions; usually there are few, since an answer leaves little
-/// choice. When [`POSITIONS`] were not enough, it is [`Finding::Undecided`].
+/// A history of n operations, k of them concurrent, has up to n · 2ᵏ search states, but usually far fewer. The result
+/// is [`Finding::Undecided`] if the search exceeds [`POSITIONS`].
 ///
 /// # Errors
 ///
-/// When the history cannot be one, or the model asks for more than is known.
+/// Returns an error if a response precedes its invocation, or if the model needs causal information that is ambiguous.
 pub fn judge<O: Object>(first: &O, history: &[Recorded<O>], model: Model) -> Result<Finding, Unjudged> {
     judge_within(first, history, model, POSITIONS)
 }
 
-/// Does the same as [`judge`], with this number of positions. To explain a violation, as many again are allowed.
+/// Like [`judge`], with a limit of `positions` search states. Minimizing a violation may use as many again.
 ///
 /// # Errors
 ///
-/// As [`judge`].
+/// Returns an error if the history cannot be checked; see [`judge`].
 pub fn judge_within<O: Object>(
     first: &O,
     history: &[Recorded<O>],

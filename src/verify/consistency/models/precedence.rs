@@ -23,8 +23,8 @@ impl Precedence {
         self.before[second] += 1;
     }
 
-    /// Has each of some operations that `counts` come before those among them that were called after its answer. They are given in the order
-    /// of their calls.
+    /// Has each of some operations that `counts` come before those among them that were called after its answer. They
+    /// are given in the order of their calls.
     pub(super) fn add_in_time<O: Object>(
         &mut self,
         history: &[Known<O>],

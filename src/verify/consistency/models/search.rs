@@ -1,12 +1,13 @@
 //! The search for an order of operations in which an object gives the answers that were got.
 //!
-//! The search puts one operation after the other, and goes back where it cannot go on (Wing and Gong, *Testing and Verifying Concurrent
-//! Objects*, 1993). It remembers the positions that it has seen: which operations have happened, and what became of the object (Lowe,
-//! *Testing for linearizability*, 2017). Five rules keep it from most of its ways, and none of them loses an order:
+//! The search puts one operation after the other, and goes back where it cannot go on (Wing and Gong, *Testing and
+//! Verifying Concurrent Objects*, 1993). It remembers the positions that it has seen: which operations have happened,
+//! and what became of the object (Lowe, *Testing for linearizability*, 2017). Five rules keep it from most of its ways,
+//! and none of them loses an order:
 //!
 //! - an operation that changes nothing happens as soon as it is answered as it was;
-//! - where an answer of such an operation is out of reach, whatever may happen before it, nothing is tried further. Looked at are the next
-//!   such answer, and the first that tells of what has just happened;
+//! - where an answer of such an operation is out of reach, whatever may happen before it, nothing is tried further.
+//!   Looked at are the next such answer, and the first that tells of what has just happened;
 //! - in time, of equal operations with equal answers the one that was answered first happens first;
 //! - an operation that was never answered happens only where the next one would do something else without it;
 //! - states of the object that are of no use to any later operation are one.
@@ -58,8 +59,8 @@ struct Search<'a, O: Object> {
     told: Vec<Option<u32>>,
     /// The number of answers that are to be explained still.
     open: usize,
-    /// The positions that were reached. Of each 128 bits are remembered: that among ten million two are taken for one has a probability of
-    /// less than 10⁻²⁴.
+    /// The positions that were reached. Of each 128 bits are remembered: that among ten million two are taken for one
+    /// has a probability of less than 10⁻²⁴.
     seen: HashSet<[u64; 2]>,
 }
 
@@ -263,7 +264,8 @@ impl<'a, O: Object> Search<'a, O> {
     }
 }
 
-/// Returns the first of the next reads whose answer tells of an operation. They are given in the order of their answers.
+/// Returns the first of the next reads whose answer tells of an operation. They are given in the order of their
+/// answers.
 fn first_told<O: Object>(history: &[Known<O>], reads: &[usize], place: usize) -> Option<u32> {
     let change = &history[place];
     let later = &reads[reads.partition_point(|read| end(&history[*read]) < change.called)..];

@@ -30,7 +30,8 @@ impl Object for Memory {
     }
 }
 
-/// Reads a history: for each operation the client, what it did, and when. `wx1` has written 1 to x, `rx0` has found nothing there.
+/// Reads a history: for each operation the client, what it did, and when. `wx1` has written 1 to x, `rx0` has found
+/// nothing there.
 fn history(text: &str) -> Vec<Recorded<Memory>> {
     let recorded = |operation: &str| {
         let mut parts = operation.split_whitespace();

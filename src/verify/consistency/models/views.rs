@@ -11,7 +11,8 @@ use std::rc::Rc;
 pub(super) struct View {
     counts: Counts,
     pub(super) precedence: Rc<Precedence>,
-    /// Whether all answers count, and precedence is that in time. Then of equal operations the one that was answered first may come first.
+    /// Whether all answers count, and precedence is that in time. Then of equal operations the one that was answered
+    /// first may come first.
     pub(super) is_in_time: bool,
 }
 

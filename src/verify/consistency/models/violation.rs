@@ -5,24 +5,24 @@ use super::{Known, Model, Recorded, explain};
 use crate::consistency::Object;
 use std::fmt::Debug;
 
-/// The reason why a history violates a model. Operations are named by their places in the history.
+/// A violation of a consistency model. Operations are identified by their indices in the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The operation whose answer ends the shortest part from the beginning that violates the model already.
+    /// The operation whose response ends the shortest violating prefix.
     pub until: usize,
-    /// Whether every shorter part is known to satisfy the model. If not, finding out would have taken too long.
+    /// Whether every shorter prefix is known to satisfy the model. `false` if the search limit prevented that check.
     pub is_shortest: bool,
-    /// Operations that violate the model by themselves, taken as they stood at that answer: those answered later, or never, are pending. They
-    /// are few, though not always as few as possible, and in the order of their calls.
+    /// A small, not always minimal, set of operations that violates the model, in invocation order. Operations that
+    /// complete after `until` count as pending.
     pub concerned: Vec<usize>,
 }
 
 impl Violation {
-    /// Explains the violation to people: the place where it shows, then a line for each of the operations concerned, at most the last twenty.
+    /// Describes where the violation appears, and lists the last 20 or fewer conflicting operations.
     ///
     /// # Panics
     ///
-    /// When `history` is shorter than the one that was judged.
+    /// Panics if `history` is shorter than the history that was checked.
     pub fn explain<O: Object>(&self, history: &[Recorded<O>]) -> String {
         let shows = if self.is_shortest { "first appears at" } else { "appears no later than" };
         let left_out = self.concerned.len().saturating_sub(20);
@@ -104,7 +104,8 @@ fn leave_out<'a, O: Object>(
     }
 }
 
-/// Returns the others, but for those whose answers may depend on one that is left out. So an order of all is one of these, too.
+/// Returns the others, but for those whose answers may depend on one that is left out. So an order of all is one of
+/// these, too.
 fn without<'a, O: Object>(history: &[Known<'a, O>], some: &[usize]) -> Vec<Known<'a, O>> {
     let mut is_left_out = vec![false; history.len()];
     let mut next = some.to_vec();

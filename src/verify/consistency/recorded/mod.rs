@@ -1,17 +1,16 @@
-//! Checking of recorded histories: the records of the clients of a running store, judged afterwards.
+//! Linearizability checking for histories recorded from a running key-value store.
 //!
-//! A [`Judge`](super::Judge) belongs to a system that is checked: it hears of events as they happen, for few
-//! operations, and remembers every way in which they may have happened. [`linearizable`] is for the histories of real
-//! clients: a hundred thousand operations on a key-value store or on registers, among them time-outs that may or may
-//! not have taken effect. A register is a store with one key, which is never deleted.
+//! A [`Judge`](super::Judge) checks a few operations incrementally during model checking. [`linearizable`] is for real
+//! clients: a hundred thousand operations, including timeouts with unknown outcomes. Model a register as a store with
+//! one key that is never deleted.
 //!
-//! | item | contents |
+//! | item | purpose |
 //! | --- | --- |
-//! | [`Record`] | an operation of a client, with its times and its answer, or pending |
-//! | [`Recorder`] | collects records, in the order of calls and answers |
-//! | [`linearizable`], [`linearizable_within`] | the check |
-//! | [`Judgement`], [`Violation`] | its result, and the reason of a violation |
-//! | [`Transaction`], [`strictly_serializable`] | the records and the check of transactions on several keys |
+//! | [`Record`] | a client operation, with its timestamps and its response, if any |
+//! | [`Recorder`] | collects records in event order |
+//! | [`linearizable`], [`linearizable_within`] | run the check |
+//! | [`Judgement`], [`Violation`] | the result, and the conflicting operations |
+//! | [`Transaction`], [`strictly_serializable`] | records and check for multi-key transactions |
 //!
 //! ```
 //! use synod::consistency::linearizable;
@@ -59,40 +58,39 @@ pub const CONFIGURATIONS: u64 = 10_000_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Judgement<K> {
-    /// Every operation could have happened at one moment between its call and its answer.
+    /// The history is linearizable.
     Linearizable,
-    /// The operations could not have happened so.
+    /// The history is not linearizable.
     Violated(Violation<K>),
-    /// The check was cut short: on this key there was too much to look at, and on no key a violation was found.
+    /// The search reached its limit on a key, and found no violation on any key.
     Undecided {
-        /// The key; the least of several.
+        /// The smallest key that reached the limit.
         key: K,
-        /// The number of configurations that were allowed to be visited or compared.
+        /// The limit on configurations visited or compared.
         configurations: u64,
     },
 }
 
-/// The reason why a history is not linearizable. Records are named by their places in the list that was checked.
+/// A linearizability violation. Records are identified by their indices in the input.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation<K> {
-    /// The key with the violation; the least of several.
+    /// The smallest key with a violation.
     pub key: K,
-    /// The record whose answer ends the shortest prefix of the history that is not linearizable already.
+    /// The record whose response ends the shortest non-linearizable prefix.
     pub until: usize,
     /// Whether every shorter prefix is known to be linearizable. If not, finding out would have exceeded the limit.
     pub is_shortest: bool,
-    /// Operations that are not linearizable by themselves, taken as they stood at that answer: those answered later, or
-    /// never, are pending. They are few, though not always as few as possible, and in the order of their calls.
+    /// A small, not always minimal, non-linearizable set of operations, in invocation order. Operations that complete
+    /// after `until` count as pending.
     pub concerned: Vec<usize>,
 }
 
 impl<K: fmt::Debug> Violation<K> {
-    /// Explains the violation to people: the place where it shows, then a line for each of the operations concerned, at
-    /// most the last twenty.
+    /// Describes where the violation appears, and lists the last 20 or fewer conflicting operations.
     ///
     /// # Panics
     ///
-    /// When `records` are fewer than those that were checked.
+    /// Panics if `records` is shorter than the history that was checked.
     pub fn explain<V: fmt::Debug, T: fmt::Debug>(&self, records: &[Record<K, V, T>]) -> String {
         let shortest = if self.is_shortest { "first appears at" } else { "appears no later than" };
         let shows = format!("not linearizable: the violation {shortest} {}", records[self.until]);
@@ -103,33 +101,34 @@ impl<K: fmt::Debug> Violation<K> {
     }
 }
 
-/// Judges whether a recorded history of a key-value store, or of registers, is linearizable: whether every operation could
-/// have happened at one moment between its call and its answer, and a pending one at any moment after its call, or never.
-/// Exact, also where values are written more than once. A key holds nothing before something is written to it.
+/// Checks whether a recorded history of a key-value store or of registers is linearizable.
+///
+/// A pending operation may take effect at any time after its invocation, or never. Keys start empty. The check is
+/// exact, even if values are written more than once.
 ///
 /// Source: Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects* (1990): a history is
-/// linearizable if it is for each key. Wing and Gong, *Testing and Verifying Concurrent Objects* (1993); Lowe, *Testing for
-/// linearizability* (2017).
+/// linearizable if it is for each key. Wing and Gong, *Testing and Verifying Concurrent Objects* (1993); Lowe, *Testing
+/// for linearizability* (2017).
 ///
-/// Cost: the problem is NP-complete, but hard histories take many operations that are open on one key at the same time and
-/// write the same values. Where each value is written once it is about n · k² for n operations of which k are open on a key at
-/// a time. When [`CONFIGURATIONS`] on a key were not enough, it is [`Judgement::Undecided`].
+/// @codeost: the problem is NP-complete, but hard cases need many concurrent operations that write the same values to
+/// one key. If each value is written once, the cost is about n · k² for n operations with k concurrent per key. The
+/// result is [`Judgement::Undecided`] if a key exceeds [`CONFIGURATIONS`].
 ///
 /// # Errors
 ///
-/// When a record can't be one of an operation.
+/// Returns an error if a record is malformed.
 pub fn linearizable<K: Clone + Ord, V: Eq + Hash, T: Eq + Hash>(
     records: &[Record<K, V, T>],
 ) -> Result<Judgement<K>, BadRecord> {
     linearizable_within(records, CONFIGURATIONS)
 }
 
-/// Does the same as [`linearizable`], with this number of configurations allowed for each key. To explain a violation,
-/// as many again are allowed, or forty times as many as to find it.
+/// Like [`linearizable`], with a limit of `configurations` per key. Minimizing a violation may use as many again, or 40
+/// times as many as finding it took, whichever is more.
 ///
 /// # Errors
 ///
-/// When a record can't be one of an operation.
+/// Returns an error if a record is malformed.
 pub fn linearizable_within<K: Clone + Ord, V: Eq + Hash, T: Eq + Hash>(
     records: &[Record<K, V, T>],
     configurations: u64,

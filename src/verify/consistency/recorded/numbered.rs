@@ -5,7 +5,8 @@ use super::{Access, Expected, Outcome, Record};
 use std::collections::HashMap;
 use std::hash::Hash;
 
-/// A record whose key is its place among all records, whose values and versions are numbers, and whose moments are places.
+/// A record whose key is its place among all records, whose values and versions are numbers, and whose moments are
+/// places.
 pub(super) type Numbered = Record<usize, u32, u32>;
 
 /// Returns the records of one key in numbers, in the order of their calls. They come with their places among all

@@ -4,23 +4,22 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// An operation of a client on one key of a store.
+/// A client operation on one key.
 ///
-/// Moments are of one clock, which all clients share: nanoseconds, or places in an order of events. An answer and a call at
-/// the same moment count as concurrent.
+/// All timestamps must come from one clock, such as nanoseconds or event sequence numbers. A response and an invocation
+/// with the same timestamp are concurrent.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Record<K, V, T = u64> {
-    /// The client, for people only. A client may have several operations open at once.
+    /// The client, used only in reports. A client may have concurrent operations.
     pub client: u64,
     /// The key.
     pub key: K,
     /// The operation.
     pub access: Access<V, T>,
-    /// The moment of the call.
+    /// The invocation time.
     pub called: u64,
-    /// The moment of the answer, and the answer. `None` when the client never learnt it: then the operation may have
-    /// taken effect, may still do so at any later time, or never. An operation that certainly has had no effect, and
-    /// will have none, has no record at all.
+    /// The response time and the response. `None` means that the outcome is unknown: the operation may take effect at
+    /// any time after its invocation, or never. Omit operations that definitely had no effect.
     pub answered: Option<(u64, Outcome<V, T>)>,
 }
 
@@ -53,42 +52,42 @@ pub enum Expected<V, T = u64> {
     Version(T),
 }
 
-/// An answer of a store.
+/// A store's response.
 ///
-/// A version is the store's name for the value that one operation has written. Recording versions is optional, for each
-/// answer; but where they are recorded, a store that gives two operations on a key the same version has no explanation.
+/// A version identifies one write. Versions are optional in each response, but two writes to a key with the same
+/// version are a violation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Outcome<V, T = u64> {
-    /// To a read: the key has a value.
+    /// A read found a value.
     Found {
         /// The value.
         value: V,
         /// The version of the value, if it was recorded.
         version: Option<T>,
     },
-    /// To a read: the key has no value.
+    /// A read found no value.
     Nothing,
-    /// To an operation that changes the key: it has done so.
+    /// A write, delete or compare-and-set succeeded.
     Done {
         /// The version of the written value, if it was recorded. A deletion has none.
         version: Option<T>,
     },
-    /// To a compare-and-set: the key is not as expected, and nothing was changed.
+    /// A compare-and-set failed its comparison and changed nothing.
     Mismatch,
 }
 
-/// The reason why a record is impossible.
+/// The error for a malformed record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BadRecord {
     /// The operation was answered before it was called.
     AnsweredBeforeCalled {
-        /// The place of the record, in the order given.
+        /// The index of the record.
         record: usize,
     },
-    /// The answer is not one to an operation of this kind.
+    /// The response does not match the kind of operation.
     NotItsAnswer {
-        /// The place of the record, in the order given.
+        /// The index of the record.
         record: usize,
     },
 }
@@ -136,10 +135,10 @@ impl<K: fmt::Debug, V: fmt::Debug, T: fmt::Debug> fmt::Display for Record<K, V, 
     }
 }
 
-/// Records the operations of several clients in the order in which it hears of them.
+/// Records the operations of several clients in the order in which they are reported.
 ///
-/// Note a call before its request is sent, and an answer after it has arrived: then the moments are right whatever the
-/// clocks do.
+/// Record an invocation before sending its request, and a response after it arrives. The order is then correct
+/// regardless of clocks.
 ///
 /// ```
 /// use synod::consistency::linearizable;
@@ -158,8 +157,7 @@ pub struct Recorder<K, V, T = u64> {
     events: u64,
 }
 
-/// An operation that was called and is not answered yet. Drop the ticket when the answer will not be learnt: the
-/// operation stays pending.
+/// A handle to a pending operation. Drop it if the outcome is unknown; the operation then stays pending.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub struct Ticket(u64);
 
@@ -170,25 +168,25 @@ impl<K, V, T> Default for Recorder<K, V, T> {
 }
 
 impl<K: Clone, V: Clone, T: Clone> Recorder<K, V, T> {
-    /// Notes that an operation is about to be requested.
+    /// Records an invocation. Call this before sending the request.
     pub fn call(&mut self, client: u64, key: K, access: Access<V, T>) -> Ticket {
         let called = self.next_moment();
         self.records.insert(called, Record { client, key, access, called, answered: None });
         Ticket(called)
     }
 
-    /// Notes that an operation was answered.
+    /// Records a response.
     ///
     /// # Panics
     ///
-    /// When the ticket is from another recorder.
+    /// Panics if the ticket is from another recorder.
     pub fn answer(&mut self, ticket: Ticket, outcome: Outcome<V, T>) {
         let now = self.next_moment();
         let record = self.records.get_mut(&ticket.0);
         record.expect("the ticket must come from this recorder").answered = Some((now, outcome));
     }
 
-    /// Notes that an operation failed, and certainly has had no effect, and will have none: its record is removed.
+    /// Removes an operation that failed and definitely never takes effect.
     pub fn refuse(&mut self, ticket: Ticket) {
         self.records.remove(&ticket.0);
     }

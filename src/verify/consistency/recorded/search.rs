@@ -7,7 +7,8 @@
 //! explanation that breaks one can be turned into one that follows it:
 //!
 //! - an operation that changes nothing happens as soon as it can;
-//! - of the open operations of a class the one that is answered first happens first, those that never are answered last;
+//! - of the open operations of a class the one that is answered first happens first, those that never are answered
+//!   last;
 //! - a value for which no operation will ask is overwritten as soon as there is an operation to overwrite it;
 //! - a value that is still needed is not overwritten when no operation can bring it back. Where values are unique, this
 //!   leaves hardly any choice: the search is then the classic one for registers whose reads name their writes (Gibbons

@@ -7,19 +7,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-/// A transaction of a client, with times as in a [`Record`](super::Record). No value is written to a key twice, and no
-/// key is deleted.
+/// A client transaction, with timestamps as in a [`Record`](super::Record). A value must not be written to a key twice,
+/// and keys must not be deleted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction<K, V> {
     /// The time of the call.
     pub called: u64,
     /// The writes of the transaction, if its conditions are met.
     pub writes: Vec<(K, V)>,
-    /// The answer. Without one, the transaction may have been executed, or may be later, or never.
+    /// The response. If it is `None`, the transaction may take effect at any time after its invocation, or never.
     pub answered: Option<Told<K, V>>,
 }
 
-/// The answer to a transaction.
+/// The response to a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Told<K, V> {
     /// The time of the answer.
@@ -30,10 +30,10 @@ pub struct Told<K, V> {
     pub found: Vec<(K, Option<(u64, V)>)>,
 }
 
-/// The reason why transactions are not strictly serializable.
+/// A violation of strict serializability.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Inexplicable {
-    /// The position of a transaction that cannot be explained.
+    /// The index of an offending transaction.
     pub transaction: usize,
     /// The contradiction.
     pub why: &'static str,
@@ -50,8 +50,8 @@ impl std::error::Error for Inexplicable {}
 /// The transaction that has written each version.
 type Versions = BTreeMap<u64, usize>;
 
-/// Checks whether transactions are strictly serializable in the order of their versions: each was executed atomically
-/// at one moment between its call and its answer. Takes O(n log n) for n reads and writes.
+/// Checks whether transactions are strictly serializable in version order: each took effect atomically between its
+/// invocation and response. Takes O(n log n) time for n reads and writes.
 ///
 /// ```
 /// use synod::consistency::recorded::{Told, Transaction, strictly_serializable};
@@ -68,7 +68,7 @@ type Versions = BTreeMap<u64, usize>;
 ///
 /// # Errors
 ///
-/// When they are not. The error names a transaction that cannot be explained.
+/// Returns an error if they are not. The error names an offending transaction.
 pub fn strictly_serializable<K: Ord, V: Ord>(transactions: &[Transaction<K, V>]) -> Result<(), Inexplicable> {
     let versions = versions(transactions)?;
     let mut keys: BTreeMap<&K, BTreeMap<u64, &V>> = BTreeMap::new();

@@ -19,7 +19,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// An actor, whatever its type.
+/// A type-erased actor.
 #[derive(Clone)]
 pub struct AnyActor(Arc<dyn Handlers>);
 

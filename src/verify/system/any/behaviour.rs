@@ -5,6 +5,7 @@ use super::actor::AnyActor;
 use super::value::{Content, Value, known, shared};
 use crate::event::{Data, Module};
 use crate::rename::Renaming;
+use crate::system::Mark;
 use crate::system::fault::Spent;
 use crate::system::global::{Global, Standing};
 use crate::system::local::{self, Cause, Local, LocalOf, Outcome, Sort};
@@ -15,7 +16,6 @@ use crate::system::property::{Kind, Messages, Predicate, Processes, Reads, Test,
 use crate::system::reduction::Reduction;
 use crate::system::rules::Rules;
 use crate::system::timing::Tick;
-use crate::system::trace::Mark;
 use crate::system::words::{self, EnvelopeInWords, LocalInWords, ProcessInWords};
 use crate::system::{Property, System};
 use stateright::actor::Id;

@@ -4,11 +4,11 @@ use super::behaviour::{Behaviour, Untyped};
 use super::digested::{Digested, Kept};
 use super::recent::Recent;
 use super::value::Value;
+use crate::system::Mark;
 use crate::system::format;
 use crate::system::global::{Cells, Outlook, Standing};
 use crate::system::local::{Cause, Outcome, Sort};
 use crate::system::timing::Tick;
-use crate::system::trace::Mark;
 use crate::system::words::{EnvelopeInWords, LocalInWords, Words};
 use std::sync::Arc;
 

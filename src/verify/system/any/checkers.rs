@@ -7,15 +7,14 @@ use std::net::SocketAddr;
 /// One of stateright's own checkers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StaterightChecker {
-    /// Breadth first.
+    /// Breadth-first search.
     Bfs,
-    /// Depth first.
+    /// Depth-first search.
     Dfs,
 }
 
 impl AnySystem {
-    /// Counts the states that one of stateright's own checkers finds; returns the numbers of unique and of generated
-    /// ones.
+    /// Explores the system with one of stateright's checkers. Returns the numbers of unique and generated states.
     pub fn count_with(&self, checker: StaterightChecker) -> (u64, u64) {
         let all = self.clone().exhaustive().checker();
         match checker {
@@ -24,11 +23,11 @@ impl AnySystem {
         }
     }
 
-    /// Serves stateright's Explorer, until the process ends.
+    /// Serves stateright's Explorer until the process exits.
     ///
     /// # Panics
     ///
-    /// When the address cannot be bound; see that it is free first.
+    /// Panics if the address cannot be bound.
     pub fn serve(&self, address: SocketAddr) {
         self.clone().checker().serve(address);
     }

@@ -21,7 +21,7 @@ pub use actor::AnyActor;
 pub use checkers::StaterightChecker;
 pub use model::{AnyState, AnyStep, AnySystem};
 
-/// Data of any type; clones share them.
+/// A type-erased value. Clones share the value.
 #[cfg(feature = "runtime")]
 pub type AnyData = value::Value;
 

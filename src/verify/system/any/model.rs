@@ -4,11 +4,7 @@ use super::behaviour::{Behaviour, Claimed, Untyped, seen, typed};
 use super::cells::{AnyCells, Lately, in_words};
 use super::digested::{Digested, Kept, values};
 use super::value::{Value, shared};
-#[cfg(feature = "runtime")]
-use super::{AnyActor, AnyData};
 use crate::event::{Data, Module};
-#[cfg(feature = "runtime")]
-use crate::runtime::simulation::{Simulation, Unsimulated};
 use crate::system::fault::Death;
 use crate::system::global::{Standing, Step};
 use crate::system::model::{NO_PANIC, Verdicts, conditions};
@@ -22,10 +18,10 @@ use std::fmt::{self, Debug, Formatter};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// A [`System`], whatever its actors and its history: made by `AnySystem::from`. Clones share it.
+/// A type-erased [`System`], created with `AnySystem::from`. Clones share the system.
 ///
-/// It has the states, steps and properties of that system. Code that is generic over a model of stateright, such as its
-/// checkers and its Explorer, is compiled once for all systems in this form.
+/// It has the same states, steps and properties. Code that is generic over a stateright model, such as stateright's
+/// checkers and Explorer, is compiled only once for all systems in this form.
 ///
 /// ```
 /// use synod::broadcast::{Broadcast, best_effort::BestEffort, eager::Eager};
@@ -67,41 +63,31 @@ impl AnySystem {
         }
     }
 
-    /// Returns the properties, in the order in which they were stated.
+    /// Returns the name and kind of each property, in declaration order.
     pub fn properties(&self) -> Vec<(&'static str, Kind)> {
         self.claims.iter().map(|claimed| (claimed.name, claimed.kind)).collect()
     }
 
-    /// Returns the assumptions that make the system finite or that it takes for granted, a line for each.
+    /// Returns the system's assumptions and bounds, one per line.
     pub fn assumptions(&self) -> Vec<String> {
         self.system.assumptions()
     }
 
-    /// Returns the same system, in which each state stands for itself: see [`System::without_reduction`].
+    /// Returns the system without state reduction. See [`System::without_reduction`].
     pub fn without_reduction(&self) -> Self {
         AnySystem { exhaustive: self.exhaustive, ..AnySystem::new(self.system.without_reduction()) }
     }
 
-    /// Makes stateright's checkers explore every state: otherwise they end when each property is decided.
+    /// Makes stateright's checkers explore every state, instead of stopping once every property is decided.
     pub fn exhaustive(self) -> Self {
         AnySystem { exhaustive: true, ..self }
     }
 
-    /// Returns the same system in the simulation.
-    ///
-    /// # Errors
-    ///
-    /// When the system has a feature that the simulation leaves out.
-    #[cfg(feature = "runtime")]
-    pub fn simulation(&self) -> Result<Simulation<AnyActor, AnyData>, Unsimulated> {
-        Simulation::new(self.system.of_any_actors())
-    }
-
-    /// Returns the trace of a run, given by its steps.
+    /// Returns the trace of the run that takes `steps`.
     ///
     /// # Panics
     ///
-    /// When a step is not enabled where it is taken.
+    /// Panics if a step is not enabled when it is taken.
     pub fn trace(&self, steps: &[AnyStep]) -> Trace {
         let kept: Vec<_> = steps.iter().map(|step| step.0.clone()).collect();
         trace(self.system.rules(), &mut self.cells(), &self.cells(), &kept)
@@ -149,7 +135,7 @@ impl AnySystem {
         Verdicts { holds, quiescent, panicked: self.has_panicked(state) }.to_string()
     }
 
-    /// Returns whether a handler or the observer has panicked on the way to a state.
+    /// Returns `true` if a handler or the observer panicked on the way to `state`.
     pub fn has_panicked(&self, state: &AnyState) -> bool {
         let panicked = |process: &Digested| self.system.standing(&process.value) == Standing::Panicked;
         state.kept.spent.observer_panicked || state.kept.processes.iter().any(panicked)
@@ -169,20 +155,20 @@ pub struct AnyState {
 }
 
 impl AnyState {
-    /// Calls `look` with the parts of the state.
+    /// Calls `look` with a view of the state.
     ///
     /// # Panics
     ///
-    /// When the system has other actors or another history.
+    /// Panics if `A` and `H` are not the system's actor and history types.
     pub fn view<A: Module, H: Data, T>(&self, look: impl FnOnce(View<'_, A, H>) -> T) -> T {
         seen(&self.kept.untyped(), |seen| seen.view(look))
     }
 
-    /// Returns the state with the types of its system.
+    /// Converts the state to its typed form.
     ///
     /// # Panics
     ///
-    /// When the system has other actors or another history.
+    /// Panics if `A` and `H` are not the system's actor and history types.
     pub fn typed<A: Module, H: Data>(&self) -> State<A, H> {
         typed::<A, H>(&self.kept.untyped())
     }
@@ -213,29 +199,29 @@ impl Debug for AnyState {
 pub struct AnyStep(Step<Digested, Digested>);
 
 impl AnyStep {
-    /// Creates the step from one of a system of such actors.
+    /// Erases the type of a step.
     pub fn of<A: Module>(step: &Action<A>) -> Self {
         let digested = |value: Value| Digested::from(value);
         AnyStep(step.map(&|envelope| digested(envelope.clone()), &|local| digested(local.clone())))
     }
 
-    /// Returns the step with the types of its system.
+    /// Converts the step to its typed form.
     ///
     /// # Panics
     ///
-    /// When the system has other actors.
+    /// Panics if `A` is not the system's actor type.
     pub fn typed<A: Module>(&self) -> Action<A> {
         self.0.map(&|envelope| shared(&envelope.value), &|local| shared(&local.value))
     }
 }
 
 impl AnyStep {
-    /// Returns the way in which a process dies in the step, if one does.
+    /// Returns the crash that occurs during this step, if any.
     pub fn death(&self) -> Option<Death> {
         self.0.death()
     }
 
-    /// Returns the same step, in which no process dies.
+    /// Returns this step without its crash.
     pub fn survived(&self) -> Self {
         let mut step = self.0.clone();
         if let Step::Deliver { death, .. } | Step::Act { death, .. } | Step::Lie { death, .. } = &mut step {
@@ -267,11 +253,11 @@ impl Model for AnySystem {
         Some(self.state(next))
     }
 
-    /// Returns the same properties as the [`System`] of which this one was made.
+    /// Returns the properties of the original [`System`].
     ///
     /// # Panics
     ///
-    /// With more than 32 properties.
+    /// Panics if there are more than 32 properties.
     fn properties(&self) -> Vec<stateright::Property<Self>> {
         let conditions: [fn(&AnySystem, &AnyState) -> bool; _] = conditions!(AnySystem::as_stated);
         let claims: Vec<_> = AnySystem::properties(self);
@@ -298,7 +284,7 @@ impl Model for AnySystem {
         Some(format!("{next:?}\n\n{}", self.verdicts(&next)))
     }
 
-    /// Returns the verdict of each property on the state shown, and the space-time diagram of the way to it, as HTML.
+    /// Returns HTML with each property's result in the last state of `path`, and the path's space-time diagram.
     fn as_svg(&self, path: Path<AnyState, AnyStep>) -> Option<String> {
         let verdicts = self.verdicts(path.last_state());
         Some(diagram::with_verdicts(&self.trace(&path.into_actions()), &verdicts))

@@ -3,7 +3,7 @@
 use super::layout::{Column, Style};
 use super::text;
 use super::words;
-use crate::system::trace::{Mark, Trace, TraceStep};
+use crate::system::{Mark, Trace, TraceStep};
 
 /// The space around the whole.
 pub(super) const MARGIN: f64 = 12.0;

@@ -1,9 +1,7 @@
 //! The layout of a diagram: the positions and sizes of all its parts, and nothing about their looks.
 
 use super::geometry::{Point, Rect};
-use super::place::Placer;
 use super::text;
-use crate::system::trace::Trace;
 
 /// A diagram, ready to be drawn.
 pub(super) struct Layout {
@@ -132,12 +130,5 @@ impl Style {
             _ => (7.0, 6.0),
         };
         (self.indent() + text::width(lines) + right, text::height(lines) + edges)
-    }
-}
-
-impl Layout {
-    /// The layout of a run.
-    pub(super) fn of(trace: &Trace) -> Self {
-        Placer::new(trace).place()
     }
 }

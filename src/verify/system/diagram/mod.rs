@@ -23,9 +23,7 @@ mod tests;
 
 use super::trace::Trace;
 
-/// Returns the space-time diagram of a run, as a stand-alone SVG document.
-///
-/// It has no scripts and refers to nothing outside itself, so it can be written to a file, put into a page, or sent on.
+/// Returns the space-time diagram of a run as a standalone SVG document, without scripts or external references.
 pub fn svg(trace: &Trace) -> String {
     draw::svg(&layout::Layout::of(trace))
 }

@@ -6,7 +6,7 @@ use super::layout::{Arrow, Fate, Glyph, Label, Layout, Sign, Standing, Stretch, 
 use super::route::Obstacles;
 use super::text;
 use super::words::{self, Pending};
-use crate::system::trace::{Mark, Trace, TraceStep};
+use crate::system::{Mark, Trace, TraceStep};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The space above and below the content of a row.
@@ -329,4 +329,11 @@ fn origins(trace: &Trace) -> BTreeSet<Origin> {
     });
     let in_flight = trace.in_flight.iter().map(|message| (message.sent_in, message.from));
     ended.chain(in_flight).collect()
+}
+
+impl Layout {
+    /// The layout of a run.
+    pub(super) fn of(trace: &Trace) -> Self {
+        Placer::new(trace).place()
+    }
 }

@@ -2,8 +2,8 @@
 //!
 //! There is always a way, because of how rows are made: in a row, marks stand in the columns of the processes that take
 //! part in it, and messages leave beneath everything else in theirs. So the way that leaves its column sideways, passes
-//! each column in between at a free height, and enters the last one sideways touches nothing. It is the last resort: most
-//! arrows can be straight, or need only a bend where they pass a column.
+//! each column in between at a free height, and enters the last one sideways touches nothing. It is the last resort:
+//! most arrows can be straight, or need only a bend where they pass a column.
 
 use super::frame::CLEARANCE;
 use super::geometry::{Point, Rect, point};

@@ -1,7 +1,7 @@
 //! The words of a diagram: the text beside each row, and the text in the boxes.
 
 use super::layout::Style;
-use crate::system::trace::{InFlight, Mark, Trace, TraceStep};
+use crate::system::{InFlight, Mark, Trace, TraceStep};
 
 /// Returns the text beside the row of a step.
 pub(super) fn beside(step: &TraceStep) -> Vec<(Style, String)> {

@@ -6,13 +6,13 @@ mod xml;
 use super::geometry::{Point, Rect};
 use super::layout::{Arrow, Fate, Layout, Sign, Standing, Style};
 use super::{svg, text};
-use crate::system::trace::{InFlight, Mark, Trace, TraceStep};
+use crate::system::{InFlight, Mark, Trace, TraceStep};
 use sample::Dice;
 
 /// The runs made by hand, and many made by dice.
 fn traces() -> impl Iterator<Item = Trace> {
     let by_hand = [sample::broadcast(), sample::consensus(), sample::long_texts(), sample::lies(), sample::crowd()];
-    by_hand.into_iter().chain((0..400).map(|seed| Dice(seed).trace()))
+    by_hand.into_iter().chain((0..400).map(|seed| Dice(crate::random::Random::new(seed)).trace()))
 }
 
 /// All that takes up room, with a name for it.

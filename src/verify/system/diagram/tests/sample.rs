@@ -225,13 +225,12 @@ pub fn crowd() -> Trace {
     run.end()
 }
 
-/// Dice: the numbers of a linear congruential generator.
-pub struct Dice(pub u64);
+/// Draws random runs.
+pub struct Dice(pub crate::random::Random);
 
 impl Dice {
     pub fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);
-        (self.0 >> 33) as usize % bound
+        self.0.below(bound)
     }
 
     fn text(&mut self) -> String {
