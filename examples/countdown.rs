@@ -1,4 +1,4 @@
-//! A model that was written for stateright is checked as it is: `check(&model)` stands where `model.checker().spawn_bfs()` stood.
+//! Checks an unmodified stateright model: `check(&model)` replaces `model.checker().spawn_bfs()`.
 
 use std::borrow::Cow;
 use synod::check::check;
@@ -6,7 +6,7 @@ use synod::stateright::Expectation;
 use synod::stateright::actor::{Actor, ActorModel, Id, Network, Out};
 use synod::system::Reads;
 
-/// Passes on what it hears, while it is above zero.
+/// Decrements each number that it receives and forwards it, until zero.
 struct Countdown(Id);
 
 impl Actor for Countdown {
@@ -39,7 +39,7 @@ fn main() {
             state.actor_states.iter().any(|last| **last == 0)
         })
         .property(Expectation::Always, "one message at a time", |_, state| state.network.len() <= 1);
-    // A property that says what it reads is evaluated once for each value of that.
+    // This property reads only the network, so it is evaluated once per distinct network.
     let report = check(&model).reads("one message at a time", Reads::Messages).unique_states(7).verified();
     println!("{report}");
 }

@@ -1,5 +1,5 @@
-//! The smallest protocol: who asks hears the same from a server. It is checked, simulated, and with the argument `explore` shown in a
-//! browser.
+//! A minimal protocol: a server echoes what clients send. The program model-checks and simulates it. With the argument
+//! `explore`, it also serves the system in a browser.
 
 use std::borrow::Cow;
 use synod::check::check;
@@ -9,7 +9,7 @@ use synod::stateright::Model;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Network, Observation, Script, System};
 
-/// Process 0 is the server, and everybody else a client.
+/// Process 0 is the server, and the others are clients.
 #[derive(Clone)]
 struct Echo;
 
@@ -20,7 +20,7 @@ enum Wire {
 }
 
 impl Actor for Echo {
-    type Msg = Event<char, char, Wire>; // request: say this; indication: this came back
+    type Msg = Event<char, char, Wire>; // request: the word to send; indication: its echo
     type State = ();
     type Storage = ();
     type Timer = ();
@@ -38,7 +38,7 @@ impl Actor for Echo {
     }
 }
 
-/// A server and two clients on a network; the history is what came back.
+/// A server and two clients on a network; the history holds the echoes received.
 fn system(network: Network) -> System<Echo, Vec<char>> {
     System::new([Echo, Echo, Echo])
         .network(network)
@@ -61,7 +61,7 @@ fn main() {
     println!("{}", check(&reliable).verified());
     let summary = Simulation::new(reliable.clone()).expect("it can be simulated").search(7, 10_000);
     println!("simulated: {}", if summary.is_ok() { "nothing wrong" } else { "something is wrong" });
-    // On a network that duplicates, an echo is heard twice: request, say, echo, and the echo again.
+    // On a network that duplicates, an echo arrives twice: request, say, echo, and the echo again.
     println!("{}", check(&system(Network::unordered().duplication(1))).violates("nothing comes back twice", 4));
     if std::env::args().nth(1).as_deref() == Some("explore") {
         println!("http://127.0.0.1:3000 shows the system");

@@ -1,5 +1,5 @@
-//! Algorithms on one another: causal order, over uniform broadcast, over links that make up for losses. The stack is an actor like any
-//! other, and is checked on a network that loses and duplicates.
+//! Composes algorithms: causal broadcast over uniform reliable broadcast over perfect links. The stack is an ordinary
+//! actor, checked here on a network that loses and duplicates messages.
 
 use synod::broadcast::{Broadcast, causal::Causal, uniform::Uniform};
 use synod::check::check;

@@ -25,7 +25,8 @@ fn it_says_where_it_goes_back_to() {
         "violated: 4 states",
         "eventually four: violated (4 steps)",
         "four is violated by:\n   1  timeout   p0 times out: 1",
-        "   4  timeout   p0 times out: 1\n      the run repeats forever from step 3\n      final state:\n      p0 up      [1, 1]",
+        "   4  timeout   p0 times out: 1\n      the run repeats forever from step \
+         3\n      final state:\n      p0 up      [1, 1]",
     ] {
         assert!(text.contains(line), "{line:?} is missing in\n{text}");
     }

@@ -109,8 +109,8 @@ impl fmt::Display for Undecided {
                  smaller system without the normal form"
             }
             Undecided::Circle => {
-                "a run can cycle before the property is decided, and probabilities require finite runs: bound them with \
-                 a budget such as `.firings(…)`"
+                "a run can cycle before the property is decided, and probabilities require finite runs: bound them \
+                 with a budget such as `.firings(…)`"
             }
             Undecided::Digits => {
                 "its exact probability does not fit in a 64-bit fraction: check a system with fewer random choices"
