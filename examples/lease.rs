@@ -1,8 +1,10 @@
-//! A lock that is lent until a deadline, and given back by nobody. The holder writes to a file while its clock says that there is time.
+//! A lease: a lock that expires at a deadline instead of being released. The holder writes to a file while its clock
+//! says that the lease is valid.
 //!
-//! That fails where the clock runs slow, unless the holder allows for the clock's error. And it fails where a process pauses between the look
-//! at its clock and the write, which no clock can prevent. So each loan has a number, and the file refuses smaller ones than it has seen:
-//! fencing. The checker finds both errors and no third; a simulation shows the pause, and its cure.
+//! This fails if the clock runs slow, unless the holder allows for the clock error. It also fails if the holder pauses
+//! between reading the clock and writing, which no clock can prevent. So each lease carries a fencing token, and the
+//! file rejects tokens below the largest it has seen. The checker finds both bugs and no other; a simulation shows the
+//! pause and its fix.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -15,14 +17,14 @@ use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Observation, System, Timing};
 use synod::time::clock::{Clock, Reading};
 
-/// Process 0 lends the lock, and keeps the file. All others want the lock once.
+/// Process 0 grants leases and stores the file. Every other process requests the lock once.
 #[derive(Clone, Copy)]
 struct Lock {
     /// Whether a holder allows for the error of its clock.
     is_careful: bool,
     /// How long a holder may pause before it writes.
     pause: Duration,
-    /// Whether the file compares numbers.
+    /// Whether the file checks fencing tokens.
     fences: bool,
 }
 
@@ -43,17 +45,17 @@ enum Wire {
 struct State {
     waiting: Vec<Id>,
     lent: Option<Loan>,
-    largest: u8, // number that the file has seen
+    largest: u8, // the largest token that the file has seen
     held: Option<Loan>,
 }
 
 const SECOND: Duration = Duration::from_secs(1);
 
 impl Actor for Lock {
-    type Msg = Event<Reading, u8, Wire>; // request: this is the time; indication: this number has written
+    type Msg = Event<Reading, u8, Wire>; // request: a clock reading; indication: the token of a write
     type State = State;
     type Storage = ();
-    type Timer = u8; // the pause of the holder of this number
+    type Timer = u8; // the pause of this token's holder
     type Random = ();
 
     fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> State {
@@ -88,7 +90,7 @@ impl Actor for Lock {
     }
 }
 
-/// Lends the lock, once the last deadline has passed for certain, and a write of that moment has had a second to arrive.
+/// Grants the lease once the previous one has certainly expired, and its last write has had a second to arrive.
 fn lend(state: &mut State, now: Reading, out: &mut Out<Lock>) {
     if !state.waiting.is_empty() && state.lent.is_none_or(|last| last.deadline + SECOND < now.earliest) {
         let loan = Loan { number: state.lent.map_or(1, |last| last.number + 1), deadline: now.earliest + 3 * SECOND };

@@ -1,5 +1,6 @@
-//! A shop that sends only what is paid, and gives the money back for what is sold out. Payments and the warehouse are other processes, which
-//! it calls; messages are lost, and any of the three crashes. So each command names its order, and is the same once or several times.
+//! A shop that ships only paid orders and refunds those that are sold out. It calls the payment service and the
+//! warehouse by RPC. Messages can be lost and any of the three can crash, so each command carries its order's ID and is
+//! idempotent.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -14,7 +15,7 @@ const WAREHOUSE: usize = 2;
 
 type Order = u64;
 
-/// What the shop has others do, one after the other.
+/// The commands that the shop issues, one at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 enum Step {
     Charge,
@@ -22,7 +23,7 @@ enum Step {
     Refund,
 }
 
-/// What has become of each order, at payments and at the warehouse. A late command changes nothing.
+/// The status of each order at the payment service and the warehouse. A late command has no effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 struct Books {
     /// Whether the order is paid; if not, the money went back.
@@ -44,7 +45,7 @@ fn apply(books: &mut Books, (step, order): &(Step, Order)) -> bool {
 
 #[derive(Clone)]
 struct Shop {
-    steps: [Step; 2], // what it does about each order, before it may have to refund
+    steps: [Step; 2], // the steps for each order, before a possible refund
 }
 
 impl Layer for Shop {
@@ -52,7 +53,7 @@ impl Layer for Shop {
     type Indication = (); // the order is done
     type RequestBelow = Call<(Step, Order)>;
     type IndicationBelow = Answer<bool>;
-    type State = BTreeMap<Order, Step>; // where each open order stands
+    type State = BTreeMap<Order, Step>; // the current step of each open order
     type Storage = BTreeMap<Order, Step>;
     type Timer = ();
     type Random = ();
@@ -92,13 +93,13 @@ fn call(order: Order, step: Step, out: &mut Outputs<Shop>) {
 
 type Process = Stack<Shop, Calls<Books, (Step, Order), bool>>;
 
-/// The books of payments, or of the warehouse.
+/// The records of the payment service or the warehouse.
 fn books(processes: &Processes<'_, Process>, whose: usize) -> Books {
     let saved = processes.get(Id::from(whose)).storage.as_ref().and_then(|saved| saved.below.as_ref());
     saved.map(|saved| saved.machine.clone()).unwrap_or_default()
 }
 
-/// Two orders of what is there once.
+/// Two orders for an item with one unit in stock.
 fn system(steps: [Step; 2]) -> System<Process> {
     let process = Stack::new(Shop { steps }, Calls::at_least_once(Books::default(), apply));
     System::new(vec![process; 3])

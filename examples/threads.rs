@@ -1,7 +1,8 @@
-//! Threads on one machine, as in Go: locks, wait groups, channels and select, with their lost update and their deadlock.
+//! Go-style threads on one machine: locks, wait groups, channels and select, with a lost update and deadlocks.
 //!
-//! No message travels here, so this is a plain stateright model: in each step any thread makes its next instruction, if it can. The programs
-//! are after Rudder, *Distributed Systems* (BU CS351, 2025), §1.2. Each has fewer than 100 states.
+//! There are no messages, so this is a plain stateright model: in each step, any runnable thread executes its next
+//! instruction. The programs follow Rudder, *Distributed Systems* (BU CS351, 2025), §1.2. Each has fewer than 100
+//! states.
 
 use Instruction::*;
 use std::collections::{BTreeSet, VecDeque};
@@ -17,17 +18,17 @@ enum Instruction {
     Unlock(usize),
     /// Tells the wait group that a thread is done.
     Done,
-    /// Waits until so many are.
+    /// Waits until this many threads are done.
     Wait(u8),
     /// Sends a value on a channel.
     Send(usize, u8),
     /// Receives from any of these channels that is ready. With one, that is a plain receive.
     Select(&'static [usize]),
-    /// The same with a default: where none is ready, it reads 0.
+    /// A select with a default case: reads 0 if no channel is ready.
     Poll(&'static [usize]),
 }
 
-/// Threads, and two channels of this capacity. Without any, sender and receiver have to meet.
+/// Threads, and two channels of this capacity. With capacity 0, a send blocks until it is received.
 #[derive(Clone, Copy)]
 struct Program(&'static [&'static [Instruction]], usize);
 

@@ -1,4 +1,4 @@
-//! The conditions that each state is judged by: properties, cuts and premises, identified by their indices.
+//! The conditions evaluated on each state: properties, state constraints and premises, by index.
 
 use crate::system::{Kind, Reads};
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! Tests declarations of what properties read.
+//! Validates declarations of what properties read, on a sample of states.
 
 use super::conditions::Conditions;
 use super::refused::refuse;

@@ -1,4 +1,4 @@
-//! Values that grow without an end in sight, which make a system infinite: a round, a term, a log.
+//! Detects values that grow without bound and make a system infinite, such as a round, term or log.
 //!
 //! New values keep coming for a long time in finite systems too. In an infinite one a number in them, or their length,
 //! becomes larger and larger in the order in which they were found.

@@ -1,4 +1,4 @@
-//! Processes, messages and histories as small numbers, with a memory of every reaction.
+//! Interned processes, messages and histories, with a cache of every reaction.
 //!
 //! A step of an actor depends on one process and one event, so a system with millions of states has only a few thousand
 //! different local steps. Each thread remembers those it has met: handlers, observers and properties run only for new

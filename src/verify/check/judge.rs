@@ -1,4 +1,4 @@
-//! Judges states in numbers by a condition, and remembers the verdicts.
+//! Evaluates conditions on interned states, and caches the results.
 
 use super::conditions::Conditions;
 use super::doubt::Doubt;

@@ -1,4 +1,4 @@
-//! Answers the engine for a [`System`](crate::system::System): keeps the values behind the numbers.
+//! The checker's interface to a [`System`](crate::system::System): maps interned IDs to values.
 //!
 //! Each process, message and history has a number, in pools that all threads share. The engine passes numbers to this
 //! module, which calls handlers, observers and properties with the values, and returns numbers. Only the system knows

@@ -1,4 +1,4 @@
-//! Refusals: systems that cannot be checked, because they contradict themselves or a declaration about them is false.
+//! Errors for systems that cannot be checked, because their settings conflict or a declaration is false.
 //!
 //! A declaration is tested deep inside the search, by any of its threads. So a refusal unwinds from there to the caller
 //! of the check, past all code that would take a panic for a finding.

@@ -1,5 +1,4 @@
-//! Remarks of a long search on standard error: its progress, values that grow without an end in sight, and how it could
-//! be faster.
+//! Progress messages of a long search on standard error, with hints on unbounded values and build settings.
 //!
 //! A caller that passes a [`Progress`](super::Progress) shows the progress itself, and gets no remarks.
 

@@ -1,4 +1,4 @@
-//! The trace of a run in numbers, with its values in words.
+//! Builds the readable trace of an interned run.
 
 use super::interned::Interned;
 use super::source::{NumberedStep, Source, Values};

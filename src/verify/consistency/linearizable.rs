@@ -1,4 +1,4 @@
-//! Linearizability: every operation seems to happen at one moment between its call and its answer.
+//! Linearizability: every operation takes effect atomically between its invocation and response.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; Herlihy and Wing, *Linearizability: A
 //! Correctness Condition for Concurrent Objects* (1990).

@@ -1,4 +1,4 @@
-//! Claims about a system in the making, which have a name but no condition yet.
+//! The builder for properties and state constraints.
 
 use super::System;
 use super::property::{Kind, Messages, Predicate, Processes, Property, View, everything, history, messages, processes};

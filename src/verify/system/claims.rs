@@ -1,4 +1,4 @@
-//! What is claimed of a system: of its states, and of its whole runs.
+//! The methods that add safety and liveness properties to a system.
 
 use super::System;
 use super::claim::Claim;

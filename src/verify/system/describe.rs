@@ -1,4 +1,4 @@
-//! The assumptions of a system in words, which every verdict repeats.
+//! Text descriptions of a system's assumptions, for reports.
 
 use super::{Faults, Limit, Rules, System, Timing};
 use crate::event::{Data, Module};

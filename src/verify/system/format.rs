@@ -1,4 +1,4 @@
-//! States and steps as text for people: processes are `p0`, `p1`, …, and lines are short enough to be read.
+//! Formats states and steps as text, with processes named `p0`, `p1`, and so on.
 
 use super::aged::Aged;
 use super::describe::counted;

@@ -1,4 +1,4 @@
-//! Claims that the faults of a system do strike: a property is worth little in a system whose faults never do.
+//! Properties that check that each allowed fault occurs, so that other properties are not vacuous.
 
 use super::process::Life;
 use super::property::View;

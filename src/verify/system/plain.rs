@@ -1,4 +1,4 @@
-//! Cells kept as shared plain values, without a memory: for stateright's checkers and the Explorer.
+//! State storage as shared plain values without caching, for stateright's checkers and the Explorer.
 
 use super::System;
 use super::caught::caught;

@@ -1,4 +1,4 @@
-//! Properties of a system: what they claim, and what of a state they read.
+//! Properties, and the parts of a state that they read.
 //!
 //! A property names what it reads, so that a checker can remember its answer: one that reads the history is evaluated
 //! once for each history that occurs, not once for each state. The type of its argument sees to it that it reads no

@@ -1,4 +1,4 @@
-//! Quiescence: states in which nothing more has to happen.
+//! Quiescence: states that no guaranteed step changes.
 
 use super::global::{Cells, Duty, Enabled, StateIn, Step};
 use super::rules::Rules;

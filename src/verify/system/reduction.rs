@@ -1,5 +1,4 @@
-//! Reductions: a check takes states for one another that differ by the names of interchangeable processes, or that have
-//! the same normal form.
+//! State reduction: symmetry among interchangeable processes, and normal forms.
 
 use super::System;
 use super::global::Global;

@@ -1,4 +1,4 @@
-//! The rules of the surroundings of actors: the part of a [`System`](super::System) that knows no types.
+//! The non-generic part of a [`System`](super::System): its network, faults and timing.
 //!
 //! Code that is compiled anew for each actor stays out of this module, and out of the engine: a search is the same code
 //! for every system.

@@ -1,4 +1,4 @@
-//! What the applications above the processes ask for.
+//! Scripts: the requests that applications make.
 
 use std::sync::Arc;
 

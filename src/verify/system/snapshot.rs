@@ -1,4 +1,4 @@
-//! What was checked of a system, asked of processes that run: its properties judge a snapshot of them.
+//! Checks a system's invariants on a snapshot of running processes.
 
 use super::System;
 use super::fault::Spent;

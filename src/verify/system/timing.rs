@@ -1,4 +1,4 @@
-//! The passage of time: not at all, in step, in ticks, or in one of these ways from some moment on.
+//! Timing models: asynchronous, synchronous, tick-based, and their partially synchronous variants.
 
 use crate::rename::Rename;
 use std::ops::Range;

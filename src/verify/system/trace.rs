@@ -1,4 +1,4 @@
-//! A run as a numbered list of steps that a person can follow, and that a diagram can be drawn from.
+//! Traces: runs as numbered, readable steps, from which diagrams are drawn.
 
 use super::caught::last_panic;
 use super::clock::Clock;

@@ -1,5 +1,4 @@
-//! Cells in words. Traces and diagrams are made of these words alone, so their code is compiled once, and not anew for
-//! each type of actor.
+//! Text forms of states and steps. Traces and diagrams use only these, so their code is compiled once.
 
 use super::global::{Cells, StateIn, Step};
 use super::local::Local;

@@ -1,4 +1,4 @@
-//! Judges liveness properties under fairness, on the graph of all states that a search has found.
+//! Checks liveness properties under fairness, on the complete state graph.
 //!
 //! A run may do nothing for ever in any state, unless fairness forbids it. So a liveness property is violated if a fair
 //! run stays for ever in states that do not satisfy it: if a way leads into a strongly connected component in which a

@@ -1,4 +1,4 @@
-//! Finds shortest ways through a graph; of several, the least in the order of steps.
+//! Finds shortest paths in a graph, breaking ties by step order.
 
 use super::bits::Bits;
 use super::graph::{Graph, Leg, State};

@@ -1,4 +1,4 @@
-//! The guard: tests that equivalent states are judged alike and have equivalent successors.
+//! Validates a reduction: equivalent states must give the same results and have equivalent successors.
 
 use super::Ground;
 use super::classes::Classes;

@@ -1,4 +1,4 @@
-//! Desks: mutable data for each thread, behind a reference that all threads share.
+//! Per-thread mutable data behind a shared reference.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};

@@ -1,4 +1,4 @@
-//! Answers the engine for an [`ActorModel`]: knows its actors and its hooks.
+//! The checker's interface to an [`ActorModel`]: its actors and hooks.
 
 use super::cell::{Cell, CellOf, Life, LocalOf, offers, step};
 use super::desks::Desks;

@@ -1,4 +1,4 @@
-//! What has to come before what.
+//! Ordering constraints between operations.
 
 use super::Known;
 use crate::consistency::Object;

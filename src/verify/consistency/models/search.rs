@@ -1,4 +1,4 @@
-//! The search for an order of operations in which an object gives the answers that were got.
+//! Searches for an order of operations that produces the recorded responses.
 //!
 //! The search puts one operation after the other, and goes back where it cannot go on (Wing and Gong, *Testing and
 //! Verifying Concurrent Objects*, 1993). It remembers the positions that it has seen: which operations have happened,

@@ -1,4 +1,4 @@
-//! What a model asks for: an order for each view, with the answers that count there.
+//! The orders that a model requires, and the responses that each must produce.
 
 use super::precedence::Precedence;
 use super::{Known, Model, Unjudged};

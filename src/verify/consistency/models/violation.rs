@@ -1,4 +1,4 @@
-//! Why a history violates a model: where that shows first, and the few operations that show it.
+//! Minimizes a violation to its shortest prefix and a few conflicting operations.
 
 use super::search::Found;
 use super::{Known, Model, Recorded, explain};

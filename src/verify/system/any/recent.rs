@@ -1,4 +1,4 @@
-//! A memory of recent questions and their answers.
+//! A bounded cache of recent results.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash};

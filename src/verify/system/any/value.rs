@@ -1,4 +1,4 @@
-//! Values whose types only their makers know.
+//! Type-erased values.
 //!
 //! A search compares, hashes and shows processes, messages and histories, and looks no further into them. Behind a
 //! pointer they have one type, so code that does no more than that is compiled once, and not anew for each system.
