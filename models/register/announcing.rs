@@ -51,18 +51,18 @@ fn group(n: usize) -> Vec<Announcing<Value, Majority>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::{Keeping, abd, cost::Group};
+    use crate::register::{Keeping, abd, cost::Measure};
+    use synod::by_hand::Cluster;
     use synod::quorum::ProcessSet;
     use synod::register::abd::Timestamp;
     use synod::register::announcing::Message;
-    use synod::step::Input;
 
     /// A write has reached processes 0, 3 and 4. Process 1 reads, and gets its first answers from 0 and 2.
     fn round_trips<A: Keeping>(actors: Vec<A>, announcement: Option<A::Wire>) -> usize {
-        let mut group = Group::new(actors);
+        let mut group = Cluster::new(actors);
         group.write(0, 1, ProcessSet::from_bits(0b11001));
         if let Some(message) = announcement {
-            group.step(Id::from(1), Input::Wire { from: Id::from(0), message });
+            group.act(1, |process| process.receive(0, message));
         }
         group.read(1, 1, Some(1)).round_trips
     }
@@ -72,6 +72,6 @@ mod tests {
         assert_eq!(round_trips(abd::owned(Majority::new(5)), None), 2);
         assert_eq!(round_trips(group(5), None), 2);
         assert_eq!(round_trips(group(5), Some(Message::Complete(Timestamp::after(None, Id::from(0))))), 1);
-        assert_eq!(Group::new(group(5)).write(0, 1, ProcessSet::all(5)).messages, 3 * 4);
+        assert_eq!(Cluster::new(group(5)).write(0, 1, ProcessSet::all(5)).messages, 3 * 4);
     }
 }

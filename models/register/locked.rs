@@ -54,14 +54,15 @@ fn group(n: usize, read: usize) -> Vec<Locked<Value, ReadWrite>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::cost::{Cost, Group};
+    use crate::register::cost::{Cost, Measure};
+    use synod::by_hand::Cluster;
     use synod::quorum::ProcessSet;
 
     #[test]
     fn each_other_replica_costs_a_round_trip() {
         let locking = |others| Cost { messages: 3 * others, round_trips: others, saves: 0 };
         for read in 1..=3 {
-            let mut group = Group::new(group(5, read));
+            let mut group = Cluster::new(group(5, read));
             assert_eq!(group.write(0, 1, ProcessSet::all(5)), locking(5 - read));
             assert_eq!(group.read(4, 1, Some(1)), locking(read - 1));
         }

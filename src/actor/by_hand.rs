@@ -132,7 +132,9 @@ impl<A: Module> Cluster<A> {
         delivered
     }
 
-    fn act(&mut self, id: usize, step: impl FnOnce(&mut Process<A>) -> Effects<A>) {
+    /// Runs `step` on process `id`, then queues the messages and records the indications that it returns. Use it to
+    /// supply any input, or to inspect the [`Effects`] of a step.
+    pub fn act(&mut self, id: usize, step: impl FnOnce(&mut Process<A>) -> Effects<A>) {
         let effects = step(&mut self.processes[id]);
         self.in_flight.extend(effects.sent.into_iter().map(|(to, message)| (id, usize::from(to), message)));
         self.told[id].extend(effects.indications);

@@ -1,27 +1,27 @@
 //! What an operation costs where nothing fails: the figures that the algorithm's own documentation gives.
 
 use super::{owned, shared};
-use crate::register::cost::{Cost, Group};
+use crate::register::cost::{Cost, Measure};
 use crate::register::{regular, runs};
 use stateright::actor::Id;
+use synod::by_hand::Cluster;
 use synod::check::check;
 use synod::quorum::{Majority, ProcessSet, Quorums, ReadWrite, majority};
 use synod::register::Request;
 use synod::register::abd::Abd;
-use synod::step::Input;
 
 #[test]
 fn each_start_is_one_storage_write() {
-    assert_eq!(Group::new(owned(Majority::new(3))).saves, 3);
+    assert!(Cluster::new(owned(Majority::new(3))).processes.iter().all(|process| process.storage.is_some()));
 }
 
 #[test]
 fn the_only_writer_takes_one_round_trip_and_others_two() {
     for n in 2..=7 {
         let all = ProcessSet::all(n);
-        let cost = Group::new(owned(Majority::new(n))).write(0, 1, all);
+        let cost = Cluster::new(owned(Majority::new(n))).write(0, 1, all);
         assert_eq!(cost, Cost { messages: 2 * (n - 1), round_trips: 1, saves: n });
-        let cost = Group::new(shared(Majority::new(n))).write(n - 1, 1, all);
+        let cost = Cluster::new(shared(Majority::new(n))).write(n - 1, 1, all);
         assert_eq!(cost, Cost { messages: 4 * (n - 1), round_trips: 2, saves: n });
     }
 }
@@ -30,7 +30,7 @@ fn the_only_writer_takes_one_round_trip_and_others_two() {
 fn a_read_takes_one_round_trip_where_the_answers_agree() {
     for n in 2..=7 {
         let one_round_trip = || Cost { messages: 2 * (n - 1), round_trips: 1, saves: 0 };
-        let mut group = Group::new(owned(Majority::new(n)));
+        let mut group = Cluster::new(owned(Majority::new(n)));
         assert_eq!(group.read(n - 1, 1, None), one_round_trip());
         group.write(0, 1, ProcessSet::all(n));
         assert_eq!(group.read(n - 1, 2, Some(1)), one_round_trip());
@@ -42,7 +42,7 @@ fn a_read_takes_one_round_trip_where_the_answers_agree() {
 fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
     for n in 2..=7 {
         let quorums = ReadWrite::read_one_write_all(n).expect("some processes");
-        let cost = Group::new(owned(quorums)).read(1, 1, None);
+        let cost = Cluster::new(owned(quorums)).read(1, 1, None);
         assert_eq!(cost, Cost { messages: 2 * (n - 1), round_trips: 0, saves: 0 });
     }
 }
@@ -52,7 +52,7 @@ fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
 #[test]
 fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
     for n in 3..=7 {
-        let mut group = Group::new(owned(Majority::new(n)));
+        let mut group = Cluster::new(owned(Majority::new(n)));
         group.write(0, 1, ProcessSet::all(majority(n)));
         let (told, unaware) = (n - 1 - (majority(n) - 1), n - majority(n));
         let messages = 2 * (n - 1) + 2 * told;
@@ -65,8 +65,8 @@ fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
 #[test]
 fn a_read_of_what_few_hold_takes_two_round_trips() {
     for n in 3..=7 {
-        let mut group = Group::new(owned(Majority::new(n)));
-        group.step(Id::from(0), Input::Request(Request::Write { number: 1, value: 1 }));
+        let mut group = Cluster::new(owned(Majority::new(n)));
+        group.request(0, Request::Write { number: 1, value: 1 });
         group.in_flight.clear();
         let round_trips = if n == 3 { 1 } else { 2 };
         let messages = 2 * (n - 1) + 2 * (n - 2);
@@ -77,7 +77,7 @@ fn a_read_of_what_few_hold_takes_two_round_trips() {
 #[test]
 fn a_regular_read_never_writes_back() {
     for n in 3..=7 {
-        let mut group = Group::new(vec![Abd::regular(Majority::new(n), Id::from(0)); n]);
+        let mut group = Cluster::new(vec![Abd::regular(Majority::new(n), Id::from(0)); n]);
         group.write(0, 1, ProcessSet::all(majority(n)));
         assert_eq!(group.read(n - 1, 1, Some(1)), Cost { messages: 2 * (n - 1), round_trips: 1, saves: 0 });
     }

@@ -1,11 +1,12 @@
 //! Runs that are too long for a search: servers with all features and all faults, at random, and then in peace.
 
 use super::*;
+use crate::by_hand::{Cluster, Process};
 use crate::consensus::replicated_log::Refusal;
 use crate::patch::Patch;
 use crate::quorum::ReadWrite;
 use crate::random::Random;
-use crate::step::{Change, Effects, Input, InputOf, react, start};
+use crate::step::{Change, Effects, Input, InputOf};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Keeps all commands, and answers with their number.
@@ -41,12 +42,11 @@ fn paxos(servers: usize, write: usize) -> Paxos {
     MultiPaxos::new(ReadWrite::new(servers, servers + 1 - write, write).unwrap(), Journal::default()).batch_weight(2)
 }
 
-struct Cluster {
-    paxos: Paxos,
-    states: BTreeMap<usize, State<Journal>>,
+/// A cluster whose storage, state machines and answers are checked after every step.
+struct Checked {
+    net: Cluster<Paxos>,
     /// What each server has saved, as a store has it: made of the changes.
     stored: Vec<<Paxos as Actor>::Storage>,
-    flying: Vec<(usize, InputOf<Paxos>)>,
     /// The servers that have set their election timer since this was last emptied.
     patient: BTreeSet<usize>,
     /// The longest journal that any server has had.
@@ -56,21 +56,26 @@ struct Cluster {
     told: Vec<Indication<usize>>,
 }
 
-impl Cluster {
+impl Checked {
     fn new(paxos: Paxos) -> Self {
         let stored = vec![Acceptor::default(); paxos.quorums.processes()];
-        let (states, flying, patient, history, open, told) = Default::default();
-        let mut cluster = Cluster { paxos, states, stored, flying, patient, history, open, told };
+        let (patient, history, open, told) = Default::default();
+        let mut cluster =
+            Checked { net: Cluster::new(vec![paxos; stored.len()]), stored, patient, history, open, told };
         (0..cluster.stored.len()).for_each(|server| cluster.restart(server));
         cluster
     }
 
+    fn states(&self) -> impl Iterator<Item = &State<Journal>> {
+        self.net.processes.iter().map(|process| &process.state)
+    }
+
     fn restart(&mut self, at: usize) {
         self.open.retain(|_, (server, _)| *server != at);
-        let (state, effects) =
-            start(&self.paxos, Id::from(at), self.stored.len(), &Some(self.stored[at].clone())).unwrap();
-        assert_eq!(state.decided(), self.stored[at].votes.decided);
-        self.states.insert(at, state);
+        let process = &mut self.net.processes[at];
+        process.storage = Some(self.stored[at].clone());
+        let effects = process.restart();
+        assert_eq!(process.state.decided(), self.stored[at].votes.decided);
         self.carry_out(at, effects);
     }
 
@@ -78,14 +83,18 @@ impl Cluster {
         if let Input::Request(request) = &input {
             self.open.insert(request.number(), (at, self.history.len()));
         }
-        let (state, effects) = react(&self.paxos, Id::from(at), self.stored.len(), &self.states[&at], input).unwrap();
-        self.states.extend(state.map(|state| (at, state)));
+        let effects = self.net.processes[at].step(input);
         self.carry_out(at, effects);
     }
 
-    fn carry_out(&mut self, at: usize, effects: Effects<Paxos>) {
-        let (State { acceptor, machine: Journal(journal), .. }, stored) = (&self.states[&at], &mut self.stored[at]);
-        if let Some(saved) = effects.saved {
+    fn receive(&mut self, from: usize, to: usize, message: Message<u64, PieceOf<Journal>>) {
+        self.step(to, Input::Wire { from: Id::from(from), message });
+    }
+
+    fn carry_out(&mut self, at: usize, mut effects: Effects<Paxos>) {
+        let State { acceptor, machine: Journal(journal), .. } = &self.net.processes[at].state;
+        let stored = &mut self.stored[at];
+        if let Some(saved) = effects.saved.take() {
             let (change, mut following) = (saved.change_since(stored).unwrap(), stored.clone());
             assert_eq!(saved.has_pieces_of(stored), change.0.snapshot.is_none());
             following.follow(&saved, change.clone());
@@ -109,25 +118,22 @@ impl Cluster {
                 _ => {}
             }
         }
-        self.told.extend(effects.indications);
+        self.told.append(&mut effects.indications);
         self.patient.extend(
             effects.changes.iter().any(|change| matches!(change, Change::SetTimer(Timer::Election, _))).then_some(at),
         );
-        let from = Id::from(at);
-        self.flying
-            .extend(effects.sent.into_iter().map(|(to, message)| (usize::from(to), Input::Wire { from, message })));
+        self.net.act(at, |_| effects);
     }
 
     /// Takes a step, and delivers all messages but those to the `absent`. Returns their number.
     fn settle(&mut self, at: usize, input: InputOf<Paxos>, absent: &[usize]) -> usize {
         self.step(at, input);
         let mut messages = 0;
-        while !self.flying.is_empty() {
-            let (to, message) = self.flying.remove(0);
+        while let Some((from, to, message)) = self.net.in_flight.pop_front() {
             messages += 1;
             assert!(messages < 10_000, "the messages do not end");
             if !absent.contains(&to) {
-                self.step(to, message);
+                self.receive(from, to, message);
             }
         }
         messages
@@ -153,7 +159,7 @@ fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
         let (servers, write) = [(3, 2), (3, 2), (5, 3), (5, 2), (3, 3), (2, 1)][seed as usize % 6];
         let compaction =
             Compaction { after: 2 << random.below(5), keep: random.below(2) as u64, ahead: random.below(2) as u64 };
-        let (mut cluster, mut cut) = (Cluster::new(paxos(servers, write).window(6).snapshots(compaction)), 0);
+        let (mut cluster, mut cut) = (Checked::new(paxos(servers, write).window(6).snapshots(compaction)), 0);
         for number in 0..1_500 {
             let at = random.below(servers);
             match random.below(200) {
@@ -163,11 +169,12 @@ fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
                 7..22 => cluster.step(at, HEARTBEAT),
                 22..40 => cluster.step(at, propose(number)),
                 40..48 => cluster.step(at, read(number)),
-                fate if !cluster.flying.is_empty() => {
-                    let (to, message) = cluster.flying.swap_remove(random.below(cluster.flying.len()));
-                    cluster.flying.extend((fate < 60).then(|| (to, message.clone())));
+                fate if !cluster.net.in_flight.is_empty() => {
+                    let flying = &mut cluster.net.in_flight;
+                    let (from, to, message) = flying.swap_remove_back(random.below(flying.len())).unwrap();
+                    flying.extend((fate < 60).then(|| (from, to, message.clone())));
                     if fate < 190 && to != cut {
-                        cluster.step(to, message);
+                        cluster.receive(from, to, message);
                     }
                 }
                 _ => {}
@@ -176,12 +183,12 @@ fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
         applied += cluster.history.len();
         covered += cluster.told.iter().filter(|answer| matches!(answer, Indication::Covered { .. })).count();
         for at in (0..servers).cycle().take(8 * servers) {
-            let is_leaderless = cluster.states.values().all(|state| state.role == Role::Follower);
+            let is_leaderless = cluster.states().all(|state| state.role == Role::Follower);
             cluster.settle(at, if is_leaderless { ELECTION } else { HEARTBEAT }, &[]);
         }
         assert!(cluster.open.is_empty(), "seed {seed}: {:?} are not answered", cluster.open);
         assert!(
-            cluster.states.values().all(|state| state.machine.0 == cluster.history && state.transfers.is_empty()),
+            cluster.states().all(|state| state.machine.0 == cluster.history && state.transfers.is_empty()),
             "seed {seed}"
         );
     }
@@ -193,7 +200,7 @@ fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
 
 #[test]
 fn requests_are_answered_without_a_heartbeat_at_the_stated_cost() {
-    let mut cluster = Cluster::new(paxos(3, 2));
+    let mut cluster = Checked::new(paxos(3, 2));
     assert_eq!(cluster.settle(0, ELECTION, &[]), 8);
     assert_eq!([propose(1), read(2)].map(|request| cluster.settle(0, request, &[])), [4, 4]);
     // At a follower: the way to the leader, a heartbeat with the decision and its answer, and for a read the leave.
@@ -206,19 +213,19 @@ fn requests_are_answered_without_a_heartbeat_at_the_stated_cost() {
 
 #[test]
 fn a_server_with_an_empty_log_takes_the_lead_and_nobody_loses_patience_meanwhile() {
-    let mut cluster = Cluster::new(paxos(3, 2).snapshots(Compaction { after: 20, keep: 0, ahead: 0 }));
+    let mut cluster = Checked::new(paxos(3, 2).snapshots(Compaction { after: 20, keep: 0, ahead: 0 }));
     cluster.settle(0, ELECTION, &[2]);
     (1..=25).for_each(|number| _ = cluster.settle(0, propose(number), &[2]));
     cluster.step(2, read(26));
     cluster.step(2, ELECTION);
     let mut fetched = 0;
-    while let Some((to, input)) = cluster.flying.pop() {
-        let Input::Wire { message: Message { body, .. }, .. } = &input else { continue };
+    while let Some((from, to, message)) = cluster.net.in_flight.pop_back() {
+        let body = &message.body;
         let is_fetched = matches!(body, Body::Part(_) | Body::Fetched(..));
         let is_sign = is_fetched || matches!(body, Body::Accept { .. });
         if to != 0 {
             cluster.patient.clear();
-            cluster.step(to, input);
+            cluster.receive(from, to, message);
             fetched += usize::from(is_fetched);
             assert!(!is_sign || cluster.patient.contains(&to));
         }
@@ -229,13 +236,13 @@ fn a_server_with_an_empty_log_takes_the_lead_and_nobody_loses_patience_meanwhile
 
 #[test]
 fn an_acceptor_serves_a_candidate_until_it_leads() {
-    let mut cluster = Cluster::new(paxos(3, 2));
+    let mut cluster = Checked::new(paxos(3, 2));
     cluster.settle(0, ELECTION, &[2]);
     (1..=3).for_each(|number| _ = cluster.settle(0, propose(number), &[2]));
     let mut answer = |body| {
         cluster.patient.clear();
-        cluster.step(1, Input::Wire { from: Id::from(2), message: Message { ballot: 5, body } });
-        let Some((_, Input::Wire { message, .. })) = cluster.flying.pop() else { return None };
+        cluster.receive(2, 1, Message { ballot: 5, body });
+        let (_, _, message) = cluster.net.in_flight.pop_back()?;
         Some((message.body, cluster.patient.contains(&1)))
     };
     let fetch = || Body::Fetch { after: 1, last: 2 };
@@ -250,7 +257,7 @@ fn an_acceptor_serves_a_candidate_until_it_leads() {
 
 #[test]
 fn a_session_applies_once_across_a_snapshot_and_a_restart() {
-    let mut cluster = Cluster::new(paxos(1, 1).snapshots(Compaction { after: 1, keep: 0, ahead: 0 }));
+    let mut cluster = Checked::new(paxos(1, 1).snapshots(Compaction { after: 1, keep: 0, ahead: 0 }));
     cluster.step(0, Input::Request(Request::Open { number: 1 }));
     for _ in 0..2 {
         cluster.step(0, ELECTION);
@@ -262,7 +269,7 @@ fn a_session_applies_once_across_a_snapshot_and_a_restart() {
 
 #[test]
 fn requests_beyond_the_window_and_transfers_are_refused() {
-    let mut cluster = Cluster::new(paxos(3, 2).window(1));
+    let mut cluster = Checked::new(paxos(3, 2).window(1));
     let all = Input::Request(Request::ProposeAll { number: 2, commands: vec![2] });
     for request in [propose(1), all, read(3), read(4), Input::Request(Request::Transfer { number: 5, to: Id::from(1) })]
     {
@@ -282,9 +289,8 @@ fn votes_are_written_and_read_in_their_order() {
 fn a_candidate_gets_no_more_slots_than_it_fetches() {
     use crate::consensus::replicated_log::{Entry, Payload};
     let paxos = MultiPaxos::new(crate::quorum::Majority::new(2), crate::service::key_value::KeyValue::default());
-    let (mut server, entries) = (crate::by_hand::Process::new(paxos, 1, 2), |count| {
-        vec![Entry { term: 1, payload: Payload::Nothing }; count].into()
-    });
+    let (mut server, entries) =
+        (Process::new(paxos, 1, 2), |count| vec![Entry { term: 1, payload: Payload::Nothing }; count].into());
     server.receive(0, Message { ballot: 2, body: Body::Accept { after: 0, entries: entries(4), decided: 0 } });
     let sent = server.receive(0, Message { ballot: 4, body: Body::Fetch { after: 1, last: 3 } }).sent;
     assert_eq!(sent[0].1.body, Body::Fetched(1, entries(2)));
@@ -293,7 +299,6 @@ fn a_candidate_gets_no_more_slots_than_it_fetches() {
 /// Flow control, message by message.
 mod flow_control {
     use super::*;
-    use crate::by_hand::Cluster;
 
     type Sent = Body<u64, PieceOf<Journal>>;
 

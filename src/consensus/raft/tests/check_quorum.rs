@@ -2,8 +2,8 @@
 
 use super::*;
 
-fn careful(servers: usize) -> Cluster {
-    Cluster::of(servers, Raft::check_quorum, &vec![None; servers])
+fn careful(servers: usize) -> Servers {
+    Servers::of(servers, Raft::check_quorum, &vec![None; servers])
 }
 
 #[test]

@@ -13,8 +13,8 @@ fn applied(number: u64, index: u64, output: usize) -> Indication<usize> {
 }
 
 /// Three servers, led by the first, at which a session was opened.
-fn opened() -> Cluster {
-    let mut three = Cluster::of(3, |server| server.sessions(2), &[None, None, None]);
+fn opened() -> Servers {
+    let mut three = Servers::of(3, |server| server.sessions(2), &[None, None, None]);
     three.elect(0, &[1, 2]);
     three.request(0, Request::Open { number: 1 });
     three.deliver_all();

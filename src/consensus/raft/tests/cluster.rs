@@ -1,9 +1,11 @@
-//! A few servers, their timers and the messages between them, all in the hands of a test.
+//! Raft servers on [`Cluster`], with their timers tracked and their durability checked after every step.
 
 use super::*;
+use crate::by_hand::{Cluster, Process};
 use crate::quorum::ProcessSet;
-use crate::step::{Change as TimerChange, Effects, Input, react, start};
+use crate::step::{Change as TimerChange, Effects, Input};
 use std::collections::BTreeSet;
+use std::ops::{Deref, DerefMut};
 
 /// A machine that keeps the commands that it was given, and answers how many they are. Those from 200 on weigh 10.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -35,77 +37,82 @@ impl StateMachine for Journal {
 /// A test is over long before: one that waits for something that never comes fails, and does not wait for ever.
 const MOVES: usize = 10_000;
 
-pub struct Cluster {
-    actors: Vec<Raft<Journal>>,
-    /// None: down.
-    states: Vec<Option<StateOf<Journal>>>,
-    pub stored: Vec<Option<DurableOf<Journal>>>,
+pub struct Servers {
+    cluster: Cluster<Raft<Journal>>,
+    down: BTreeSet<usize>,
     pub timers: Vec<BTreeSet<Timer>>,
     /// Every time that a timer was armed, or armed anew.
     pub armed: Vec<(usize, Timer)>,
-    /// Messages in flight, the oldest first: from, to, what.
-    pub messages: Vec<(usize, usize, MessageOf<Journal>)>,
-    /// What applications were told.
+    /// The indications of all servers, in order.
     pub told: Vec<(usize, Indication<usize>)>,
     /// How many steps were taken, and deliveries tried.
     moves: usize,
 }
 
-impl Cluster {
+impl Deref for Servers {
+    type Target = Cluster<Raft<Journal>>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.cluster
+    }
+}
+
+impl DerefMut for Servers {
+    fn deref_mut(&mut self) -> &mut Self::Target {
+        &mut self.cluster
+    }
+}
+
+impl Servers {
     /// So many voters, which start with empty logs.
     pub fn new(servers: usize) -> Self {
-        Cluster::of(servers, |server| server, &vec![None; servers])
+        Servers::of(servers, |server| server, &vec![None; servers])
     }
 
     /// So many voters, made like that, which recover with what they had stored.
     pub fn of(servers: usize, make: fn(Raft<Journal>) -> Raft<Journal>, stored: &[Option<DurableOf<Journal>>]) -> Self {
         let configuration = Configuration::new(ProcessSet::all(servers)).expect("there are voters");
-        Cluster::with(servers, make(Raft::new(configuration, Journal::default())), stored)
+        Servers::with(servers, make(Raft::new(configuration, Journal::default())), stored)
     }
 
     /// So many servers like this one, which recover with what they had stored.
     pub fn with(servers: usize, server: Raft<Journal>, stored: &[Option<DurableOf<Journal>>]) -> Self {
-        let mut cluster = Cluster {
-            actors: vec![server; servers],
-            states: vec![None; servers],
-            stored: stored.to_vec(),
-            timers: vec![BTreeSet::new(); servers],
-            armed: Vec::new(),
-            messages: Vec::new(),
-            told: Vec::new(),
-            moves: 0,
-        };
-        (0..servers).for_each(|server| cluster.recover(server));
-        cluster
+        let (cluster, timers) = (Cluster::new(vec![server; servers]), vec![BTreeSet::new(); servers]);
+        let (down, armed, told, moves) = Default::default();
+        let mut all = Servers { cluster, down, timers, armed, told, moves };
+        for (server, stored) in stored[..servers].iter().enumerate() {
+            all.processes[server].storage = stored.clone();
+            all.recover(server);
+        }
+        all
     }
 
     pub fn state(&self, server: usize) -> &StateOf<Journal> {
-        self.states[server].as_ref().expect("the server is up")
+        assert!(!self.down.contains(&server), "server {server} is down");
+        &self.processes[server].state
     }
 
     pub fn crash(&mut self, server: usize) {
-        self.states[server] = None;
+        self.down.insert(server);
         self.timers[server].clear();
     }
 
     pub fn recover(&mut self, server: usize) {
-        let (state, effects) = start(&self.actors[server], Id::from(server), self.actors.len(), &self.stored[server])
-            .expect("servers keep to the contract");
-        self.states[server] = Some(state);
-        self.put_out(server, effects);
+        self.down.remove(&server);
+        self.step(server, Process::restart);
     }
 
     /// The timer fires, which is armed.
     pub fn timeout(&mut self, server: usize, timer: Timer) {
         assert!(self.timers[server].remove(&timer), "{timer:?} of {server} is not armed");
-        self.step(server, Input::Timeout(timer));
+        self.step(server, |process| process.step(Input::Timeout(timer)));
     }
 
     /// Its election timer fires, and what it asks the others is lost.
     pub fn give_up(&mut self, server: usize) {
-        let before = self.messages.len();
+        let before = self.in_flight.len();
         self.timeout(server, Timer::Election);
-        self.messages.truncate(before);
+        self.in_flight.truncate(before);
     }
 
     pub fn propose(&mut self, server: usize, number: u64, command: u8) {
@@ -114,30 +121,29 @@ impl Cluster {
 
     /// Several commands at once, of which the first has this number.
     pub fn propose_all(&mut self, server: usize, number: u64, commands: &[u8]) {
-        self.step(server, Input::Request(Request::ProposeAll { number, commands: commands.to_vec() }));
+        self.request(server, Request::ProposeAll { number, commands: commands.to_vec() });
     }
 
     /// Delivers all messages between these servers, and all that come of them, the oldest first. The others stay in
     /// flight.
     pub fn deliver_among(&mut self, servers: &[usize]) {
         while let Some(place) =
-            self.messages.iter().position(|(from, to, _)| servers.contains(from) && servers.contains(to))
+            self.in_flight.iter().position(|(from, to, _)| servers.contains(from) && servers.contains(to))
         {
-            let (from, to, message) = self.messages.remove(place);
+            let (from, to, message) = self.in_flight.remove(place).unwrap();
             self.receive(from, to, message);
         }
     }
 
     pub fn deliver_all(&mut self) {
-        self.deliver_among(&Vec::from_iter(0..self.actors.len()));
+        self.deliver_among(&Vec::from_iter(0..self.processes.len()));
     }
 
     /// Messages from one server to another arrive, those that are in flight now; returns what they said.
     pub fn deliver(&mut self, from: usize, to: usize) -> Vec<BodyOf<Journal>> {
         self.count_move();
-        let (now, rest) = self.messages.drain(..).partition(|(f, t, _)| (*f, *t) == (from, to));
-        self.messages = rest;
-        let arriving: Vec<(usize, usize, MessageOf<Journal>)> = now;
+        let (arriving, rest) = self.in_flight.drain(..).partition(|(f, t, _)| (*f, *t) == (from, to));
+        self.in_flight = rest;
         let bodies = arriving.iter().map(|(_, _, message)| message.body.clone()).collect();
         arriving.into_iter().for_each(|(from, to, message)| self.receive(from, to, message));
         bodies
@@ -145,13 +151,13 @@ impl Cluster {
 
     /// All messages in flight are lost.
     pub fn lose_all(&mut self) {
-        self.messages.clear();
+        self.in_flight.clear();
     }
 
     /// A message arrives, which is not taken out of flight. Who is down does not hear it.
     pub fn receive(&mut self, from: usize, to: usize, message: MessageOf<Journal>) {
-        if self.states[to].is_some() {
-            self.step(to, Input::Wire { from: Id::from(from), message });
+        if !self.down.contains(&to) {
+            self.step(to, |process| process.receive(from, message));
         }
     }
 
@@ -171,7 +177,7 @@ impl Cluster {
     }
 
     pub fn request(&mut self, server: usize, request: Request<u8>) {
-        self.step(server, Input::Request(request));
+        self.step(server, |process| process.request(request));
     }
 
     fn count_move(&mut self) {
@@ -179,34 +185,25 @@ impl Cluster {
         assert!(self.moves < MOVES, "the servers never come to rest, or to what the test waits for");
     }
 
-    fn step(&mut self, server: usize, input: Input<Request<u8>, MessageOf<Journal>, Timer, ()>) {
+    fn step(&mut self, server: usize, step: impl FnOnce(&mut Process<Raft<Journal>>) -> Effects<Raft<Journal>>) {
         self.count_move();
-        let (state, effects) =
-            react(&self.actors[server], Id::from(server), self.actors.len(), self.state(server), input)
-                .expect("servers keep to the contract");
-        if let Some(state) = state {
-            self.states[server] = Some(state);
-        }
-        self.put_out(server, effects);
-    }
-
-    fn put_out(&mut self, server: usize, effects: Effects<Raft<Journal>>) {
-        if let Some(saved) = effects.saved {
-            self.stored[server] = Some(saved);
-        }
-        assert_eq!(self.stored[server].as_ref(), Some(&self.state(server).durable), "what is durable is saved");
-        for change in effects.changes {
-            match change {
-                TimerChange::SetTimer(timer, _) => {
-                    self.timers[server].insert(timer);
-                    self.armed.push((server, timer));
+        assert!(!self.down.contains(&server), "server {server} is down");
+        self.cluster.act(server, |process| {
+            let mut effects = step(process);
+            assert_eq!(process.storage.as_ref(), Some(&process.state.durable), "what is durable is saved");
+            for change in effects.changes.drain(..) {
+                match change {
+                    TimerChange::SetTimer(timer, _) => {
+                        self.timers[server].insert(timer);
+                        self.armed.push((server, timer));
+                    }
+                    TimerChange::CancelTimer(timer) => _ = self.timers[server].remove(&timer),
+                    TimerChange::Choose(..) => unreachable!("Raft chooses nothing"),
                 }
-                TimerChange::CancelTimer(timer) => _ = self.timers[server].remove(&timer),
-                TimerChange::Choose(..) => unreachable!("Raft chooses nothing"),
             }
-        }
-        self.messages.extend(effects.sent.into_iter().map(|(to, message)| (server, to.into(), message)));
-        self.told.extend(effects.indications.into_iter().map(|indication| (server, indication)));
+            self.told.extend(effects.indications.drain(..).map(|indication| (server, indication)));
+            effects
+        });
     }
 }
 
@@ -223,12 +220,12 @@ pub fn crashed_log(term: u64, terms: &[u64]) -> Option<DurableOf<Journal>> {
 }
 
 /// The terms of the entries of a server's log.
-pub fn log_of(cluster: &Cluster, server: usize) -> Vec<u64> {
+pub fn log_of(cluster: &Servers, server: usize) -> Vec<u64> {
     cluster.state(server).durable.log.iter().map(|entry| entry.term).collect()
 }
 
 /// Whether a server leads this term, and these follow it.
-pub fn leads(cluster: &Cluster, server: usize, term: u64, followers: &[usize]) -> bool {
+pub fn leads(cluster: &Servers, server: usize, term: u64, followers: &[usize]) -> bool {
     let leader = cluster.state(server);
     let follows = |follower: &usize| cluster.state(*follower).leader == Some(Id::from(server));
     leader.is_leader() && leader.term() == term && followers.iter().all(follows)

@@ -6,10 +6,10 @@ use crate::step::{Change, Input, react, start};
 
 #[test]
 fn a_server_alone_elects_itself() {
-    let mut one = Cluster::new(1);
+    let mut one = Servers::new(1);
     one.timeout(0, Timer::Election);
     assert!(leads(&one, 0, 1, &[]));
-    assert!(one.messages.is_empty());
+    assert!(one.in_flight.is_empty());
     assert_eq!(one.state(0).commit, 1);
 }
 
@@ -28,7 +28,7 @@ fn timers_run_as_long_as_was_said() {
 /// Rudder, figure 2.11: three servers, the first to time out leads the first term.
 #[test]
 fn the_first_to_time_out_leads() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     assert!(leads(&three, 0, 1, &[1, 2]));
     assert_eq!(three.timers[0], [Timer::Heartbeat].into());
@@ -40,7 +40,7 @@ fn the_first_to_time_out_leads() {
 #[test]
 fn a_split_vote_is_ended_by_the_next_time_out() {
     let [a, b, c, d] = [0, 1, 2, 3];
-    let mut four = Cluster::new(4);
+    let mut four = Servers::new(4);
     for candidate in [a, c] {
         four.timeout(candidate, Timer::Election);
     }
@@ -64,7 +64,7 @@ fn a_split_vote_is_ended_by_the_next_time_out() {
 fn who_is_more_up_to_date_wins() {
     let logs = [crashed_log(3, &[1, 1]), crashed_log(3, &[1, 2, 2, 2]), crashed_log(3, &[1, 2, 3])];
     for (candidate, would) in [(0, vec![]), (1, vec![0]), (2, vec![0, 1])] {
-        let mut three = Cluster::of(3, |server| server, &logs);
+        let mut three = Servers::of(3, |server| server, &logs);
         three.timeout(candidate, Timer::Election);
         let others = (0..3).filter(|other| *other != candidate);
         let granting = others.filter(|other| {
@@ -77,7 +77,7 @@ fn who_is_more_up_to_date_wins() {
 
 #[test]
 fn a_vote_is_not_forgotten_in_a_crash() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     for candidate in [0, 1] {
         three.timeout(candidate, Timer::Election);
         three.deliver(candidate, 2);
@@ -95,7 +95,7 @@ fn a_vote_is_not_forgotten_in_a_crash() {
 /// A server that was cut off asks again and again, and enters no new term: when it is back, nobody is disturbed.
 #[test]
 fn who_was_cut_off_deposes_nobody() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     for _ in 0..3 {
         three.timeout(2, Timer::Election);
@@ -111,7 +111,7 @@ fn who_was_cut_off_deposes_nobody() {
 /// A leader that was cut off is deposed by the first message of the next term; its timers are a follower's again.
 #[test]
 fn a_leader_of_an_earlier_term_steps_down() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.elect(1, &[2]);
     three.lose_all();
@@ -124,7 +124,7 @@ fn a_leader_of_an_earlier_term_steps_down() {
 
 #[test]
 fn a_candidate_that_hears_of_a_leader_follows_it() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     for candidate in [0, 1] {
         three.timeout(candidate, Timer::Election);
         three.deliver(candidate, 2);
@@ -141,7 +141,7 @@ fn a_candidate_that_hears_of_a_leader_follows_it() {
 /// Its candidacy is over, though the other, whose log is shorter, gets no vote and no time for an election.
 #[test]
 fn a_candidate_that_hears_of_a_later_term_follows() {
-    let mut three = Cluster::of(3, |server| server, &[crashed_log(1, &[1]), None, None]);
+    let mut three = Servers::of(3, |server| server, &[crashed_log(1, &[1]), None, None]);
     three.timeout(0, Timer::Election);
     three.deliver(0, 1);
     let asked = three.armed.len();
@@ -155,7 +155,7 @@ fn a_candidate_that_hears_of_a_later_term_follows() {
 
 #[test]
 fn who_votes_for_another_waits_for_it() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     let last = Position::default();
     three.receive(1, 2, Message { term: 1, body: Body::PreVote { last } });
     three.timeout(2, Timer::Election);
@@ -169,7 +169,7 @@ fn who_votes_for_another_waits_for_it() {
 /// What it had asked the leader before it will answer itself.
 #[test]
 fn who_is_elected_asks_no_leader_any_more() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(2, 1, 10);
     three.read(2, 2);
@@ -186,7 +186,7 @@ fn who_is_elected_asks_no_leader_any_more() {
 /// A term has one leader: who speaks like another is no server of this cluster.
 #[test]
 fn a_leader_follows_nobody_in_its_own_term() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     let leader = three.state(0).clone();
     let nothing = Body::AppendEntries { previous: Position::default(), entries: Run::default(), commit: 0 };

@@ -16,18 +16,18 @@ fn learning(voters: &[usize], learners: &[usize]) -> Configuration {
 }
 
 /// So many servers, of which these are the first voters, and the first of them leads.
-fn led(servers: usize, first: &[usize]) -> Cluster {
+fn led(servers: usize, first: &[usize]) -> Servers {
     let mut cluster =
-        Cluster::with(servers, Raft::new(voters(first), Journal::default()).snapshots(9, 0), &vec![None; servers]);
+        Servers::with(servers, Raft::new(voters(first), Journal::default()).snapshots(9, 0), &vec![None; servers]);
     cluster.elect(first[0], &first[1..]);
     cluster
 }
 
-fn ask(cluster: &mut Cluster, server: usize, number: u64, configuration: Configuration) {
+fn ask(cluster: &mut Servers, server: usize, number: u64, configuration: Configuration) {
     cluster.request(server, Request::Reconfigure { number, configuration });
 }
 
-fn current(cluster: &Cluster, server: usize) -> Configuration {
+fn current(cluster: &Servers, server: usize) -> Configuration {
     cluster.state(server).configurations.current()
 }
 
@@ -65,7 +65,7 @@ fn one_of_three_is_replaced() {
     four.deliver_all();
     assert_eq!(four.told, [(0, done(1))]);
     four.timeout(0, Timer::Heartbeat);
-    assert!(four.messages.iter().all(|(_, to, _)| *to != 2), "who is removed hears nothing any more");
+    assert!(four.in_flight.iter().all(|(_, to, _)| *to != 2), "who is removed hears nothing any more");
     four.crash(1);
     four.propose(0, 2, 10);
     four.deliver_all();
@@ -93,7 +93,7 @@ fn a_leader_that_is_removed_steps_down_when_that_is_committed() {
         assert!(three.state(server).commit >= 3, "it has told them before");
     }
     three.timeout(0, Timer::Election);
-    assert!(three.messages.is_empty(), "who is no voter does not stand");
+    assert!(three.in_flight.is_empty(), "who is no voter does not stand");
 }
 
 /// It crashes before anybody else has the configuration that does not name it. The others may need its vote, and its log is
@@ -173,7 +173,7 @@ fn an_election_in_a_joint_configuration_needs_both_majorities() {
 /// The leader of before had asked: it is told when it hears of it.
 #[test]
 fn whoever_asked_is_told_also_by_the_next_leader() {
-    let mut three = Cluster::of(3, Raft::check_quorum, &[None, None, None]);
+    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]);
     three.elect(0, &[1, 2]);
     three.timeout(0, Timer::Election);
     ask(&mut three, 0, 1, voters(&[0, 1]));
@@ -229,7 +229,7 @@ fn newcomers_catch_up_first_and_a_change_that_waits_can_be_withdrawn() {
     ask(&mut four, 0, 2, voters(&[0, 1, 2]));
     assert_eq!(four.told, [(0, refused(1, Refusal::Withdrawn)), (0, done(2))]);
     four.timeout(0, Timer::Heartbeat);
-    assert!(four.messages.iter().all(|(_, to, _)| *to != 3));
+    assert!(four.in_flight.iter().all(|(_, to, _)| *to != 3));
 }
 
 /// A leader that is deposed while newcomers catch up tells so.
@@ -261,7 +261,7 @@ fn one_change_is_made_at_a_time_and_by_the_leader() {
 /// The new configuration is in force with the next leader, too, and not committed: another change has to wait.
 #[test]
 fn a_change_of_the_leader_before_is_ended_first() {
-    let mut three = Cluster::of(3, Raft::check_quorum, &[None, None, None]);
+    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]);
     three.elect(0, &[1, 2]);
     ask(&mut three, 0, 1, voters(&[0, 1]));
     three.deliver(0, 1);
@@ -301,7 +301,7 @@ fn a_configuration_in_the_log_outlives_a_crash() {
 #[test]
 fn a_change_begins_when_newcomers_have_nearly_caught_up() {
     let server = Raft::new(voters(&[0, 1, 2]), Journal::default()).batch(2).flight(1);
-    let mut four = Cluster::with(4, server, &vec![None; 4]);
+    let mut four = Servers::with(4, server, &vec![None; 4]);
     four.elect(0, &[1, 2]);
     for number in 1..=9 {
         four.propose(0, number, 0);
@@ -349,7 +349,7 @@ fn learners_learn_and_do_not_count() {
     four.deliver_all();
     assert_eq!(four.state(0).commit, 4);
     four.timeout(3, Timer::Election);
-    assert!(!four.messages.iter().any(|(from, _, _)| *from == 3), "a learner does not stand");
+    assert!(!four.in_flight.iter().any(|(from, _, _)| *from == 3), "a learner does not stand");
 }
 
 /// In one change a learner becomes a voter, and a voter a learner.
@@ -408,7 +408,7 @@ fn all_voters_are_exchanged_at_once() {
 }
 
 /// A candidate that is gone has told the learner, and nobody else, of its term.
-fn heard_of_a_later_term(cluster: &mut Cluster, learner: usize) {
+fn heard_of_a_later_term(cluster: &mut Servers, learner: usize) {
     let last = Position::default();
     cluster.receive(1, learner, Message { term: 5, body: Body::RequestVote { last } });
     assert_eq!(cluster.state(learner).term(), 5);
@@ -422,7 +422,7 @@ fn a_learner_in_a_later_term_is_heard() {
     four.deliver_all();
     heard_of_a_later_term(&mut four, 3);
     four.timeout(0, Timer::Heartbeat);
-    let sign = four.messages.iter().find(|(_, to, _)| *to == 3).cloned().expect("the learner is sent one");
+    let sign = four.in_flight.iter().find(|(_, to, _)| *to == 3).cloned().expect("the learner is sent one");
     four.deliver_all();
     assert_eq!((four.state(0).is_leader(), four.state(0).term()), (false, 5));
     four.elect(0, &[1, 2]);
@@ -461,7 +461,7 @@ fn a_learner_in_a_later_term_answers_nobody_but_leaders() {
     four.deliver_all();
     heard_of_a_later_term(&mut four, 3);
     four.receive(1, 3, Message { term: 2, body: Body::RequestVote { last: Position::default() } });
-    assert!(four.messages.is_empty());
+    assert!(four.in_flight.is_empty());
 }
 
 /// The leader of before hears of the change, or of another one in its place, by a snapshot alone.
@@ -505,7 +505,7 @@ fn a_change_ends_no_transfer_but_to_those_who_leave() {
     five.timeout(0, Timer::Heartbeat);
     five.deliver(0, 2);
     five.deliver(2, 0);
-    let sent = |cluster: &Cluster| -> Vec<(usize, u64)> {
+    let sent = |cluster: &Servers| -> Vec<(usize, u64)> {
         cluster.state(0).transfers.iter().map(|(to, transfer)| (usize::from(*to), transfer.number)).collect()
     };
     five.crash(3);

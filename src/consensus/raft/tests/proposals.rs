@@ -8,7 +8,7 @@ fn applied(number: u64, index: u64, output: usize) -> Indication<usize> {
 
 #[test]
 fn a_server_alone_applies_at_once() {
-    let mut one = Cluster::new(1);
+    let mut one = Servers::new(1);
     one.timeout(0, Timer::Election);
     one.propose(0, 7, 70);
     assert_eq!(one.told, [(0, applied(7, 2, 1))]);
@@ -19,7 +19,7 @@ fn a_server_alone_applies_at_once() {
 #[test]
 fn a_follower_passes_a_command_on() {
     let [a, b, c] = [0, 1, 2];
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(a, &[b, c]);
     three.propose(b, 5, 50);
     three.deliver_all();
@@ -33,14 +33,14 @@ fn a_follower_passes_a_command_on() {
 
 #[test]
 fn without_a_leader_a_proposal_is_refused() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.propose(0, 1, 10);
     assert_eq!(three.told, [(0, Indication::Refused { number: 1, reason: Refusal::NoLeader })]);
 }
 
 #[test]
 fn no_more_wait_than_may() {
-    let mut two = Cluster::of(2, |server| server.window(2), &[None, None]);
+    let mut two = Servers::of(2, |server| server.window(2), &[None, None]);
     two.elect(0, &[1]);
     for number in 1..=3 {
         two.propose(1, number, number as u8);
@@ -53,7 +53,7 @@ fn no_more_wait_than_may() {
 /// The first of two was appended already when both come again.
 #[test]
 fn what_comes_again_is_appended_as_far_as_it_is_new() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(2, 1, 10);
     three.deliver(2, 0);
@@ -69,10 +69,10 @@ fn what_comes_again_is_appended_as_far_as_it_is_new() {
 #[test]
 fn several_commands_travel_together_and_are_answered_one_by_one() {
     for (server, messages) in [(0, 2), (1, 1)] {
-        let mut three = Cluster::of(3, |server| server.flight(1), &[None, None, None]);
+        let mut three = Servers::of(3, |server| server.flight(1), &[None, None, None]);
         three.elect(0, &[1, 2]);
         three.propose_all(server, 5, &[50, 60, 70]);
-        assert_eq!(three.messages.len(), messages);
+        assert_eq!(three.in_flight.len(), messages);
         three.deliver_all();
         assert_eq!(three.told, [(5, 2, 1), (6, 3, 2), (7, 4, 3)].map(|(n, i, o)| (server, applied(n, i, o))));
     }
@@ -80,7 +80,7 @@ fn several_commands_travel_together_and_are_answered_one_by_one() {
 
 #[test]
 fn of_several_commands_all_are_refused_or_none() {
-    let mut one = Cluster::of(1, |server| server.window(2), &[None]);
+    let mut one = Servers::of(1, |server| server.window(2), &[None]);
     let refused = |number, reason| (0, Indication::Refused { number, reason });
     one.propose_all(0, 1, &[10, 20]);
     one.timeout(0, Timer::Election);
@@ -95,7 +95,7 @@ fn of_several_commands_all_are_refused_or_none() {
 
 #[test]
 fn a_proposal_that_is_lost_is_sent_again() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(1, 1, 10);
     three.lose_all();
@@ -106,10 +106,10 @@ fn a_proposal_that_is_lost_is_sent_again() {
 
 #[test]
 fn a_proposal_that_comes_twice_is_applied_once() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(1, 1, 10);
-    let (_, _, twin) = three.messages[0].clone();
+    let (_, _, twin) = three.in_flight[0].clone();
     three.deliver_all();
     three.receive(1, 0, twin);
     three.deliver_all();
@@ -120,11 +120,11 @@ fn a_proposal_that_comes_twice_is_applied_once() {
 /// waits for the old leader is overtaken by one that goes to the new leader. Here the second waits for its turn.
 #[test]
 fn proposals_of_a_process_never_overtake_one_another() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(2, 1, 10);
     // It stays on the way to the old leader, while the third server hears of the new one.
-    let late = three.messages.remove(0);
+    let late = three.in_flight.pop_front().unwrap();
     three.elect(1, &[2]);
     assert!(leads(&three, 1, 2, &[2]));
     three.propose(2, 2, 20);
@@ -141,7 +141,7 @@ fn proposals_of_a_process_never_overtake_one_another() {
 /// What a leader had appended and could not commit is proposed again to the one after it.
 #[test]
 fn what_a_leader_has_lost_comes_again() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(0, 1, 10);
     three.lose_all();
@@ -156,7 +156,7 @@ fn what_a_leader_has_lost_comes_again() {
 /// Its log has what it had appended then, and its application still waits for that.
 #[test]
 fn a_leader_that_leads_again_appends_nothing_twice() {
-    let mut three = Cluster::of(3, Raft::check_quorum, &[None, None, None]);
+    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]);
     three.elect(0, &[1, 2]);
     three.propose_all(0, 1, &[10, 20]);
     three.lose_all();
@@ -171,7 +171,7 @@ fn a_leader_that_leads_again_appends_nothing_twice() {
 /// An answer belongs to the incarnation that asked: what is applied after a crash answers nobody.
 #[test]
 fn a_recovered_server_is_not_answered_for_what_it_asked_before() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(1, 1, 10);
     three.deliver(1, 0);
@@ -189,7 +189,7 @@ fn a_recovered_server_is_not_answered_for_what_it_asked_before() {
 /// Both are the first proposal of their incarnation.
 #[test]
 fn what_was_proposed_before_a_crash_is_no_answer_to_what_waits() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(1, 1, 10);
     three.deliver(1, 0);
@@ -206,9 +206,9 @@ fn what_was_proposed_before_a_crash_is_no_answer_to_what_waits() {
 /// Only who waits for an entry, and has it, is told at once that it is committed.
 #[test]
 fn others_hear_with_the_next_entries_what_is_committed() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
-    let to_second = |cluster: &Cluster| cluster.messages.iter().filter(|(_, to, _)| *to == 1).count();
+    let to_second = |cluster: &Servers| cluster.in_flight.iter().filter(|(_, to, _)| *to == 1).count();
     three.propose(1, 1, 10);
     three.deliver(1, 0);
     three.deliver(0, 2);

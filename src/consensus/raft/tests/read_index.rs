@@ -6,15 +6,15 @@ fn answered(number: u64, output: usize) -> Indication<usize> {
     Indication::Answered { number, output }
 }
 
-fn elected() -> Cluster {
-    let mut three = Cluster::new(3);
+fn elected() -> Servers {
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three
 }
 
 #[test]
 fn a_server_alone_reads_at_once() {
-    let mut one = Cluster::new(1);
+    let mut one = Servers::new(1);
     one.timeout(0, Timer::Election);
     one.propose(0, 1, 10);
     one.read(0, 2);
@@ -36,7 +36,7 @@ fn a_leader_asks_a_quorum_before_it_answers() {
 /// Rudder §2.3.5: before an entry of its own term is committed, a leader may not know of what is.
 #[test]
 fn a_read_waits_for_an_entry_of_the_term() {
-    let mut three = Cluster::of(3, |server| server, &[crashed_log(1, &[1]), crashed_log(1, &[1]), None]);
+    let mut three = Servers::of(3, |server| server, &[crashed_log(1, &[1]), crashed_log(1, &[1]), None]);
     three.timeout(0, Timer::Election);
     for _ in 0..2 {
         three.deliver(0, 1);
@@ -44,7 +44,7 @@ fn a_read_waits_for_an_entry_of_the_term() {
     }
     assert!(three.state(0).is_leader());
     three.read(0, 1);
-    assert!(!three.messages.iter().any(|(_, _, message)| matches!(message.body, Body::Confirm { .. })));
+    assert!(!three.in_flight.iter().any(|(_, _, message)| matches!(message.body, Body::Confirm { .. })));
     three.deliver_all();
     assert_eq!(three.told, [(0, answered(1, 2))]);
 }
@@ -142,7 +142,7 @@ fn an_answer_belongs_to_the_incarnation_that_asked() {
 
 #[test]
 fn reads_are_refused_without_a_leader_and_beyond_the_window() {
-    let mut two = Cluster::of(2, |server| server.window(1), &[None, None]);
+    let mut two = Servers::of(2, |server| server.window(1), &[None, None]);
     two.read(0, 1);
     two.elect(0, &[1]);
     two.read(0, 2);
@@ -159,7 +159,7 @@ fn an_old_answer_serves_no_new_read() {
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
     let is_answer = |message: &MessageOf<Journal>| matches!(message.body, Body::MayRead { .. });
-    let (_, _, old) = three.messages.iter().find(|(_, _, message)| is_answer(message)).cloned().expect("it is sent");
+    let (_, _, old) = three.in_flight.iter().find(|(_, _, message)| is_answer(message)).cloned().expect("it is sent");
     three.crash(2);
     three.recover(2);
     three.timeout(0, Timer::Heartbeat);
@@ -184,7 +184,7 @@ fn a_read_that_still_waits_is_asked_for_again() {
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
     three.read(2, 2);
-    three.messages.retain(|(from, _, _)| *from != 2);
+    three.in_flight.retain(|(from, _, _)| *from != 2);
     three.deliver(0, 2);
     assert_eq!(three.told, [(2, answered(1, 1))]);
     three.timeout(2, Timer::Read);
@@ -199,7 +199,7 @@ fn a_round_tells_who_leads() {
     assert_eq!(three.timers[0], [Timer::Heartbeat].into(), "a leader asks itself at once");
     three.crash(2);
     three.recover(2);
-    three.messages.retain(|(_, _, message)| matches!(message.body, Body::Confirm { .. }));
+    three.in_flight.retain(|(_, _, message)| matches!(message.body, Body::Confirm { .. }));
     three.deliver(0, 2);
     assert_eq!(three.state(2).leader, Some(Id::from(0)));
 }

@@ -3,12 +3,12 @@
 use super::*;
 use crate::quorum::ProcessSet;
 
-fn entries_sent(cluster: &Cluster, to: usize) -> Vec<usize> {
+fn entries_sent(cluster: &Servers, to: usize) -> Vec<usize> {
     let entries = |(_, receiver, message): &(usize, usize, MessageOf<Journal>)| match &message.body {
         Body::AppendEntries { entries, .. } if *receiver == to => Some(entries.len()),
         _ => None,
     };
-    cluster.messages.iter().filter_map(entries).collect()
+    cluster.in_flight.iter().filter_map(entries).collect()
 }
 
 /// Exercise 18 (d) of the slides: b is elected in term 4, and makes c's log its own. The slides try one entry after the
@@ -16,7 +16,7 @@ fn entries_sent(cluster: &Cluster, to: usize) -> Vec<usize> {
 #[test]
 fn a_follower_s_log_is_corrected() {
     let logs = [crashed_log(3, &[1, 1]), crashed_log(3, &[1, 2, 2, 2]), crashed_log(3, &[1, 2, 3])];
-    let mut three = Cluster::of(3, |server| server, &logs);
+    let mut three = Servers::of(3, |server| server, &logs);
     three.timeout(1, Timer::Election);
     three.deliver_among(&[0, 1]);
     assert!(leads(&three, 1, 4, &[0]));
@@ -48,7 +48,7 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
         crashed_log(3, &[1, 3]),
     ];
     // One entry at a time, so that the entry of term 2 can reach s3 before that of term 4 does.
-    let mut five = Cluster::of(5, |server| server.batch(1), &logs);
+    let mut five = Servers::of(5, |server| server.batch(1), &logs);
     // (c): s1 leads term 4.
     five.timeout(s1, Timer::Election);
     for voter in [s2, s3] {
@@ -88,7 +88,7 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
 #[test]
 fn an_entry_of_the_own_term_commits_those_before_it() {
     let logs = [crashed_log(2, &[1, 2]), crashed_log(2, &[1]), crashed_log(2, &[1])];
-    let mut three = Cluster::of(3, |server| server, &logs);
+    let mut three = Servers::of(3, |server| server, &logs);
     three.elect(0, &[1]);
     assert_eq!(three.state(0).commit, 3);
     assert_eq!(three.state(0).machine, Journal(vec![1, 2]));
@@ -100,10 +100,10 @@ fn an_entry_of_the_own_term_commits_those_before_it() {
 /// A message that comes late, with fewer entries than have come since, takes nothing away.
 #[test]
 fn a_late_message_takes_nothing_away() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(0, 1, 7);
-    let late = three.messages.iter().find(|(_, to, _)| *to == 1).cloned().expect("the entry is on the way");
+    let late = three.in_flight.iter().find(|(_, to, _)| *to == 1).cloned().expect("the entry is on the way");
     three.deliver_all();
     three.propose(0, 2, 8);
     three.deliver_all();
@@ -113,7 +113,7 @@ fn a_late_message_takes_nothing_away() {
 
 #[test]
 fn a_recovered_server_catches_up() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.crash(2);
     for number in 1..=20 {
@@ -132,7 +132,7 @@ fn a_recovered_server_catches_up() {
 /// What comes while messages are on the way travels together afterwards, so many entries in each.
 #[test]
 fn messages_on_the_way_and_entries_in_them_are_bounded() {
-    let mut two = Cluster::of(2, |server| server.flight(2).batch(3), &[None, None]);
+    let mut two = Servers::of(2, |server| server.flight(2).batch(3), &[None, None]);
     two.elect(0, &[1]);
     for number in 1..=9 {
         two.propose(0, number, number as u8);
@@ -147,7 +147,7 @@ fn messages_on_the_way_and_entries_in_them_are_bounded() {
 
 #[test]
 fn what_is_lost_is_sent_again() {
-    let mut two = Cluster::new(2);
+    let mut two = Servers::new(2);
     two.elect(0, &[1]);
     two.propose(0, 1, 7);
     two.lose_all();
@@ -159,7 +159,7 @@ fn what_is_lost_is_sent_again() {
 #[test]
 #[should_panic(expected = "entry 1 is committed, and the leader of 3 has another")]
 fn what_is_committed_is_never_replaced() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.timeout(0, Timer::Heartbeat);
     three.deliver_all();

@@ -3,8 +3,8 @@
 use super::*;
 
 /// Three servers of which the last has stored a log with entries of these terms, and is in the term of the last of them.
-fn with_log(terms: &[u64]) -> Cluster {
-    Cluster::of(3, |server| server, &[None, None, crashed_log(terms.last().copied().unwrap_or(0), terms)])
+fn with_log(terms: &[u64]) -> Servers {
+    Servers::of(3, |server| server, &[None, None, crashed_log(terms.last().copied().unwrap_or(0), terms)])
 }
 
 fn entries(terms: &[u64]) -> Vec<Entry<Payload<u8>>> {
@@ -19,7 +19,7 @@ fn append(term: u64, previous: (u64, u64), terms: &[u64], commit: u64) -> Messag
 
 #[test]
 fn a_server_begins_as_a_follower_in_no_term() {
-    let three = Cluster::new(3);
+    let three = Servers::new(3);
     let state = three.state(0);
     assert_eq!((state.term(), state.durable.ballot.vote, state.durable.log.len(), state.commit), (0, None, 0, 0));
     assert_eq!((&state.role, state.leader), (&Role::Follower, None));
@@ -28,7 +28,7 @@ fn a_server_begins_as_a_follower_in_no_term() {
 
 #[test]
 fn a_recovered_server_follows_and_knows_what_it_has_saved() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.propose(0, 1, 10);
     let durable = three.state(0).durable.clone();
@@ -61,7 +61,7 @@ fn a_candidate_of_an_earlier_term_gets_no_vote() {
     let last = Position { term: 9, index: 9 };
     three.receive(0, 2, Message { term: 1, body: Body::RequestVote { last } });
     assert_eq!(three.state(2), &before);
-    assert!(three.messages.is_empty());
+    assert!(three.in_flight.is_empty());
 }
 
 /// Whoever is elected takes everyone's log for its own until it hears otherwise, and counts nothing of it.
@@ -83,7 +83,7 @@ fn entries_of_an_earlier_term_are_void() {
     let before = three.state(2).clone();
     three.receive(0, 2, append(1, (1, 1), &[1], 2));
     assert_eq!(three.state(2), &before);
-    assert!(three.messages.is_empty());
+    assert!(three.in_flight.is_empty());
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn a_follower_commits_no_further_than_it_was_sent() {
 /// It says where the follower's log ends, as far as the leader knows, and what is committed.
 #[test]
 fn a_sign_of_life_has_no_entries_where_none_are_missing() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three.timeout(0, Timer::Heartbeat);
     for follower in [1, 2] {

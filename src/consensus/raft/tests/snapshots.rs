@@ -10,11 +10,11 @@ fn compacting(server: Raft<Journal>) -> Raft<Journal> {
     server.snapshots(2, 0)
 }
 
-fn three() -> Cluster {
-    Cluster::of(3, compacting, &[None, None, None])
+fn three() -> Servers {
+    Servers::of(3, compacting, &[None, None, None])
 }
 
-fn base(cluster: &Cluster, server: usize) -> u64 {
+fn base(cluster: &Servers, server: usize) -> u64 {
     cluster.state(server).durable.log.base().index
 }
 
@@ -30,7 +30,7 @@ pub fn part(term: u64, snapshot: &SnapshotOf<Journal>, number: u64) -> MessageOf
 }
 
 /// The first leads, the third has been down while these were applied.
-fn with_one_behind(commands: &[u8]) -> Cluster {
+fn with_one_behind(commands: &[u8]) -> Servers {
     let mut three = three();
     three.elect(0, &[1, 2]);
     three.crash(2);
@@ -43,7 +43,7 @@ fn with_one_behind(commands: &[u8]) -> Cluster {
 }
 
 /// The third has been sent the first of three parts, and has asked for the next.
-fn with_a_part_sent() -> Cluster {
+fn with_a_part_sent() -> Servers {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
     three.deliver(0, 2);
@@ -75,7 +75,7 @@ fn a_follower_that_needs_what_is_forgotten_gets_the_snapshot() {
     assert_eq!(base(&three, 0), 4);
     three.timeout(0, Timer::Heartbeat);
     let mut parts = 0;
-    while !three.messages.is_empty() {
+    while !three.in_flight.is_empty() {
         parts += three.deliver(0, 2).iter().filter(|body| matches!(body, Body::InstallSnapshot(_))).count();
         three.deliver(2, 0);
         three.deliver_among(&[0, 1]);
@@ -116,7 +116,7 @@ fn an_old_need_moves_nothing_on() {
     for (last, number) in [(4, 1), (3, 2)] {
         three.receive(2, 0, Message { term: 1, body: Body::Needs { last, number } });
         assert_eq!(three.state(0), &leader);
-        assert!(three.messages.is_empty());
+        assert!(three.in_flight.is_empty());
     }
 }
 
@@ -138,7 +138,7 @@ fn parts_are_collected_in_memory() {
 
 #[test]
 fn those_that_are_a_little_behind_need_no_snapshot() {
-    let mut three = Cluster::of(3, |server| server.snapshots(2, 3), &[None, None, None]);
+    let mut three = Servers::of(3, |server| server.snapshots(2, 3), &[None, None, None]);
     three.elect(0, &[1, 2]);
     for number in 1..=3 {
         three.propose(0, number, number as u8 * 10);
@@ -154,12 +154,12 @@ fn those_that_are_a_little_behind_need_no_snapshot() {
 /// The third entry is the last of a snapshot that is taken ahead. It counts two entries later; until then, what is saved says what comes.
 #[test]
 fn a_snapshot_that_is_taken_ahead_counts_later() {
-    let mut one = Cluster::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
+    let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
     one.timeout(0, Timer::Election);
     let mut seen = Vec::new();
     for number in 1..=7 {
         one.propose(0, number, number as u8 * 10);
-        let stored = one.stored[0].as_ref().expect("it has saved");
+        let stored = one.processes[0].storage.as_ref().expect("it has saved");
         assert_eq!(stored, &one.state(0).durable);
         let last = |durable: &DurableOf<Journal>| durable.snapshot.as_ref().map(|snapshot| snapshot.header.last.index);
         seen.push((stored.log.base().index, last(stored), stored.coming().as_ref().and_then(last)));
@@ -176,7 +176,7 @@ fn a_snapshot_that_is_taken_ahead_counts_later() {
 /// One that crashes before it counts has not been taken.
 #[test]
 fn a_snapshot_that_does_not_count_yet_is_lost_in_a_crash_and_nothing_else() {
-    let mut one = Cluster::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
+    let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
     one.timeout(0, Timer::Election);
     (1..=3).for_each(|number| one.propose(0, number, number as u8 * 10));
     one.crash(0);
@@ -214,7 +214,7 @@ fn a_snapshot_of_an_earlier_term_is_void() {
     three.lose_all();
     three.receive(0, 2, part(1, &snapshot_of(1, 9, &[1]), 0));
     assert_eq!(three.state(2).leader, Some(Id::from(1)));
-    assert!(three.messages.is_empty());
+    assert!(three.in_flight.is_empty());
     assert_eq!(three.state(2).durable.snapshot, None);
 }
 
@@ -261,7 +261,7 @@ fn a_snapshot_that_is_not_beyond_what_is_applied_changes_nothing() {
 /// Rules 6 and 8.
 #[test]
 fn entries_that_follow_a_snapshot_stay() {
-    let mut three = Cluster::of(3, compacting, &[None, None, crashed_log(2, &[1, 1, 2, 2])]);
+    let mut three = Servers::of(3, compacting, &[None, None, crashed_log(2, &[1, 1, 2, 2])]);
     three.receive(0, 2, part(2, &snapshot_of(2, 3, &[1, 2, 3]), 0));
     for number in 1..3 {
         three.receive(0, 2, part(2, &snapshot_of(2, 3, &[1, 2, 3]), number));
@@ -273,7 +273,7 @@ fn entries_that_follow_a_snapshot_stay() {
 /// Rules 7 and 8.
 #[test]
 fn a_log_that_a_snapshot_contradicts_goes() {
-    let mut three = Cluster::of(3, compacting, &[None, None, crashed_log(3, &[1, 1, 1, 1])]);
+    let mut three = Servers::of(3, compacting, &[None, None, crashed_log(3, &[1, 1, 1, 1])]);
     three.receive(0, 2, part(3, &snapshot_of(2, 3, &[1]), 0));
     let state = three.state(2);
     assert_eq!((log_of(&three, 2), state.durable.log.base()), (vec![], Position { term: 2, index: 3 }));
@@ -361,7 +361,7 @@ fn what_a_snapshot_does_not_stand_for_comes_again() {
 fn a_log_without_its_beginning_is_refused() {
     let mut stored = crashed_log(1, &[1, 1, 1]);
     stored.as_mut().expect("it is there").log.compact(2);
-    Cluster::of(1, compacting, &[stored]);
+    Servers::of(1, compacting, &[stored]);
 }
 
 /// The follower has crashed while it was sent a snapshot, and then hears late of an earlier one.
@@ -401,7 +401,7 @@ fn who_stops_leading_forgets_what_it_was_sending() {
 #[test]
 fn a_late_acknowledgement_does_not_begin_a_snapshot_anew() {
     let mut three = with_a_part_sent();
-    let number = |cluster: &Cluster| cluster.state(0).transfers.get(&Id::from(2)).map(|transfer| transfer.number);
+    let number = |cluster: &Servers| cluster.state(0).transfers.get(&Id::from(2)).map(|transfer| transfer.number);
     assert_eq!(number(&three), Some(1));
     three.receive(2, 0, Message { term: 1, body: Body::Appended { matched: 2 } });
     assert_eq!(number(&three), Some(1));
@@ -451,7 +451,7 @@ fn a_snapshot_does_not_stand_for_what_was_proposed_after_a_crash() {
     three.timeout(0, Timer::Heartbeat);
     three.deliver(0, 2);
     three.propose(2, 6, 60);
-    three.messages.retain(|(_, _, message)| !matches!(message.body, Body::Propose { .. }));
+    three.in_flight.retain(|(_, _, message)| !matches!(message.body, Body::Propose { .. }));
     three.deliver_all();
     assert_eq!(three.state(2).machine, Journal(vec![50, 1, 2]));
     assert!(three.told.iter().all(|(server, _)| *server == 0), "{:?}", three.told);

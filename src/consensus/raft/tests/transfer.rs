@@ -3,12 +3,12 @@
 use super::*;
 use crate::quorum::ProcessSet;
 
-fn transfer(cluster: &mut Cluster, server: usize, number: u64, to: usize) {
+fn transfer(cluster: &mut Servers, server: usize, number: u64, to: usize) {
     cluster.request(server, Request::Transfer { number, to: Id::from(to) });
 }
 
-fn elected() -> Cluster {
-    let mut three = Cluster::new(3);
+fn elected() -> Servers {
+    let mut three = Servers::new(3);
     three.elect(0, &[1, 2]);
     three
 }
@@ -38,7 +38,7 @@ fn the_next_leader_has_the_whole_log() {
     three.propose(0, 3, 30);
     three.propose(1, 4, 40);
     three.deliver(1, 0);
-    assert!(!three.messages.iter().any(|(_, _, message)| message.body == Body::TimeoutNow));
+    assert!(!three.in_flight.iter().any(|(_, _, message)| message.body == Body::TimeoutNow));
     assert_eq!(log_of(&three, 0).len(), 2, "nothing more is appended");
     three.deliver_all();
     three.timeout(2, Timer::Heartbeat);
@@ -63,7 +63,7 @@ fn a_word_that_is_lost_comes_again() {
 fn a_leader_goes_on_if_it_is_in_vain() {
     for careful in [false, true] {
         let make = if careful { Raft::check_quorum } else { |server| server };
-        let mut three = Cluster::of(3, make, &[None, None, None]);
+        let mut three = Servers::of(3, make, &[None, None, None]);
         three.elect(0, &[1, 2]);
         three.crash(2);
         transfer(&mut three, 0, 1, 2);
@@ -90,7 +90,7 @@ fn another_than_the_one_that_was_to_may_lead() {
 
 #[test]
 fn it_is_asked_of_the_leader_and_for_a_voter() {
-    let mut three = Cluster::new(3);
+    let mut three = Servers::new(3);
     transfer(&mut three, 0, 1, 2);
     three.elect(0, &[1, 2]);
     transfer(&mut three, 1, 1, 2);
@@ -111,7 +111,7 @@ fn it_is_asked_of_the_leader_and_for_a_voter() {
 fn who_was_told_twice_stands_once() {
     let mut three = elected();
     transfer(&mut three, 0, 1, 2);
-    let word = three.messages.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
+    let word = three.in_flight.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
     three.deliver_all();
     three.receive(0, 2, word.2);
     assert!(leads(&three, 2, 2, &[0, 1]));
@@ -134,7 +134,7 @@ fn after_the_removal_of_the_leader_another_leads_at_once() {
 fn who_only_learns_now_does_not_stand_though_it_was_told_to() {
     let mut three = elected();
     transfer(&mut three, 0, 1, 2);
-    let word = three.messages.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
+    let word = three.in_flight.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
     three.lose_all();
     three.timeout(0, Timer::Election);
     let [voters, learners] = [vec![0, 1], vec![2]].map(|ids| ids.into_iter().map(Id::from).collect::<ProcessSet>());
@@ -184,7 +184,7 @@ fn a_leader_that_is_removed_hands_over_to_a_voter() {
     let [first, next, learners] =
         [vec![0, 2, 3], vec![2, 3], vec![1]].map(|ids| ids.into_iter().map(Id::from).collect::<ProcessSet>());
     let server = Raft::new(Configuration::new(first).expect("there are voters"), Journal::default());
-    let mut four = Cluster::with(4, server, &[None, None, None, None]);
+    let mut four = Servers::with(4, server, &[None, None, None, None]);
     four.elect(0, &[2, 3]);
     let configuration = Configuration::with_learners(next, learners).expect("no voter learns");
     four.request(0, Request::Reconfigure { number: 1, configuration });

@@ -6,8 +6,8 @@ use super::*;
 /// In messages of weight 12 at most these are three, one and two.
 const COMMANDS: [u8; 6] = [200, 1, 2, 201, 202, 3];
 
-fn three() -> Cluster {
-    let mut three = Cluster::of(3, |server| server.batch_weight(12), &[None, None, None]);
+fn three() -> Servers {
+    let mut three = Servers::of(3, |server| server.batch_weight(12), &[None, None, None]);
     three.elect(0, &[1, 2]);
     three.timeout(0, Timer::Heartbeat);
     three.deliver_all();
@@ -41,7 +41,7 @@ fn a_message_has_as_many_proposals_as_their_weight_allows() {
     let mut three = three();
     three.propose_all(1, 1, &COMMANDS);
     assert_eq!(
-        operations(&three.messages.iter().map(|(_, _, message)| message.body.clone()).collect::<Vec<_>>()),
+        operations(&three.in_flight.iter().map(|(_, _, message)| message.body.clone()).collect::<Vec<_>>()),
         [3, 1, 2]
     );
     three.lose_all();
@@ -56,7 +56,7 @@ fn a_message_has_as_many_proposals_as_their_weight_allows() {
 
 #[test]
 fn a_snapshot_is_taken_and_the_log_forgotten_by_weight() {
-    let mut one = Cluster::of(1, |server| server.snapshots(12, 11), &[None]);
+    let mut one = Servers::of(1, |server| server.snapshots(12, 11), &[None]);
     one.timeout(0, Timer::Election);
     let mut bases = Vec::new();
     for (number, command) in (1..).zip(COMMANDS) {
