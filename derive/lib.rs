@@ -1,7 +1,7 @@
-//! `#[derive(Rename)]`, which `synod` exports beside its trait `Rename`.
+//! `#[derive(Rename)]`, which `synod` re-exports together with its `Rename` trait.
 //!
-//! What is written out is what `synod::rename!` writes for the same type: each part is met in the order in which it is
-//! declared, an enum's discriminant before them. The digests of shapes depend on that order.
+//! It generates the same code as `synod::rename!`: an enum's discriminant is visited first, then the fields in
+//! declaration order. Shape digests depend on that order.
 
 use proc_macro2::{Span, TokenStream};
 use quote::{format_ident, quote};
@@ -14,7 +14,8 @@ mod tests;
 /// The functions of `synod::rename` that an attribute can name.
 const WAYS: [&str; 4] = ["indexed", "sorted", "each_sorted", "unchanged"];
 
-/// The code that this macro writes names the crate `synod`: where that has another name, `synod::rename!` does the same.
+/// The generated code refers to the crate as `synod`. If you import it under another name, use `synod::rename!`
+/// instead.
 #[proc_macro_derive(Rename, attributes(rename))]
 pub fn rename(item: proc_macro::TokenStream) -> proc_macro::TokenStream {
     let item = parse_macro_input!(item as DeriveInput);
@@ -34,7 +35,7 @@ fn implementation(mut item: DeriveInput) -> Result<TokenStream> {
             (Some(quote!(renaming.note(&::core::mem::discriminant(self));)), arms.collect::<Result<_>>()?)
         }
         Data::Union(data) => {
-            return Err(Error::new(data.union_token.span, "a union does not say which of its fields to rename"));
+            return Err(Error::new(data.union_token.span, "Rename cannot be derived for a union"));
         }
     };
     for parameter in item.generics.type_params_mut() {
@@ -77,21 +78,19 @@ fn way(field: &Field) -> Result<Ident> {
         return Ok(format_ident!("part"));
     };
     if let Some(second) = attributes.next() {
-        return Err(Error::new_spanned(second, "a field has one #[rename(…)]"));
+        return Err(Error::new_spanned(second, "a field can have only one #[rename(…)] attribute"));
     }
     let way = attribute.parse_args().ok().filter(|way: &Ident| WAYS.iter().any(|known| way == known));
     way.ok_or_else(|| {
         let known = WAYS.map(|way| format!("#[rename({way})]")).join(", ");
-        Error::new_spanned(&attribute.meta, format!("a field is renamed by its type, or by one of {known}"))
+        Error::new_spanned(&attribute.meta, format!("invalid rename attribute: remove it, or use one of {known}"))
     })
 }
 
 /// A type or a variant is renamed by its fields.
 fn refuse_ways(attributes: &[Attribute]) -> Result<()> {
     match attributes.iter().find(|attribute| attribute.path().is_ident("rename")) {
-        Some(attribute) => {
-            Err(Error::new_spanned(attribute, "#[rename(…)] says how a field is renamed: put it before one"))
-        }
+        Some(attribute) => Err(Error::new_spanned(attribute, "#[rename(…)] is only allowed on a field")),
         None => Ok(()),
     }
 }

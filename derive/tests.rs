@@ -11,7 +11,7 @@ fn refused(item: DeriveInput, message: &str) {
 
 #[test]
 fn what_is_no_way_to_rename_a_field() {
-    let message = "a field is renamed by its type, or by one of \
+    let message = "invalid rename attribute: remove it, or use one of \
         #[rename(indexed)], #[rename(sorted)], #[rename(each_sorted)], #[rename(unchanged)]";
     refused(
         parse_quote! { struct State { #[rename(index)] counts: Vec<u64>, #[rename(sort)] voters: Vec<Id> } },
@@ -25,12 +25,12 @@ fn what_is_no_way_to_rename_a_field() {
 #[test]
 fn two_attributes() {
     let item = parse_quote! { struct State(#[rename(indexed)] #[rename(sorted)] Vec<u64>); };
-    refused(item, "a field has one #[rename(…)]");
+    refused(item, "a field can have only one #[rename(…)] attribute");
 }
 
 #[test]
 fn ways_of_more_than_a_field() {
-    let message = "#[rename(…)] says how a field is renamed: put it before one";
+    let message = "#[rename(…)] is only allowed on a field";
     refused(parse_quote! { #[rename(unchanged)] struct State(u64); }, message);
     refused(parse_quote! { enum Message { #[rename(unchanged)] Text(String) } }, message);
 }
@@ -38,5 +38,5 @@ fn ways_of_more_than_a_field() {
 #[test]
 fn unions() {
     let item = parse_quote! { union Word { number: u64, bytes: [u8; 8] } };
-    refused(item, "a union does not say which of its fields to rename");
+    refused(item, "Rename cannot be derived for a union");
 }

@@ -1,7 +1,7 @@
-//! The choices of a harness that need a bound.
+//! Bounded nondeterministic choices for harnesses.
 //!
-//! Each is `any` followed by `assume` for Kani. The stand-in chooses within the bound at once, and prints it with the
-//! result.
+//! Under Kani, each is `any` followed by `assume`. The local substitute for Kani enumerates only the values within the
+//! bound, and prints the bound with the result.
 
 use std::ops::RangeInclusive;
 
@@ -15,7 +15,7 @@ pub fn any_within(name: &'static str, range: RangeInclusive<usize>) -> usize {
     bounded(name, *range.start() as u64..=*range.end() as u64) as usize
 }
 
-/// Any set of the first so many processes.
+/// Returns an arbitrary subset of the first `processes` processes.
 pub fn any_set(name: &'static str, processes: usize) -> ProcessSet {
     ProcessSet::from_bits(subset(name, processes as u32))
 }

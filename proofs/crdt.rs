@@ -1,4 +1,5 @@
-//! Replicated data: the laws of `merge`, room between positions, and operations that agree in both orders.
+//! CRDTs and operational transformation: the laws of `merge`, density of positions, and convergence of operations
+//! applied in either order.
 
 use crate::choices::any_within;
 use synod::crdt::last_writer::LastWriter;

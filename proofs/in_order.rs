@@ -1,6 +1,7 @@
-//! Values in order: that each is taken once, in the order of the numbers, with no gap, and as soon as nothing is missing.
+//! The reorder buffer: each value is yielded once, in order, without gaps, and as soon as its predecessors have
+//! arrived.
 //!
-//! Each law is a function of what it judges, which `in_order/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `in_order/mutants.rs` can apply it to mutants.
 
 use crate::choices::any_within;
 use synod::in_order::InOrder;
@@ -33,8 +34,8 @@ fn take_all(values: &mut InOrder<u64>, taken: &mut dyn FnMut(u64)) {
     }
 }
 
-/// Whatever arrives, in whatever order and however often: what was taken is what has come before the first gap, each value
-/// once and in order.
+/// Whatever arrives, in whatever order and however often: what was taken is what has come before the first gap, each
+/// value once and in order.
 fn each_is_taken_once_and_none_is_left_out<S: Default>(insert: Change<S>) {
     let (mut kept, mut taken) = (S::default(), 0);
     let mut has_come = [false; VALUES];

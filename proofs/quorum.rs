@@ -1,6 +1,6 @@
-//! Quorum systems: that quorums meet, that what is promised to remain available does, and that the sizes are the least.
+//! Quorum systems: quorums intersect, remain available under the stated failures, and have minimal size.
 //!
-//! Each law is a function of what it judges, which `quorum/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `quorum/mutants.rs` can apply it to mutants.
 
 use synod::quorum::{
     Byzantine, Grid, Majority, ProcessSet, Quorums, ReadWrite, byzantine_quorum, disjoint_pair, holds_column,
@@ -261,7 +261,7 @@ fn a_quorum_is_held_unless_each_misses_a_process(holds_one_of: fn(&[ProcessSet],
     let answered = any_set("answered", CONFIGURED);
     let silent = ProcessSet::all(CONFIGURED).difference(answered);
     let [first, second] = quorums.map(|quorum| !quorum.intersection(silent).is_empty());
-    assert_eq!(!holds_one_of(&quorums, answered), first && second, "a quorum is misjudged");
+    assert_eq!(!holds_one_of(&quorums, answered), first && second, "the quorum test gives the wrong result");
 }
 
 #[kani::proof]
@@ -297,7 +297,7 @@ fn two_quorums_share_a_correct_process(quorum: fn(usize, usize) -> usize) {
     let (processes, faulty, liars) = any_liars(PROCESSES, tolerates_lies);
     let one = any_set_of("one", processes, quorum(processes, faulty));
     let other = any_set_of("other", processes, quorum(processes, faulty));
-    assert!(!one.intersection(other).is_subset(liars), "two quorums meet in liars only");
+    assert!(!one.intersection(other).is_subset(liars), "two quorums share only Byzantine processes");
 }
 
 /// Whoever lies, more processes that two quorums have in common are correct than could ever lie.
@@ -305,14 +305,14 @@ fn two_quorums_outvote_the_liars(quorum: fn(usize, usize) -> usize) {
     let (processes, faulty, liars) = any_liars(MANY_PROCESSES, tolerates_unsigned_lies);
     let one = any_set_of("one", processes, quorum(processes, faulty));
     let other = any_set_of("other", processes, quorum(processes, faulty));
-    assert!(one.intersection(other).difference(liars).len() > faulty, "liars may outvote the correct");
+    assert!(one.intersection(other).difference(liars).len() > faulty, "Byzantine processes can win a vote");
 }
 
 /// When all liars are silent, those who answer are still a quorum.
 fn the_correct_are_a_quorum(quorum: fn(usize, usize) -> usize, tolerates: fn(usize, usize) -> bool) {
     let (processes, faulty, liars) = any_liars(MANY_PROCESSES, tolerates);
     let correct = ProcessSet::all(processes).difference(liars);
-    assert!(correct.len() >= quorum(processes, faulty), "liars can withhold a quorum by their silence");
+    assert!(correct.len() >= quorum(processes, faulty), "the correct processes are not a quorum");
 }
 
 /// Two quorums counted together exceed the whole by what they share at least: so many processes as `least` says of the
@@ -333,8 +333,8 @@ fn tolerance_is_exact(least: fn(usize) -> usize, tolerates: fn(usize, usize) -> 
     let first = ProcessSet::all(processes - faulty);
     let last = ProcessSet::all(processes).difference(ProcessSet::all(faulty));
     let enough = first.intersection(last).len() >= least(faulty);
-    assert!(enough || !tolerates(processes, faulty), "so many liars are too many");
-    assert!(!enough || tolerates(processes, faulty), "so many liars would be no harm");
+    assert!(enough || !tolerates(processes, faulty), "the fault bound is too high");
+    assert!(!enough || tolerates(processes, faulty), "the fault bound is too low");
 }
 
 /// How many processes two quorums share if one of them is to be correct.
@@ -424,7 +424,7 @@ fn a_line_is_held_when_it_is_full(
         process += 1;
     }
     let full = on_line.contains(&length(rows, columns));
-    assert_eq!(holds_line(rows, columns, answered), full, "a line is misjudged");
+    assert_eq!(holds_line(rows, columns, answered), full, "the row or column test is wrong");
 }
 
 fn a_row_is_held_when_it_is_full(holds_row: HoldsLine) {

@@ -1,4 +1,4 @@
-//! RAID: a stripe comes back whole while no more disks are lost than its level survives, and otherwise not at all.
+//! RAID: a stripe is recovered in full if no more disks fail than its level tolerates, and otherwise not at all.
 
 use crate::choices::{any_set, any_within};
 use synod::replication::raid::Level;

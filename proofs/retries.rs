@@ -1,4 +1,4 @@
-//! Retries: which updates bear to arrive again. Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 88 to 91.
+//! Retries: which updates are idempotent. Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 88 to 91.
 //!
 //! A user likes a post, and may take that back. Either request may arrive again at any later time.
 

@@ -1,4 +1,4 @@
-//! Consistent hashing: a server that goes moves its own keys, each to its next copy, and no others.
+//! Consistent hashing: removing a server moves only its own keys, each to its next replica.
 
 use crate::choices::any_within;
 use synod::sharding::Ring;

@@ -1,4 +1,4 @@
-//! Transactions: those that do not conflict may change places, so a shard can let them have their keys together.
+//! Transactions: non-conflicting transactions commute, so a shard can let them hold their keys concurrently.
 
 use crate::choices::any_within;
 use synod::consistency::Object;

@@ -1,4 +1,4 @@
-//! The versions of a key: a reader sees the last write up to its time, also when earlier ones are forgotten.
+//! MVCC: a reader sees the last write up to its timestamp, even after earlier versions are garbage-collected.
 
 use crate::choices::any_within;
 use synod::transaction::versions::Versions;

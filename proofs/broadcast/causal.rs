@@ -1,6 +1,6 @@
-//! Causal order: that a message is delivered once all that happened before it has been, and no second time.
+//! Causal order: a message is delivered exactly once, after every message that happened before it.
 //!
-//! Each law is a function of what it judges, which `causal/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `causal/mutants.rs` can apply it to mutants.
 
 use crate::choices::any_within;
 use synod::broadcast::causal::{is_delivered, is_ready};
@@ -54,8 +54,8 @@ fn messages_do_not_wait_for_each_other(is_ready: IsReady) {
     assert!(is_ready(&second, &second), "a message waits for what has been delivered");
 }
 
-/// When a message that is ready has been delivered and counted, it is known as delivered, and others of which nothing was
-/// known are not.
+/// When a message that is ready has been delivered and counted, it is known as delivered, and others of which nothing
+/// was known are not.
 fn a_message_is_delivered_once(is_delivered: IsDelivered) {
     let (before, mut delivered) = (any_messages("happened before"), clock(&any_messages("delivered")));
     let sender = Id::from(any_within("sender", 0..=PROCESSES - 1));

@@ -1,4 +1,4 @@
-//! The logged broadcast: an answer has all that a process lacks, once, and each update after its causes.
+//! Logged broadcast: a response contains every update that the process lacks, once each and in causal order.
 
 use crate::choices::any_within;
 use synod::broadcast::logged::{Log, Update, lacking};

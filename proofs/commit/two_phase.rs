@@ -1,6 +1,6 @@
-//! Two-phase commit: what the votes come to.
+//! Two-phase commit: the decision that follows from the votes.
 //!
-//! Each law is a function of what it judges, which `two_phase/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `two_phase/mutants.rs` can apply it to mutants.
 
 use crate::choices::any_within;
 use synod::commit::two_phase::outcome;

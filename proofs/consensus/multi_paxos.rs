@@ -1,4 +1,4 @@
-//! Multi-Paxos: a candidate that takes over whole spans of votes gives each slot the value that Paxos would give it alone.
+//! Multi-Paxos: a candidate that adopts whole spans of votes gives each slot the value that single-decree Paxos would.
 
 use crate::choices::any_within;
 use synod::consensus::multi_paxos::{Span, Votes, source};

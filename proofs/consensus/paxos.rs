@@ -1,6 +1,6 @@
-//! Paxos: that phase 1 chooses a value that keeps the ballots below harmless, and that ballots are totally ordered.
+//! Paxos: phase 1 chooses a value that is safe with respect to all lower ballots, and ballots are totally ordered.
 //!
-//! Each law is a function of what it judges, which `paxos/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `paxos/mutants.rs` can apply it to mutants.
 
 use crate::choices::{any_such, any_within};
 use synod::consensus::paxos::{Ballot, Vote, choose};

@@ -1,8 +1,7 @@
-//! Raft: that quorums meet also while the membership changes, that what is committed is on a quorum, that votes are
-//! counted once, that whose log is more up to date is a total preorder, and that a follower's log stays a beginning of
-//! a leader's.
+//! Raft: quorums intersect, including during membership changes; committed entries are on a quorum; votes count once;
+//! "at least as up to date" is a total preorder; and a follower's log remains a prefix of a leader's.
 //!
-//! Each law is a function of what it judges, which `raft/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `raft/mutants.rs` can apply it to mutants.
 
 use crate::choices::{any_set, any_such, any_within};
 use synod::consensus::raft::log::{Conflict, Merged};

@@ -1,4 +1,4 @@
-//! What one choice chooses from.
+//! The domain of a nondeterministic choice.
 
 use std::fmt::{self, Display, Formatter};
 

@@ -1,15 +1,15 @@
-//! Stands in for Kani, the model checker for Rust, so that harnesses written for it run under `cargo test`.
+//! A substitute for Kani, the model checker for Rust, that runs Kani harnesses under `cargo test`.
 //!
-//! A harness asks for arbitrary values with [`any`] and asserts what must hold of them. Kani translates it to a formula
-//! and has a solver look for values that break an assertion. This crate runs it instead, again and again, until it has
-//! gone through every sequence of values: for the small domains that it accepts, the same question is answered
-//! completely. It has the part of Kani's interface that this workspace uses, with the same meaning:
+//! A harness requests arbitrary values with [`any`] and asserts properties of them. Kani translates it to a formula and
+//! has a solver search for values that violate an assertion. This crate instead runs the harness once for every
+//! sequence of values, which answers the same question exhaustively for the small domains that it accepts. It
+//! implements the part of Kani's interface that this workspace uses, with the same semantics:
 //!
 //! - [`any`], [`any_where`], [`assume`], the trait [`Arbitrary`];
 //! - the attributes [`#[kani::proof]`](macro@proof), which makes a harness a test, and
 //!   [`#[kani::unwind(N)]`](macro@unwind).
 //!
-//! What Kani does not have is kept apart, in [`stand_in`].
+//! Extensions that Kani lacks are in [`stand_in`].
 //!
 //! A harness passes when its assertions held in every run, and there was a run. It fails
 //!

@@ -1,4 +1,4 @@
-//! What came of a harness.
+//! The result of running a harness.
 
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};

@@ -1,8 +1,8 @@
 //! The search through all runs of a harness: depth first, by replay.
 //!
-//! A run is determined by what its choices take. The search keeps the sequence that the current run has taken; the next
-//! run replays it up to the last choice with a value left, takes that value there, and the first value in every choice
-//! beyond. So no run is met twice and none is left out.
+//! A run is determined by the values of its choices. The search records the current run's sequence. The next run
+//! replays it up to the last choice that has an untried value, takes that value, and takes the first value of every
+//! later choice. Every run is therefore visited exactly once.
 
 use std::any::Any;
 use std::cell::RefCell;

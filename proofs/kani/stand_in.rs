@@ -1,8 +1,8 @@
-//! What the stand-in has and Kani has not.
+//! Extensions of this crate that Kani lacks.
 //!
-//! A harness names nothing of this module, for under Kani there is none. The package of the harnesses wraps
-//! [`bounded`], [`subset`] and [`any_such`] in helpers that are `any` and `assume` under Kani; its tests of known-wrong
-//! functions, which are not harnesses, use [`assert_refuted`].
+//! A harness must not use this module directly, because it does not exist under Kani. The harness package wraps
+//! [`bounded`], [`subset`] and [`any_such`] in helpers that become `any` and `assume` under Kani. Its mutation tests,
+//! which are not harnesses, use [`assert_refuted`].
 
 use std::ops::RangeInclusive;
 
@@ -61,7 +61,7 @@ pub fn examine(harness: impl Fn()) -> Result<Report, Failure> {
 ///
 /// # Panics
 ///
-/// If the harness fails, and inside another one.
+/// Panics if the harness fails, and inside another one.
 pub fn prove(name: &str, harness: impl Fn()) {
     match examine(harness) {
         Ok(report) => println!("{name} {report}"),
@@ -69,12 +69,12 @@ pub fn prove(name: &str, harness: impl Fn()) {
     }
 }
 
-/// Requires that a law is false, with a message that contains `expected`: for known-wrong functions, which the law must
+/// Requires that a law is false, with a message that contains `expected`: for mutants, which the law must
 /// refuse.
 ///
 /// # Panics
 ///
-/// If the law holds, is vacuous, cannot be enumerated, or falls with another message.
+/// Panics if the law holds, is vacuous, cannot be enumerated, or fails with another message.
 pub fn assert_refuted(expected: &str, law: impl Fn()) {
     match examine(law) {
         Err(failure @ Failure::Refuted { .. }) => {

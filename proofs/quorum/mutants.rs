@@ -1,4 +1,4 @@
-//! Known-wrong functions, each of which a law refuses.
+//! Mutants: deliberately wrong functions, each of which violates a law.
 
 use kani::stand_in::assert_refuted;
 use synod::quorum::{ProcessSet, Quorums};
@@ -85,7 +85,7 @@ fn a_configuration_is_not_refused_at_random() {
 
 #[test]
 fn one_quorum_of_the_list_is_enough() {
-    assert_refuted("a quorum is misjudged", || {
+    assert_refuted("the quorum test gives the wrong result", || {
         a_quorum_is_held_unless_each_misses_a_process(|quorums, answered| {
             quorums.iter().all(|quorum| quorum.is_subset(answered))
         });
@@ -94,7 +94,7 @@ fn one_quorum_of_the_list_is_enough() {
 
 #[test]
 fn a_quorum_that_answered_in_part_does_not_count() {
-    assert_refuted("a quorum is misjudged", || {
+    assert_refuted("the quorum test gives the wrong result", || {
         a_quorum_is_held_unless_each_misses_a_process(|quorums, answered| {
             quorums.iter().any(|quorum| !quorum.intersection(answered).is_empty())
         });
@@ -121,7 +121,7 @@ fn all_of_them(processes: usize, _faulty: usize) -> usize {
 
 #[test]
 fn half_of_all_and_the_faulty_is_one_too_few() {
-    assert_refuted("two quorums meet in liars only", || {
+    assert_refuted("two quorums share only Byzantine processes", || {
         two_quorums_share_a_correct_process(half_of_all_and_the_faulty)
     });
     assert_refuted("two quorums need not share enough", || {
@@ -131,7 +131,7 @@ fn half_of_all_and_the_faulty_is_one_too_few() {
 
 #[test]
 fn half_and_the_faulty_is_one_too_few_to_mask() {
-    assert_refuted("liars may outvote the correct", || two_quorums_outvote_the_liars(half_and_the_faulty));
+    assert_refuted("Byzantine processes can win a vote", || two_quorums_outvote_the_liars(half_and_the_faulty));
     assert_refuted("two quorums need not share enough", || {
         quorums_overlap_by_just(more_correct_than_faulty, half_and_the_faulty);
     });
@@ -139,12 +139,12 @@ fn half_and_the_faulty_is_one_too_few_to_mask() {
 
 #[test]
 fn majorities_may_meet_in_a_liar() {
-    assert_refuted("two quorums meet in liars only", || two_quorums_share_a_correct_process(mere_majority));
+    assert_refuted("two quorums share only Byzantine processes", || two_quorums_share_a_correct_process(mere_majority));
 }
 
 #[test]
 fn a_byzantine_quorum_is_not_masking() {
-    assert_refuted("liars may outvote the correct", || two_quorums_outvote_the_liars(byzantine_quorum));
+    assert_refuted("Byzantine processes can win a vote", || two_quorums_outvote_the_liars(byzantine_quorum));
     assert_refuted("two quorums need not share enough", || {
         quorums_overlap_by_just(more_correct_than_faulty, byzantine_quorum);
     });
@@ -164,22 +164,22 @@ fn liars_may_be_silent() {
 #[test]
 fn a_third_of_liars_is_too_many() {
     let third: fn(usize, usize) -> bool = |processes, faulty| processes >= 3 * faulty;
-    assert_refuted("so many liars are too many", || tolerance_is_exact(one_correct, third));
+    assert_refuted("the fault bound is too high", || tolerance_is_exact(one_correct, third));
     assert_refuted("by their silence", || the_correct_are_a_quorum(byzantine_quorum, third));
 }
 
 #[test]
 fn a_quarter_of_liars_is_too_many_if_they_can_forge() {
     let quarter: fn(usize, usize) -> bool = |processes, faulty| processes >= 4 * faulty;
-    assert_refuted("so many liars are too many", || tolerance_is_exact(more_correct_than_faulty, quarter));
+    assert_refuted("the fault bound is too high", || tolerance_is_exact(more_correct_than_faulty, quarter));
     assert_refuted("by their silence", || the_correct_are_a_quorum(masking_quorum, quarter));
 }
 
 #[test]
 fn more_than_a_fifth_may_lie() {
     let fifth: fn(usize, usize) -> bool = |processes, faulty| processes > 5 * faulty;
-    assert_refuted("so many liars would be no harm", || tolerance_is_exact(one_correct, fifth));
-    assert_refuted("so many liars would be no harm", || tolerance_is_exact(more_correct_than_faulty, fifth));
+    assert_refuted("the fault bound is too low", || tolerance_is_exact(one_correct, fifth));
+    assert_refuted("the fault bound is too low", || tolerance_is_exact(more_correct_than_faulty, fifth));
 }
 
 // ---- Grids ----
@@ -197,13 +197,13 @@ fn holds_most_of_a_row(rows: usize, columns: usize, answered: ProcessSet) -> boo
 #[test]
 fn a_column_counts_in_steps_of_a_row() {
     assert_refuted("a row does not meet a column", || rows_meet_columns(holds_row, holds_transposed_column));
-    assert_refuted("a line is misjudged", || a_column_is_held_when_it_is_full(holds_transposed_column));
+    assert_refuted("the row or column test is wrong", || a_column_is_held_when_it_is_full(holds_transposed_column));
 }
 
 #[test]
 fn a_row_is_full_to_its_last_place() {
     assert_refuted("a row does not meet a column", || rows_meet_columns(holds_most_of_a_row, holds_column));
-    assert_refuted("a line is misjudged", || a_row_is_held_when_it_is_full(holds_most_of_a_row));
+    assert_refuted("the row or column test is wrong", || a_row_is_held_when_it_is_full(holds_most_of_a_row));
 }
 
 #[test]

@@ -1,7 +1,7 @@
-//! ABD: that timestamps are totally ordered and each is used by one writer, that answers come to the latest version and to
-//! those who have it, that a write comes after everything that has ended, and that a replica never goes back.
+//! ABD: timestamps are totally ordered and unique to a writer; responses yield the latest version and its holders; a
+//! write is ordered after all completed operations; and a replica's version never decreases.
 //!
-//! Each law is a function of what it judges, which `abd/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `abd/mutants.rs` can apply it to mutants.
 
 use crate::choices::any_within;
 use synod::register::abd::{Answers, Replica, Timestamp, Version};
@@ -82,8 +82,8 @@ fn any_replicas() -> [Option<Timestamp>; REPLICAS] {
     [any_latest("first replica's"), any_latest("second replica's"), any_latest("third replica's")]
 }
 
-/// Nobody who has answered has anything later, the holders are those who have it, and nobody counts who has not answered. In
-/// whichever order the answers came.
+/// Nobody who has answered has anything later, the holders are those who have it, and nobody counts who has not
+/// answered. In whichever order the answers came.
 fn answers_come_to_the_latest_version(add: fn(&mut Answers<()>, Id, Option<Version<()>>)) {
     let (asked, have) = (kani::any(), any_replicas());
     let found = answers_of(&asked, &have, kani::any(), add);
@@ -95,7 +95,8 @@ fn answers_come_to_the_latest_version(add: fn(&mut Answers<()>, Id, Option<Versi
     }
 }
 
-/// What a majority holds when a write begins, the write comes after: it asks another majority, and takes the next timestamp.
+/// What a majority holds when a write begins, the write comes after: it asks another majority, and takes the next
+/// timestamp.
 fn a_write_comes_after_what_has_ended(
     after: fn(Option<Timestamp>, Id) -> Timestamp,
     add: fn(&mut Answers<()>, Id, Option<Version<()>>),
@@ -112,8 +113,8 @@ fn a_write_comes_after_what_has_ended(
     }
 }
 
-/// A replica that hears of two versions ends up with the later of all that it knows, whichever came first, and says each time
-/// whether it has changed.
+/// A replica that hears of two versions ends up with the later of all that it knows, whichever came first, and says
+/// each time whether it has changed.
 fn a_replica_keeps_the_latest(adopt: fn(&mut Replica<()>, Version<()>) -> bool) {
     let (first, second) = (any_timestamp("first"), any_timestamp("second"));
     let mut replica = Replica { incarnation: 1, version: version(any_latest("the replica's own")) };

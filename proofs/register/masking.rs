@@ -1,4 +1,5 @@
-//! The masking register: among the answers of a quorum, the vouched one is the last write, whatever the liars say.
+//! The masking register: the value that enough of a quorum vouches for is the last write, whatever Byzantine processes
+//! report.
 
 use crate::choices::any_within;
 use synod::register::masking::vouched;
@@ -13,7 +14,7 @@ fn the_last_write_is_found(vouched: fn(&[usize], usize) -> Option<&usize>) {
     let answers = [(); ANSWERS].map(|()| any_within("version", 0..=LAST + 1));
     kani::assume(answers.iter().filter(|version| **version > LAST).count() <= liars);
     kani::assume(answers.iter().filter(|version| **version == LAST).count() > liars);
-    assert!(vouched(&answers, liars) == Some(&LAST), "another version than the last is believed");
+    assert!(vouched(&answers, liars) == Some(&LAST), "a version other than the last is accepted");
 }
 
 #[kani::proof]
@@ -25,7 +26,7 @@ fn the_vouched_version_is_the_last_write() {
 #[cfg(all(test, not(kani)))]
 #[test]
 fn neither_the_latest_nor_the_most_frequent_answer_will_do() {
-    let wrong = "another version than the last is believed";
+    let wrong = "a version other than the last is accepted";
     kani::stand_in::assert_refuted(wrong, || the_last_write_is_found(|answers, _| answers.iter().max()));
     kani::stand_in::assert_refuted(wrong, || {
         the_last_write_is_found(|answers, _| {

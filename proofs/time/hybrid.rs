@@ -1,6 +1,7 @@
-//! Hybrid clocks: that causes have smaller stamps, and that the time of a stamp is one that a clock has shown.
+//! Hybrid logical clocks: causes have smaller timestamps, and a timestamp's time is one that a physical clock has
+//! shown.
 //!
-//! Each law is a function of what it judges, which `hybrid/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `hybrid/mutants.rs` can apply it to mutants.
 
 use super::any_run;
 use crate::choices::any_within;
@@ -22,8 +23,8 @@ fn receive_any(last: Stamp, sent: Stamp, reading: u64) -> Stamp {
     receive(last, sent, reading, u64::MAX).expect("everything is tolerated")
 }
 
-/// In any run, whatever the clocks show, and even if they jump back: what happened before another event has the smaller stamp; a
-/// stamp has the time that the clock shows, or a later one that a clock had shown at the event or before it.
+/// In any run, whatever the clocks show, and even if they jump back: what happened before another event has the smaller
+/// stamp; a stamp has the time that the clock shows, or a later one that a clock had shown at the event or before it.
 fn stamps_keep_the_order_and_about_the_time(tick: Tick, receive: Receive) {
     let mut last = [Stamp::default(); PROCESSES];
     let (mut stamps, mut readings, mut events) = ([Stamp::default(); RUN], [0; RUN], 0);
@@ -36,10 +37,10 @@ fn stamps_keep_the_order_and_about_the_time(tick: Tick, receive: Receive) {
     });
     for event in 0..RUN {
         let before = || (0..RUN).filter(|other| run.happened_before(*other, event));
-        assert!(before().all(|cause| stamps[cause] < stamps[event]), "a cause has no smaller stamp");
+        assert!(before().all(|cause| stamps[cause] < stamps[event]), "a cause has no smaller timestamp");
         let latest = before().map(|cause| readings[cause]).fold(readings[event], u64::max);
-        assert!(stamps[event].time >= readings[event], "a stamp is behind the clock");
-        assert!(stamps[event].time <= latest, "a stamp is ahead of all clocks");
+        assert!(stamps[event].time >= readings[event], "a timestamp is behind the clock");
+        assert!(stamps[event].time <= latest, "a timestamp is ahead of all clocks");
     }
 }
 
@@ -48,7 +49,7 @@ fn the_far_future_is_refused(is_refused: fn(Stamp, u64, u64) -> bool) {
     let any = |name| any_within(name, 0..=RUN) as u64;
     let (time, reading, tolerance) = (any("stamp"), any("reading"), any("tolerance"));
     let is_too_far = time > reading + tolerance;
-    assert_eq!(is_refused(Stamp { time, count: 0 }, reading, tolerance), is_too_far, "the future is misjudged");
+    assert_eq!(is_refused(Stamp { time, count: 0 }, reading, tolerance), is_too_far, "the clock skew check is wrong");
 }
 
 #[kani::proof]

@@ -1,6 +1,6 @@
-//! Lamport clocks: that causes have smaller times, and that timestamps put all events into one line.
+//! Lamport clocks: causes have smaller times, and timestamps order all events totally.
 //!
-//! Each law is a function of what it judges, which `lamport/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `lamport/mutants.rs` can apply it to mutants.
 
 use super::any_run;
 use crate::choices::any_within;

@@ -9,8 +9,8 @@ mod lamport;
 mod ntp;
 mod vector;
 
-/// Any run of so many events of so many processes. `happens` is told of each event: its process, and whose message it receives, if
-/// it is a receipt.
+/// Any run of so many events of so many processes. `happens` is told of each event: its process, and whose message it
+/// receives, if it is a receipt.
 fn any_run(processes: usize, events: usize, mut happens: impl FnMut(usize, Option<usize>)) -> Execution {
     let mut run = Execution::default();
     for event in 0..events {

@@ -1,6 +1,6 @@
-//! The Network Time Protocol: that an estimate is as good as it says, and that a slewed clock never runs backwards.
+//! The Network Time Protocol: an estimate is within its error bound, and a slewed clock never runs backward.
 //!
-//! Each law is a function of what it judges, which `ntp/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `ntp/mutants.rs` can apply it to mutants.
 
 use crate::choices::any_within;
 use std::time::Duration;
@@ -12,8 +12,8 @@ mod mutants;
 /// How long a message takes, and how far the server's clock is ahead or behind, at most.
 const NANOSECONDS: usize = 6;
 
-/// Whatever the skew, and however long each message takes: the estimate is wrong by no more than it says, and it says no more than is
-/// possible, which is half the time that both messages take together.
+/// Whatever the skew, and however long each message takes: the estimate is wrong by no more than it says, and it says
+/// no more than is possible, which is half the time that both messages take together.
 fn estimates_are_as_good_as_they_say(estimate: fn(Exchange) -> Result<Estimate, Impossible>) {
     let any = |name| any_within(name, 0..=NANOSECONDS) as u64;
     let (question, work, answer) = (any("question takes"), any("server takes"), any("answer takes"));

@@ -1,7 +1,7 @@
-//! Vector clocks: that merging adds what is known, that comparing tells who knows more, and that the two together tell what
-//! happened before what.
+//! Vector clocks: merging combines knowledge, comparison orders it, and together they capture the happens-before
+//! relation.
 //!
-//! Each law is a function of what it judges, which `vector/mutants.rs` applies to known-wrong functions.
+//! Each law takes the function under test as a parameter, so that `vector/mutants.rs` can apply it to mutants.
 
 use super::any_run;
 use crate::choices::any_within;
@@ -55,7 +55,7 @@ fn at_most_means_that_nothing_is_known_besides(at_most: AtMost) {
     let (left, right) = (any_clock("left"), any_clock("right"));
     let left = &left[..any_within("entries of the left", 0..=PROCESSES)];
     let right = &right[..any_within("entries of the right", 0..=PROCESSES)];
-    assert_eq!(at_most(left, right), !knows_something_else(left, right), "what is known besides is misjudged");
+    assert_eq!(at_most(left, right), !knows_something_else(left, right), "the clock comparison is wrong");
 }
 
 /// Who knows something else is not smaller, who knows nothing else is not larger.

@@ -1,6 +1,7 @@
-//! Processes that a test drives by hand: it makes each request, and decides which messages arrive.
+//! An in-memory test cluster, driven manually: the test makes each request and decides which messages are delivered.
 //!
-//! That suits a single run that is longer than any search. Timers fire when the caller says so, whether they are armed or not.
+//! Use it for a single run that is too long for model checking. A timer fires whenever the test says so, whether or not
+//! it is set.
 //!
 //! ```
 //! use synod::broadcast::{Broadcast, eager::Eager};
@@ -12,13 +13,15 @@
 //! assert_eq!(cluster.told[2][0].payload, "tea");
 //! ```
 
+#![doc(alias("test cluster"))]
+
 use crate::event::Module;
 use crate::step::{self, Effects, Input, InputOf};
 use stateright::actor::Id;
 use std::borrow::Cow;
 use std::collections::VecDeque;
 
-/// One process. Its methods panic when the actor [breaks the contract](step::Misuse).
+/// A single process. Its methods panic if the actor [violates the contract](step::Misuse).
 pub struct Process<A: Module> {
     actor: A,
     id: Id,
@@ -30,7 +33,7 @@ pub struct Process<A: Module> {
 }
 
 impl<A: Module> Process<A> {
-    /// Starts one of so many processes. What it sends and indicates at its start is lost.
+    /// Starts process `id` in a group of size `processes`. Messages and indications emitted at startup are discarded.
     pub fn new(actor: A, id: usize, processes: usize) -> Self {
         let (state, effects) = step::start(&actor, Id::from(id), processes, &None).expect(CONTRACT);
         Process { actor, id: Id::from(id), processes, state, storage: effects.saved }
@@ -56,7 +59,7 @@ impl<A: Module> Process<A> {
         self.step(Input::Wire { from: Id::from(from), message })
     }
 
-    /// Crashes, and recovers.
+    /// Crashes the process and restarts it from its storage.
     pub fn restart(&mut self) -> Effects<A> {
         let (state, effects) = step::start(&self.actor, self.id, self.processes, &self.storage).expect(CONTRACT);
         self.state = state;
@@ -69,7 +72,7 @@ impl<A: Module> Process<A> {
     }
 }
 
-const CONTRACT: &str = "the actor keeps to the contract";
+const CONTRACT: &str = "the actor violated the step contract";
 
 /// Processes, and the messages between them.
 pub struct Cluster<A: Module> {
@@ -103,24 +106,24 @@ impl<A: Module> Cluster<A> {
         self.act(id, |process| process.step(Input::Timeout(timer)));
     }
 
-    /// Lets a process crash and recover.
+    /// Crashes a process and restarts it from its storage.
     pub fn restart(&mut self, id: usize) {
         self.act(id, Process::restart);
     }
 
-    /// Delivers the message at this place of [`in_flight`](Self::in_flight), if there is one.
+    /// Delivers the message at index `place` of [`in_flight`](Self::in_flight), if there is one.
     pub fn deliver(&mut self, place: usize) {
         if let Some((from, to, message)) = self.in_flight.remove(place) {
             self.act(to, |process| process.receive(from, message));
         }
     }
 
-    /// Delivers messages in the order of their sending, until none is left. Returns their number.
+    /// Delivers messages in FIFO order until none is left. Returns the number delivered.
     pub fn settle(&mut self) -> usize {
         self.settle_but(|_, _| false)
     }
 
-    /// Does the same, but loses messages by their sender and receiver.
+    /// Like [`settle`](Self::settle), but drops each message for which `is_lost(sender, receiver)` returns `true`.
     pub fn settle_but(&mut self, mut is_lost: impl FnMut(usize, usize) -> bool) -> usize {
         let mut delivered = 0;
         while let Some((from, to, message)) = self.in_flight.pop_front() {

@@ -1,18 +1,21 @@
-//! Consensus by an arbiter: one process decides the first proposal that reaches it, and tells everyone. It is the simplest module that
-//! solves consensus, so layers are checked on it, and run on [Paxos](super::paxos).
+//! Centralized consensus: one process, the arbiter, decides the first proposal that it receives and notifies the
+//! others. It is the simplest consensus module, so layers are model-checked on it and deployed on
+//! [Paxos](super::paxos).
 //!
-//! **Guarantees** agreement, validity and integrity. While the arbiter is up, everyone decides once a correct process has proposed.
+//! **Guarantees** agreement, validity and integrity. While the arbiter is up, every process decides once a correct
+//! process has proposed.
 //!
-//! **Model**: asynchronous processes that crash for good; links that lose nothing, and may duplicate and reorder.
+//! **Model**: asynchronous crash-stop processes; links that may duplicate and reorder messages, but do not lose them.
 //!
 //! **Faults**: crash, duplication, reordering.
 //!
 //! **Source** of the problem: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.4.
 //!
-//! **Cost** among n processes: a message for each proposal and n-1 for the decision, in two message delays. Nothing is saved.
+//! **Cost** with n processes: one message per proposal and n-1 for the decision, in two message delays. No storage
+//! writes.
 //!
-//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/consensus/Consensus.tla`;
-//! errors put into its source, each of which must be noticed. `docs/runs/arbiter.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of their requests and indications to
+//! `tla/consensus/Consensus.tla`; and mutation testing. `docs/runs/arbiter.md` shows what it does not guarantee.
 
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;
@@ -30,7 +33,7 @@ pub struct Arbiter<V> {
 }
 
 impl<V> Arbiter<V> {
-    /// Creates one of so many processes.
+    /// Creates a process for a group of size `processes`.
     pub fn new(processes: usize) -> Self {
         Arbiter { processes, values: PhantomData }
     }

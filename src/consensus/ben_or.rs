@@ -1,26 +1,31 @@
-//! Ben-Or's randomised consensus on one bit: it needs no leader, and no time-out.
+//! Ben-Or's randomized binary consensus, which needs neither a leader nor timeouts.
 //!
-//! Each round has two phases, and in each a process sends a vote to all and waits for a majority. In the first it reports its estimate; in the
-//! second it proposes the value that all those reports had, or none. Two majorities meet, so only one value is proposed in a round. A process
-//! decides it if a whole majority proposes it, adopts it if anybody does, and otherwise tosses a coin.
+//! Each round has two phases. In each phase a process broadcasts a vote and waits for a majority. In the first it
+//! reports its estimate. In the second it proposes the value that all those reports contained, or no value if they
+//! differed. Majorities intersect, so at most one value is proposed per round. A process decides that value if a whole
+//! majority proposes it, adopts it if any process does, and otherwise flips a coin.
 //!
-//! **Guarantees** agreement, validity and integrity. If a majority proposes and stays up, everyone that is up decides with a probability that
-//! grows with each round, whatever the scheduler does. No number of rounds is certain to be enough.
+//! **Guarantees** agreement, validity and integrity. If a majority proposes and stays up, every live process decides
+//! with a probability that grows with each round, under any schedule. The number of rounds is unbounded.
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links; a scheduler that does not know coins before they are tossed.
+//! **Model**: asynchronous crash-stop processes; perfect links; a scheduler that cannot predict coin flips.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: named in Lynch, MIT 6.852 (2009), class 23, as a way around the impossibility of Fischer, Lynch and Paterson.
+//! **Source**: mentioned in Lynch, MIT 6.852 (2009), class 23, as a way around the impossibility result of Fischer,
+//! Lynch and Paterson.
 //!
-//! **Cost** among n processes: 2n(n-1) messages in each round, and n(n-1) for the decision. Equal proposals take one round; otherwise the
-//! expected number can grow exponentially with n. Nothing is saved.
+//! **Cost** with n processes: 2n(n-1) messages per round, and n(n-1) for the decision. Equal proposals take one round;
+//! otherwise the expected number of rounds can grow exponentially with n. No storage writes.
 //!
-//! **Deviations.** A process that decides says so, and stops voting. A second proposal of an application is ignored.
+//! **Deviations.** A process that decides announces its decision and stops voting. An application's second proposal is
+//! ignored.
 //!
-//! **Checked by** systems of two and three processes over a few rounds, with stops, and with the exact probability of a decision; what
-//! their applications see against `tla/consensus/Consensus.tla`; errors put into its source, each of which must be noticed.
+//! **Checked by** systems of two and three processes over a few rounds, with crashes, including the exact probability
+//! of a decision; conformance of their requests and indications to `tla/consensus/Consensus.tla`; and mutation testing.
 //! `docs/runs/ben_or.md` shows what it does not guarantee.
+
+#![doc(alias("randomized consensus"))]
 
 use crate::consensus::{Decide, Propose};
 use crate::crash_stop;
@@ -38,7 +43,7 @@ pub struct BenOr {
 }
 
 impl BenOr {
-    /// Creates one of so many processes.
+    /// Creates a process for a group of size `processes`.
     pub fn new(processes: usize) -> Self {
         BenOr { processes }
     }
@@ -49,7 +54,7 @@ impl BenOr {
 pub enum Message {
     /// The vote of the sender in a phase: a report in phases 0, 2, 4 …, and a proposal in the others.
     Vote(u64, Option<bool>),
-    /// The sender has decided this.
+    /// The sender has decided this value.
     Decided(bool),
 }
 
@@ -60,7 +65,7 @@ pub struct State {
     pub phase: u64,
     /// The vote of the process in that phase; `None` while it waits for its application or its coin.
     pub own: Option<Option<bool>>,
-    /// The first votes of others in this phase and later ones: as many as are a majority with its own.
+    /// The first votes received for this phase and later ones: enough to form a majority with the process's own.
     pub votes: BTreeMap<u64, Vec<Option<bool>>>,
 }
 

@@ -1,21 +1,20 @@
-//! Consensus by total order, as a layer on any broadcast that has it: everyone broadcasts its proposal, and decides the first that is
-//! delivered.
+//! Consensus from total order broadcast: every process broadcasts its proposal and decides the first one delivered.
 //!
-//! **Guarantees** agreement, validity and integrity. Termination too: once a process has proposed a value and the broadcast below
-//! delivers it, everyone decides.
+//! **Guarantees** agreement, validity, integrity and termination: once the underlying broadcast delivers a proposal,
+//! every process decides.
 //!
-//! **Model**: that of the broadcast below, which needs total order; processes crash for good.
+//! **Model**: that of the underlying broadcast, which must provide total order; crash-stop processes.
 //!
 //! **Faults**: crash; others as the module below.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1: consensus and total order broadcast are equivalent.
-//! This is the direction from the broadcast to consensus.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, shows that consensus and total order
+//! broadcast are equivalent. This module builds consensus from the broadcast.
 //!
-//! **Cost**: that of a broadcast for each proposal. Nothing is saved.
+//! **Cost**: one broadcast per proposal. No storage writes.
 //!
-//! **Checked by** systems of two and three processes on two broadcasts, with stops; what their applications see against
-//! `tla/consensus/Consensus.tla`; errors put into its source, each of which must be noticed. `docs/runs/first_delivered.md` shows what
-//! it does not guarantee.
+//! **Checked by** systems of two and three processes on two broadcast algorithms, with crashes; conformance of their
+//! requests and indications to `tla/consensus/Consensus.tla`; and mutation testing. `docs/runs/first_delivered.md`
+//! shows what it does not guarantee.
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::consensus::{Decide, Propose};
@@ -24,7 +23,7 @@ use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The layer of consensus on values `V`, on any broadcast in total order.
+/// A layer that provides consensus on values `V` over any total order broadcast.
 ///
 /// ```
 /// use synod::broadcast::sequencer::Sequencer;

@@ -1,10 +1,12 @@
-//! A layer on any consensus that proposes again until a value is decided.
+//! Proposal retries: a layer over any consensus module that repeats a proposal until a value is decided.
 //!
-//! [Paxos](super::paxos) starts one ballot for each proposal. That ballot fails when its messages are lost, or a rival overtakes it and
-//! stops. With this layer on it, one proposal is enough.
+//! [Paxos](super::paxos) starts one ballot per proposal. That ballot fails if its messages are lost, or if another
+//! proposer preempts it and then crashes. With this layer, the application needs to propose only once.
 //!
-//! **Guarantees** what the consensus below does. Two proposers can still overtake one another for ever (`synod check paxos/duel`); a
-//! patience that is drawn from a wide range makes that unlikely. A proposal is forgotten in a crash.
+//! **Guarantees** the same as the underlying consensus. Two proposers can still preempt each other forever (`synod
+//! check paxos/duel`); drawing the timeout from a wide range makes that unlikely. A proposal does not survive a crash.
+
+#![doc(alias("retry"))]
 
 use crate::consensus::{Decide, Propose};
 use crate::event::{Data, Module};
@@ -23,7 +25,8 @@ pub struct Impatient<V> {
 }
 
 impl<V> Impatient<V> {
-    /// Creates a layer that waits so long for a decision. Paxos needs two round trips, with a write in each.
+    /// Creates a layer that retries after a timeout drawn from `patience`. Paxos needs two round trips, with a storage
+    /// write in each.
     pub fn new(patience: Range<Duration>) -> Self {
         Impatient { patience, values: PhantomData }
     }

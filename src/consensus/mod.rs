@@ -1,15 +1,17 @@
-//! Consensus: processes propose values and decide one of them.
+//! Consensus: processes propose values and decide on one of them.
 //!
 //! | property | meaning |
 //! | --- | --- |
 //! | agreement | no two processes decide different values |
-//! | validity | a value that is decided was proposed |
+//! | validity | a decided value was proposed |
 //! | integrity | a process decides at most once |
-//! | termination | every correct process decides eventually |
+//! | termination | every correct process eventually decides |
 //!
-//! No deterministic algorithm for asynchronous processes that may crash has all four (Fischer, Lynch and Paterson,
-//! 1985). The algorithms of this family always keep the first three, and the fourth once the system has become stable, or as long as
-//! the broadcast below delivers; [`ben_or`] tosses coins, and keeps it with a probability.
+//! No deterministic algorithm for asynchronous processes that may crash satisfies all four (the FLP result: Fischer,
+//! Lynch and Paterson, 1985). The algorithms here always satisfy the first three. They terminate once the system is
+//! stable, or as long as the underlying broadcast delivers. [`ben_or`] is randomized, and terminates probabilistically.
+//!
+//! [`raft`] and [`multi_paxos`] agree on a sequence of commands, and share the types in [`replicated_log`].
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

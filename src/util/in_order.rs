@@ -1,12 +1,14 @@
-//! Numbered values in order: a value that comes early is kept until those before it have come.
+//! A reorder buffer: holds values that arrive early until their predecessors have arrived.
+
+#![doc(alias("reorder buffer"))]
 
 use crate::rename::Rename;
 use std::collections::BTreeMap;
 
-/// Values that were numbered from 0 at one place, and are taken here once each, in the order of their numbers.
+/// A buffer that accepts values numbered from 0 in any order, and yields each once, in order.
 ///
-/// Only values that come early are kept, so the memory is bounded by how far the numbers may run ahead of a missing
-/// one: on links, by their window.
+/// Only early values are stored, so memory is bounded by how far the numbers can run ahead of a missing one. For links,
+/// that is the window size.
 ///
 /// Invariant: no number in `early` is smaller than `next`.
 ///
@@ -44,7 +46,7 @@ impl<T> InOrder<T> {
         self.early.iter().map(|(number, value)| (*number, value))
     }
 
-    /// Keeps a value until it is taken. If a value with this number has come before, the earlier one counts.
+    /// Buffers a value. A duplicate of an earlier number is ignored.
     pub fn insert(&mut self, number: u64, value: T) {
         if number >= self.next {
             self.early.entry(number).or_insert(value);
@@ -58,7 +60,7 @@ impl<T> InOrder<T> {
         Some(next)
     }
 
-    /// Passes over every number below `bound`, so that no later value waits for them.
+    /// Skips every number below `bound`, so that later values do not wait for them.
     pub fn skip_to(&mut self, bound: u64) {
         if bound > self.next {
             self.early = self.early.split_off(&bound);
@@ -105,8 +107,8 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..ProptestConfig::default() })]
 
-        /// However values are shuffled and repeated, and whenever one looks: what was taken is a beginning of them all, and in
-        /// the end it is all.
+        /// However values are shuffled and repeated, and whenever one looks: what was taken is a beginning of them all,
+        /// and in the end it is all.
         #[test]
         fn each_is_taken_once_and_in_order(
             (count, arrivals) in (1..40_u64).prop_flat_map(|count| {

@@ -1,4 +1,6 @@
-//! Patches: saving the change of a value instead of the whole value.
+//! Incremental saves (deltas): saving the change to a value instead of the whole value.
+
+#![doc(alias("delta"))]
 
 use crate::stack::{Saved, Stored};
 use imbl::OrdMap;
@@ -9,9 +11,9 @@ use std::collections::BTreeMap;
 use std::collections::btree_map;
 use std::sync::Arc;
 
-/// A value that can tell the change from another of its values, so that saving it costs no more than the change.
+/// A value that can compute its difference from an earlier value, so that a save costs only as much as the change.
 ///
-/// For every two values: where `now.change_since(&before)` is a change, applying it to `before` gives `now`.
+/// If `now.change_since(&before)` returns a change, applying that change to `before` must produce `now`.
 ///
 /// ```
 /// use synod::patch::Patch;
@@ -41,24 +43,26 @@ use std::sync::Arc;
 /// assert_eq!(log.0, now.0);
 /// ```
 ///
-/// (This one compares all entries at each save. A log that keeps a number of its last change compares only those since.)
+/// This example compares all entries on every save. A log that tracks its last change needs to compare only the newer
+/// ones.
 ///
 /// # Pieces
 ///
-/// A large value of which most changes seldom can implement the methods after [`follow`](Self::follow); other types leave them out. A
-/// store writes and reads such a value piece by piece, and writes a piece only if it is new. If the value also announces its next pieces
-/// ([`coming`](Self::coming)), the store writes them between other saves, and no save takes long.
+/// A large value that mostly stays unchanged can also implement the methods after [`follow`](Self::follow); other types
+/// keep the defaults. Storage then writes and reads the value piece by piece, and writes only new pieces. If the value
+/// also announces its next pieces ([`coming`](Self::coming)), storage writes them between other saves, so that no save
+/// takes long.
 ///
-/// For every value holds: its [pieces](Self::piece), [added](Self::add_piece) in order to the value [without
-/// pieces](Self::without_pieces), give the value.
+/// [Adding](Self::add_piece) a value's [pieces](Self::piece), in order, to the value [without
+/// pieces](Self::without_pieces) must reproduce the value.
 pub trait Patch: Clone {
     /// The change from one value to another.
     type Change: Serialize + DeserializeOwned;
 
-    /// Returns the change that turns `before` into this value, or `None` if the whole value says it better.
+    /// Returns the change that turns `before` into this value, or `None` to save the whole value instead.
     fn change_since(&self, before: &Self) -> Option<Self::Change>;
 
-    /// Applies a change. It comes from the disk: one that does not fit must leave some value and not panic.
+    /// Applies a change. The change is read from disk, so this method must not panic if it does not match the value.
     fn apply(&mut self, change: Self::Change);
 
     /// Applies the change that leads to `now`. A type whose clones cost nothing can take a clone of `now` instead.
@@ -78,26 +82,27 @@ pub trait Patch: Clone {
         self.clone()
     }
 
-    /// Adds the next piece. It comes from the disk: one that does not fit must leave some value and not panic.
+    /// Adds the next piece. The piece is read from disk, so this method must not panic if it does not match the value.
     ///
     /// # Errors
     ///
-    /// When the piece cannot be read.
+    /// Returns an error if the piece cannot be deserialized.
     fn add_piece<'d, D: Deserializer<'d>>(&mut self, piece: D) -> Result<(), D::Error> {
         let _ = piece;
         Err(D::Error::custom("values of this type have no pieces"))
     }
 
-    /// Returns whether another value has the same pieces. A store calls this at each save, so it should be fast if they are the same.
+    /// Returns whether another value has the same pieces. A store calls this at each save, so it should be fast if they
+    /// are the same.
     fn has_pieces_of(&self, other: &Self) -> bool {
         let _ = other;
         true
     }
 
-    /// Returns this value with the pieces that a later value will have, if they are known. A value that [follows](Self::follow) this one
-    /// knows them, too.
+    /// Returns this value with the pieces that a later value will have, if they are known. A value that
+    /// [follows](Self::follow) this one must know them too.
     ///
-    /// For every such value holds: the changes that turn this value into the later one also turn the returned value into the later one.
+    /// The changes that turn this value into the later one must also turn the returned value into the later one.
     fn coming(&self) -> Option<Self> {
         None
     }
@@ -188,14 +193,14 @@ where
     }
 }
 
-/// The change of what a part of a stack has saved.
+/// The change to the storage of one layer of a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PartChange<T, C> {
-    /// The part has not saved again.
+    /// The layer has saved nothing new.
     Same,
-    /// It has saved a value that differs so.
+    /// The layer's storage has changed by this difference.
     Changed(C),
-    /// It has saved this.
+    /// The layer's storage is replaced by this value.
     Whole(Option<Arc<T>>),
 }
 
@@ -296,7 +301,10 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_stack_changes_part_by_part(maps in any::<[Option<BTreeMap<bool, u8>>; 2]>(), numbers in any::<[Option<u64>; 2]>()) {
+        fn a_stack_changes_part_by_part(
+            maps in any::<[Option<BTreeMap<bool, u8>>; 2]>(),
+            numbers in any::<[Option<u64>; 2]>(),
+        ) {
             let same = Some(Arc::new(7_u64));
             let [mut saved, now] = [0, 1].map(|at| Saved {
                 layer: maps[at].clone().map(crate::shared_map::SharedMap::from_iter).map(Arc::new),

@@ -1,4 +1,4 @@
-//! Pseudo-random numbers that are the same for the same seed, on every machine.
+//! Deterministic pseudo-random numbers: a seed produces the same sequence on every machine.
 
 /// A generator of pseudo-random numbers: SplitMix64 (Steele, Lea and Flood, 2014). Not for secrets.
 ///
@@ -28,16 +28,16 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// Returns a number below `bound`, which is small: some numbers are more likely than others by a hair.
+    /// Returns a number below `bound`. The result has a modulo bias, which is negligible for small bounds.
     ///
     /// # Panics
     ///
-    /// When the bound is zero.
+    /// Panics if `bound` is 0.
     pub fn below(&mut self, bound: usize) -> usize {
         (self.next_number() % bound as u64) as usize
     }
 
-    /// Puts things into a random order, each order as likely as any other.
+    /// Shuffles a slice uniformly.
     pub fn shuffle<T>(&mut self, things: &mut [T]) {
         for place in (1..things.len()).rev() {
             things.swap(place, self.below(place + 1));

@@ -1,4 +1,4 @@
-//! The messages of a sender that have been received, in bounded memory.
+//! Duplicate detection: the sequence numbers received from a sender, in bounded memory.
 
 use crate::patch::Patch;
 use crate::rename::Rename;
@@ -7,12 +7,12 @@ use imbl::ordset::DiffItem;
 use serde::{Deserialize, Serialize};
 use std::hash::{Hash, Hasher};
 
-/// The sequence numbers that were received from one sender.
+/// The set of sequence numbers received from one sender.
 ///
-/// Numbers without a gap are kept as one bound, so the memory is that of the gaps: on links that lose nothing it stays
-/// small as long as the sender lives. Equal sets have equal representations, and clones share their numbers.
+/// The contiguous prefix is stored as a single bound, so only gaps use memory. On reliable links the set stays small as
+/// long as the sender is up. Equal sets have equal representations, and clones share their data.
 ///
-/// Invariant: no member of `above` is at most `below`.
+/// Invariant: every member of `above` is greater than `below`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Default, Serialize, Deserialize, Rename)]
 pub struct Received {
     /// The smallest number that was not received.
@@ -57,7 +57,7 @@ impl Received {
         self.below
     }
 
-    /// Returns the least bound below which all received numbers are.
+    /// Returns the smallest bound that is greater than every received number.
     pub fn end(&self) -> u64 {
         self.above.get_max().map_or(self.below, |last| last + 1)
     }

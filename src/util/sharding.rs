@@ -1,7 +1,8 @@
-//! Consistent hashing: a key belongs to the server with the next point on a ring of hashes.
+//! Consistent hashing: a key belongs to the server that owns the next point on a hash ring.
 //!
-//! **Guarantees** that a server which comes or goes moves only the keys that it gets or had; and the same ring for the same servers, in whatever
-//! order they came, on every machine and in every version. The hash is no defence against keys that are chosen to collide.
+//! **Guarantees** that adding or removing a server moves only the keys that it gains or loses. The same servers produce
+//! the same ring in any insertion order, on every machine and in every version. The hash does not protect against keys
+//! chosen to collide.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.9. **Checked by** the harness `proofs/sharding.rs`.
 //!
@@ -15,10 +16,13 @@
 //! assert_eq!(ring.owner(hash("cart/7")), Some(&copies[1]));
 //! ```
 
+#![doc(alias("consistent hashing"))]
+
 use crate::random::Random;
 use std::collections::BTreeSet;
 
-/// Returns the point of a key: FNV-1a of 64 bits, mixed by SplitMix64. The hashers of the standard library may change with its version.
+/// Returns the point of a key: FNV-1a of 64 bits, mixed by SplitMix64. The hashers of the standard library may change
+/// with its version.
 pub fn hash(key: impl AsRef<[u8]>) -> u64 {
     let folded = key
         .as_ref()
@@ -27,7 +31,7 @@ pub fn hash(key: impl AsRef<[u8]>) -> u64 {
     Random::new(folded).next_number()
 }
 
-/// Points, each with its server `S`. Of servers at the same point the smaller one comes first.
+/// A hash ring of points (virtual nodes), each owned by a server `S`. At equal points, the smaller server comes first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ring<S>(Vec<(u64, S)>);
 
@@ -38,7 +42,8 @@ impl<S> Default for Ring<S> {
 }
 
 impl<S: Ord + Clone> Ring<S> {
-    /// Gives a server so many points, which follow from a seed of its own. Its share is that of its points, to about one part in their root.
+    /// Adds `points` virtual nodes for `server`, derived from `seed`, which must be unique to it. Its share of the keys
+    /// is proportional to `points`, with a relative error of about `1 / √points`.
     pub fn add(&mut self, server: S, seed: u64, points: usize) {
         let mut random = Random::new(seed);
         self.add_at(server, (0..points).map(|_| random.next_number()));
@@ -51,7 +56,7 @@ impl<S: Ord + Clone> Ring<S> {
         self.0.dedup();
     }
 
-    /// Takes all points of a server.
+    /// Removes all points of `server`.
     pub fn remove(&mut self, server: &S) {
         self.0.retain(|(_, other)| other != server);
     }
@@ -61,7 +66,7 @@ impl<S: Ord + Clone> Ring<S> {
         self.clockwise(hash).next()
     }
 
-    /// Returns each server once, the owner of a hash first: the places for its copies.
+    /// Returns each server once, starting with the owner of `hash`: the preference list for its replicas.
     pub fn servers(&self, hash: u64) -> impl Iterator<Item = &S> {
         let mut met = BTreeSet::new();
         self.clockwise(hash).filter(move |server| met.insert(*server))

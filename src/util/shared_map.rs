@@ -1,4 +1,4 @@
-//! A map whose clones share their entries: for a large part of a state that is saved at each change.
+//! A persistent map with structural sharing, for large state that is saved on every change.
 
 use crate::patch::{MapChange, Patch};
 use imbl::OrdMap;
@@ -9,7 +9,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
-/// An ordered map. A clone costs nothing, and the difference of two is found without looking at what they share.
+/// An ordered map that clones in constant time. Comparing two clones skips the entries that they share.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SharedMap<K: Ord, V>(OrdMap<K, V>);
 

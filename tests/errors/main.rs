@@ -1,7 +1,8 @@
 //! What the compiler says to a crate that leaves something out: it names the cause.
 //!
-//! Each program beside this file is compiled as far as its types, against the library that the test was built with. So nothing is
-//! built for it, as `trybuild` would; and of the compiler's words no more is expected than what names the cause.
+//! Each program beside this file is compiled as far as its types, against the library that the test was built with. So
+//! nothing is built for it, as `trybuild` would; and of the compiler's words no more is expected than what names the
+//! cause.
 
 use std::env;
 use std::ffi::OsStr;
@@ -60,7 +61,8 @@ fn a_layer_for_any_payload_is_told_what_the_payload_must_be() {
     let said = said_to("generic_layer.rs");
     let first = said.split("\n\n").next().unwrap_or_default();
     assert!(first.contains("is not plain data") && first.contains("`impl<M: synod::event::Data> …`"), "{said}");
-    // One for each type with the payload in it, and some of the compiler's own: not one for each trait that each type lacks.
+    // One for each type with the payload in it, and some of the compiler's own: not one for each trait that each type
+    // lacks.
     let errors = said.lines().filter(|line| line.starts_with("error[")).count();
     assert!(errors < 20, "{errors} errors: {said}");
 }

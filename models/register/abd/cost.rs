@@ -47,8 +47,8 @@ fn a_read_of_nothing_takes_one_round_trip_over_every_quorum_system() {
     }
 }
 
-/// The write reaches the least majority, to which the reader does not belong. It hears of it from all members but one, and
-/// with itself that is a write quorum; but it does not know yet of the others.
+/// The write reaches the least majority, to which the reader does not belong. It hears of it from all members but one,
+/// and with itself that is a write quorum; but it does not know yet of the others.
 #[test]
 fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
     for n in 3..=7 {
@@ -60,8 +60,8 @@ fn a_reader_that_was_the_last_to_hear_of_a_version_takes_one_round_trip() {
     }
 }
 
-/// The writer alone holds the version that it writes, and its messages are lost. Of three processes, the reader and the writer
-/// are a majority.
+/// The writer alone holds the version that it writes, and its messages are lost. Of three processes, the reader and the
+/// writer are a majority.
 #[test]
 fn a_read_of_what_few_hold_takes_two_round_trips() {
     for n in 3..=7 {

@@ -1,4 +1,4 @@
-//! Known-wrong functions, each of which a law refuses.
+//! Mutants: deliberately wrong functions, each of which violates a law.
 
 use kani::stand_in::assert_refuted;
 

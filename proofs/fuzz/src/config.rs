@@ -4,12 +4,12 @@ use crate::memory::within;
 use crate::one_line;
 use synod::runtime::Config;
 
-/// Reads a configuration. One that is accepted is written and read again as the same; of one that is not, a single line says
-/// what is wrong.
+/// Reads a configuration. One that is accepted is written and read again as the same; of one that is not, a single line
+/// says what is wrong.
 ///
 /// # Panics
 ///
-/// When it is otherwise, or takes more memory than the text explains.
+/// Panics if it is otherwise, or takes more memory than the text explains.
 pub fn read(input: &[u8]) {
     let Ok(text) = std::str::from_utf8(input) else { return };
     let written = |config: &Config| toml::to_string(config).expect("a configuration can be written");

@@ -1,4 +1,4 @@
-//! A folder for what targets have read as files, in memory where the system has such a place.
+//! A directory for fuzz inputs that are read as files, in memory if the system supports it.
 
 use std::path::Path;
 use tempfile::TempDir;
@@ -7,7 +7,7 @@ use tempfile::TempDir;
 ///
 /// # Panics
 ///
-/// When none can be made.
+/// Panics if none can be made.
 pub fn temporary() -> TempDir {
     let memory = Path::new("/dev/shm");
     let made = if memory.is_dir() { tempfile::tempdir_in(memory) } else { tempfile::tempdir() };

@@ -16,22 +16,22 @@ enum Message {
     Mixed { float: f64, long: u128, bytes: Vec<u8>, result: Result<(), i64> },
 }
 
-/// What serde reserves for the elements that a sequence announces, whether they come or not, in each of the sequences within
-/// one another.
+/// What serde reserves for the elements that a sequence announces, whether they come or not, in each of the sequences
+/// within one another.
 const CAUTION: usize = 3 << 20;
 
-/// How much larger a message is in memory than on the wire, at most: an empty string takes one byte here and 24 there, and
-/// vectors double.
+/// How much larger a message is in memory than on the wire, at most: an empty string takes one byte here and 24 there,
+/// and vectors double.
 const GROWTH: usize = 100;
 
 /// Reads the stream in portions, against the same cut from the whole stream.
 ///
-/// Of the input, the first bytes say how long a frame may be (4 bytes), how many KiB of the last byte follow at the end, and
-/// how much arrives at once.
+/// Of the input, the first bytes say how long a frame may be (4 bytes), how many KiB of the last byte follow at the
+/// end, and how much arrives at once.
 ///
 /// # Panics
 ///
-/// When frames are lost, invented, or take more memory than is promised; when a message is not what it says.
+/// Panics if frames are lost, invented, or take more memory than is promised; when a message is not what it says.
 pub fn read(input: &[u8]) {
     let Some(([limit @ .., more, portion], bytes)) = input.split_first_chunk::<6>() else { return };
     let limit = u32::from_le_bytes(*limit) as usize;

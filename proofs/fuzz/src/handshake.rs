@@ -1,4 +1,4 @@
-//! What somebody says who dials a node, or is dialled by one.
+//! The handshake of an incoming or outgoing connection.
 
 use crate::memory::within;
 use serde::Serialize;
@@ -23,7 +23,7 @@ const BUDGET: usize = 4 * LIMIT;
 ///
 /// # Panics
 ///
-/// When more is read than a handshake has, or somebody is taken for a peer who is none.
+/// Panics if more is read than a handshake has, or somebody is taken for a peer who is none.
 pub fn read(input: &[u8]) {
     let Some((side, said)) = input.split_first() else { return };
     let me = Identity { cluster: "kitchen".into(), node: Id::from(1), incarnation: 7 };

@@ -1,16 +1,16 @@
-//! What synod reads that anybody may have written: from a connection, and from the disk.
+//! Fuzz targets for the untrusted input that Synod reads from connections and from disk.
 //!
 //! | target | what it reads |
 //! | --- | --- |
 //! | [`frames`] | a stream of messages |
-//! | [`handshake`] | what somebody says who dials, or is dialled |
+//! | [`handshake`] | the handshake of a connection |
 //! | [`config`] | the configuration of a node |
 //! | [`record`] | the records of nodes, through replay and merge |
 //! | [`store`] | the store of a node |
 //!
-//! Each has a function `read`, which panics when the reader does not do what it promises, and `seeds`, inputs to begin with. None
-//! of them may take more memory than its budget: see [`memory`]. `proofs/fuzz/run` builds and runs them on the stable
-//! toolchain; so does `cargo fuzz run --fuzz-dir proofs/fuzz --sanitizer none TARGET`.
+//! Each target has a function `read`, which panics if the reader violates its contract, and `seeds`, its initial
+//! corpus. No target may exceed its [`memory`] budget. `proofs/fuzz/run` builds and runs them on the stable toolchain,
+//! as does `cargo fuzz run --fuzz-dir proofs/fuzz --sanitizer none TARGET`.
 #![forbid(unsafe_code)]
 
 pub mod config;

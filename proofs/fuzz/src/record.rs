@@ -45,7 +45,7 @@ const BROADCAST: usize = 64 << 20;
 ///
 /// # Panics
 ///
-/// When it is said in none or in several, or takes more memory than the files explain.
+/// Panics if it is said in none or in several, or takes more memory than the files explain.
 pub fn read(input: &[u8]) {
     FOLDER.with(|folder| {
         let files: Vec<&[u8]> = input.split(|byte| *byte == SEPARATOR).take(10).collect();
@@ -85,12 +85,12 @@ fn replay<A: Runnable>(records: &Records, actor: impl Fn(usize) -> A) {
     }
 }
 
-/// What three nodes record that decide, one of them in two lives, and what two record that talk: together, and each alone;
-/// and what they would record among many.
+/// What three nodes record that decide, one of them in two lives, and what two record that talk: together, and each
+/// alone; and what they would record among many.
 ///
 /// # Panics
 ///
-/// When they do not.
+/// Panics if they do not.
 pub fn seeds() -> Vec<Vec<u8>> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
     let (deciding, talking) = (temporary(), temporary());

@@ -1,4 +1,4 @@
-//! The store of a node, from a file that anything may have written to.
+//! A node's storage, read from a file with arbitrary contents.
 
 use crate::folder::temporary;
 use crate::memory::within;
@@ -141,12 +141,12 @@ fn seal(image: &mut [u8], sealed: Range<usize>) {
     image[sealed.end..sealed.end + 4].copy_from_slice(&checksum.to_le_bytes());
 }
 
-/// Opens a store. One that is refused is left as it was, and one line says why; one that opens can be used, and what was only
-/// damaged holds what was saved.
+/// Opens a store. One that is refused is left as it was, and one line says why; one that opens can be used, and what
+/// was only damaged holds what was saved.
 ///
 /// # Panics
 ///
-/// When it is otherwise, or takes more memory than a store of this size.
+/// Panics if it is otherwise, or takes more memory than a store of this size.
 pub fn read(input: &[u8]) {
     let Ok((input, _)) = postcard::take_from_bytes::<Input>(input) else { return };
     STORES.with(|stores| {
@@ -171,8 +171,8 @@ pub fn read(input: &[u8]) {
     });
 }
 
-/// Whether a store that was damaged gives what was saved last. Where it was damaged in what witnesses that, too, it may be
-/// what was saved before: it looks like a commit that a crash has cut off.
+/// Whether a store that was damaged gives what was saved last. Where it was damaged in what witnesses that, too, it may
+/// be what was saved before: it looks like a commit that a crash has cut off.
 fn is_genuine(found: Option<&Map>, changes: &[(u32, Vec<u8>)]) {
     let touches = |place: &Range<usize>| {
         let mut changed = changes.iter().map(|(at, bytes)| *at as usize..*at as usize + bytes.len());

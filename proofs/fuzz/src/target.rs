@@ -1,7 +1,7 @@
-//! What all targets do, around their readers.
+//! The setup shared by all fuzz targets.
 //!
-//! Panics that a reader catches are no findings: an actor may panic at what a record tells it, and redb at what it finds in a
-//! file. libFuzzer would end at any panic, caught or not.
+//! A panic that a reader catches is not a finding: an actor may panic on a recording, and redb on a corrupt file. By
+//! default, libFuzzer stops at any panic, caught or not.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, set_hook};
@@ -19,7 +19,7 @@ thread_local! {
 ///
 /// # Panics
 ///
-/// When the seeds cannot be written.
+/// Panics if the seeds cannot be written.
 pub fn begin(seeds: fn() -> Vec<Vec<u8>>) {
     if let Some(folder) = env::var_os(SEEDS).map(PathBuf::from) {
         fs::create_dir_all(&folder).expect("the folder can be made");

@@ -1,7 +1,7 @@
 //! The attributes `#[kani::proof]` and `#[kani::unwind(N)]` of the crate that stands in for Kani, which exports and
 //! documents them.
 //!
-//! They take apart no more than the head of a function without parameters, so they do without a parser of Rust.
+//! They parse only the signature of a function without parameters, so they need no Rust parser.
 
 use proc_macro::{Delimiter, Group, Ident, TokenStream, TokenTree};
 

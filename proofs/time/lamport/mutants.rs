@@ -1,11 +1,11 @@
-//! Known-wrong functions, each of which a law refuses.
+//! Mutants: deliberately wrong functions, each of which violates a law.
 
 use kani::stand_in::assert_refuted;
 
 use super::*;
 
-/// As Rudder's definition 3.5 has it (*Distributed Systems*, BU CS351, 2025): the clock is moved up to the message, and the receipt is
-/// not counted.
+/// As Rudder's definition 3.5 has it (*Distributed Systems*, BU CS351, 2025): the clock is moved up to the message, and
+/// the receipt is not counted.
 #[test]
 fn a_receipt_counts() {
     assert_refuted("a cause has no smaller time", || {

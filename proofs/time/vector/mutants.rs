@@ -1,4 +1,4 @@
-//! Known-wrong functions, each of which a law refuses.
+//! Mutants: deliberately wrong functions, each of which violates a law.
 
 use kani::stand_in::assert_refuted;
 
@@ -32,7 +32,8 @@ fn merging_does_not_take_the_smaller_one() {
     });
 }
 
-/// As Rudder's definition 3.6 has it (*Distributed Systems*, BU CS351, 2025): of the clock that arrives, one entry counts.
+/// As Rudder's definition 3.6 has it (*Distributed Systems*, BU CS351, 2025): of the clock that arrives, one entry
+/// counts.
 #[test]
 fn one_entry_is_not_enough_to_merge() {
     assert_refuted("an event happened before another, and its clock is not smaller", || {
@@ -49,7 +50,7 @@ fn what_is_received_must_be_merged() {
 
 #[test]
 fn the_first_entry_that_differs_does_not_decide() {
-    assert_refuted("what is known besides is misjudged", || {
+    assert_refuted("the clock comparison is wrong", || {
         at_most_means_that_nothing_is_known_besides(|left, right| left <= right);
     });
     assert_refuted("two clocks are compared wrongly", || {
@@ -72,7 +73,7 @@ fn the_number_of_events_does_not_decide() {
 
 #[test]
 fn entries_that_are_left_out_count() {
-    assert_refuted("what is known besides is misjudged", || {
+    assert_refuted("the clock comparison is wrong", || {
         at_most_means_that_nothing_is_known_besides(|left, right| left.iter().zip(right).all(|(l, r)| l <= r));
     });
 }

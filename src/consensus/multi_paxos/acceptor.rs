@@ -9,7 +9,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 /// The durable state of a server, for commands `C` and parts of snapshots `P`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Acceptor<C, P> {
-    /// The snapshot, and the value of each later slot. Its term is the promised ballot; the terms of its entries mean nothing.
+    /// The snapshot, and the value of each later slot. Its term is the promised ballot; the terms of its entries are
+    /// unused.
     pub durable: Durable<C, P>,
     /// The ballots of those values. A decision is saved only with the next vote, since it can be learnt again.
     pub votes: Votes,
@@ -21,7 +22,7 @@ impl<C, P> Default for Acceptor<C, P> {
     }
 }
 
-/// A server begins with this log, all of which is decided: one that is restored from a backup.
+/// Creates an acceptor whose whole log is decided, as after a restore from a backup.
 impl<C, P> From<Durable<C, P>> for Acceptor<C, P> {
     fn from(durable: Durable<C, P>) -> Self {
         Acceptor { votes: Votes::from((durable.log.last().index, Vec::new())), durable }
@@ -34,7 +35,7 @@ impl<C: Clone, P> Acceptor<C, P> {
         self.durable.ballot.term
     }
 
-    /// Returns the slot up to which all are decided, or voted for in the promised ballot.
+    /// Returns the last slot up to which every slot is decided or has a vote in the promised ballot.
     pub fn reached(&self) -> u64 {
         self.votes.reached(self.promised())
     }

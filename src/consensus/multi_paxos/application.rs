@@ -1,4 +1,4 @@
-//! The requests of the application: proposals go to the leader, and are answered when their slot is applied.
+//! Application requests: proposals are forwarded to the leader, and get a response when their slot is applied.
 
 use super::server::Server;
 use super::{Body, Role};
@@ -101,7 +101,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         for (slot, entry) in slots.clone().zip(state.acceptor.durable.log.entries(slots)) {
             state.uncompacted += weight_of_entry::<M>(&entry);
             let Payload::Command(Proposal { process, turn, operation }) = &entry.payload else { continue };
-            // Neighbouring slots may be of different leaders, so a proposal may be decided twice, or without the one before it.
+            // Neighbouring slots may be of different leaders, so a proposal may be decided twice, or without the one
+            // before it.
             if state.applied.admit(*process, *turn) {
                 proposers.insert(*process);
                 let is_own = (*process, turn.incarnation) == (self.id, state.acceptor.durable.incarnation);

@@ -1,4 +1,5 @@
-//! Phase 1: a candidate gets the promises of a read quorum, and gives each slot the value of the highest vote among them.
+//! Phase 1: a candidate gets the promises of a read quorum, and gives each slot the value of the highest vote among
+//! them.
 
 use super::server::Server;
 use super::{Body, Follower, Leader, Role, Span, Timer, Votes, source};

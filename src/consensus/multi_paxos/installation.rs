@@ -1,4 +1,4 @@
-//! Snapshots: each server takes its own, and sends it to a follower or a candidate that needs slots which it has forgotten.
+//! Snapshots: each server takes its own, and sends it to a follower or candidate that needs compacted slots.
 //!
 //! The sender keeps a window of parts in flight. While the transfer makes progress, it keeps to the snapshot with which
 //! it has begun, or a slow receiver would never get to the end.

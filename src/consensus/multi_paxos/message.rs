@@ -16,7 +16,8 @@ pub struct Message<C, P> {
 
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor waits.
+// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor
+// waits.
 #[repr(u64)]
 pub enum Body<C, P> {
     /// Phase 1, from a candidate: asks for a promise for all slots.
@@ -30,7 +31,7 @@ pub enum Body<C, P> {
         /// The last slot.
         last: u64,
     },
-    /// The values of the slots after this one, as many as fit.
+    /// The values of the slots after the given one, as many as fit into a message.
     Fetched(u64, Run<Payload<C>>),
     /// Phase 2, from the leader: asks for votes. Without entries it is a heartbeat.
     Accept {
@@ -43,22 +44,22 @@ pub enum Body<C, P> {
     },
     /// The sender has voted up to this slot.
     Accepted(u64),
-    /// The same, and it lacks the slots between that and what it was sent.
+    /// The sender has voted up to this slot, and lacks the slots between it and those that it just received.
     Gap(u64),
     /// To a leader or a candidate: there is a higher ballot.
     Preempted,
-    /// A part of a snapshot, in place of slots that the sender has forgotten.
+    /// A part of a snapshot, sent in place of slots that the sender has compacted.
     Part(Box<Part<P>>),
     /// Asks for the part with this number.
     NeedsPart(u64),
     /// To the leader: proposals of the sender, from this one on.
     Propose(Turn, Vec<Operation<C>>),
-    /// To the leader: asks how far the sender's reads up to this one must wait.
+    /// To the leader: requests the read index for the sender's reads up to this one.
     Read(Turn),
-    /// The answer: until this slot is applied.
+    /// The response to `Read`: the reads must wait until this slot is applied.
     MayRead(Turn, u64),
     /// From the leader, in a round with this number: asks whether its ballot is still the highest.
     Confirm(u64),
-    /// The answer: it is.
+    /// The response to `Confirm`: the leader's ballot is still the highest.
     Confirmed(u64),
 }

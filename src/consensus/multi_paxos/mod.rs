@@ -1,34 +1,40 @@
-//! Multi-Paxos: a replicated state machine, with an instance of [Paxos](super::paxos) for each slot of a log. A leader runs phase 1 once for
-//! all slots, and then phase 2 for each command.
+//! Multi-Paxos: state machine replication with one instance of [Paxos](super::paxos) per log slot. A leader runs phase
+//! 1 once for all slots, and then phase 2 for each command.
 //!
-//! It takes the [requests](Request) and the [machines](StateMachine) of [Raft](super::raft). Unlike Raft it runs on any quorum system, such
-//! as small write quorums or a grid, and any server can take the lead, however short its log. It keeps its members, and does not hand over.
+//! It uses the same [`Request`] and [`StateMachine`] as [Raft](super::raft). Unlike Raft, it runs on any quorum system,
+//! such as small write quorums or a grid, and any server can become leader, however short its log. It supports neither
+//! membership changes nor leadership transfer.
 //!
-//! **Guarantees** that all servers apply the same commands in the same order; that the proposals of a server are applied at most once, and in
-//! order; and that commands and reads are linearizable. In stable times, with a read and a write quorum up, all are answered.
+//! **Guarantees** that all servers apply the same commands in the same order; that the proposals of a server are
+//! applied in order and at most once; and that commands and reads are linearizable. Every request gets a response once
+//! the system is stable and a read quorum and a write quorum are up.
 //!
-//! **Model**: asynchronous processes that crash and recover with what they saved; a network that loses, duplicates and reorders. Progress
-//! needs links that work both ways: a leader that is heard, and hears nobody, is not replaced.
+//! **Model**: asynchronous crash-recovery processes with stable storage; a network that loses, duplicates and reorders
+//! messages. Liveness requires links that work in both directions: a leader that can send but not receive is not
+//! replaced.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: Lynch, MIT 6.852 (2009), class 23: an instance of Paxos for each operation of a replicated state machine.
+//! **Source**: Lynch, MIT 6.852 (2009), class 23: an instance of Paxos for each operation of a replicated state
+//! machine.
 //!
-//! **Cost** of a command at the leader, among n servers: 2(n-1) messages, one round trip, and a write at each. Commands that come while a
-//! message is in flight travel together. A read takes a round trip and no write; a new ballot one round trip, and more for what the
-//! candidate lacks.
+//! **Cost** of a command at the leader, with n servers: 2(n-1) messages, one round trip and one storage write at each
+//! server. Commands that arrive while a message is in flight are batched. A read takes one round trip and no write. A
+//! new ballot takes one round trip, plus those needed to fetch the slots that the candidate lacks.
 //!
-//! **Flow control** is that of Raft: messages and the data in flight are bounded in bytes, and more than 1 KiB is
+//! **Flow control** works as in Raft: messages and the data in flight are bounded in bytes, and more than 1 KiB is
 //! retransmitted only when a probe shows a loss, or with backoff.
 //!
-//! **Deviations.** An acceptor votes for slots in their order, so no log has gaps. A promise tells the ballots of the sender's votes and not
-//! their values; the candidate fetches those that it needs, in messages of bounded size. A server that was cut off comes back with a higher
-//! ballot, and causes an election.
+//! **Deviations.** An acceptor votes for slots in order, so logs have no gaps. A promise carries the ballots of the
+//! sender's votes but not their values; the candidate fetches the values that it needs in messages of bounded size. A
+//! server that rejoins after a partition has a higher ballot, and causes an election.
 //!
-//! **Checked by** systems of two to four servers over several quorum systems, with rival leaders, crashes, losses, duplicates and
-//! snapshots; its promises, votes and decisions against `tla/consensus/MultiPaxos.tla`; the harness `proofs/consensus/multi_paxos.rs`; random
-//! runs of five servers; errors put into its source, each of which must be noticed. `docs/runs/multi_paxos.md` shows what it does not
-//! guarantee.
+//! **Checked by** systems of two to four servers over several quorum systems, with competing leaders, crashes, message
+//! loss, duplication and snapshots; conformance of its promises, votes and decisions to `tla/consensus/MultiPaxos.tla`;
+//! the harness `proofs/consensus/multi_paxos.rs`; random runs of five servers; and mutation testing.
+//! `docs/runs/multi_paxos.md` shows what it does not guarantee.
+
+#![doc(alias("Multi-Paxos"))]
 
 mod acceptor;
 mod application;
@@ -61,10 +67,10 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-/// A server that replicates the state machine `M` over the quorum system `Q`. A new leader needs a read quorum, and a command a write
-/// quorum. Requests wait while there is no leader.
+/// A server that replicates the state machine `M` over the quorum system `Q`. An election needs a read quorum, and a
+/// command needs a write quorum. Requests wait while there is no leader.
 ///
-/// `runtime::replica` runs it on nodes. Here five servers decide with two votes, and elect with four:
+/// `runtime::replica` runs it on nodes. In this example, five servers decide with two votes and elect with four:
 ///
 /// ```
 /// use synod::consensus::multi_paxos::MultiPaxos;
@@ -87,7 +93,8 @@ pub struct MultiPaxos<M, Q> {
 }
 
 impl<M, Q: Quorums> MultiPaxos<M, Q> {
-    /// Creates a server. All have to use the same quorum system, for ever, and begin with the same machine.
+    /// Creates a server. All servers must start with the same `machine` and use the same `quorums`, which must never
+    /// change.
     pub fn new(quorums: Q, machine: M) -> Self {
         let (election_timeout, heartbeat_interval) = (ELECTION_TIMEOUT, HEARTBEAT_INTERVAL);
         MultiPaxos {
@@ -101,7 +108,8 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
         }
     }
 
-    /// Sets the time that a server waits for a sign of a leader, before it starts a ballot: several heartbeats, and a wide range.
+    /// Sets how long a server waits to hear from a leader before it starts a ballot. Use a wide range that starts at
+    /// several heartbeat intervals.
     pub fn election_timeout(self, election_timeout: Range<Duration>) -> Self {
         MultiPaxos { election_timeout, ..self }
     }
@@ -128,7 +136,7 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
     ///
     /// # Panics
     ///
-    /// When `flight_bytes` is 0.
+    /// Panics if `flight_bytes` is 0.
     pub fn flight_bytes(self, flight_bytes: u64) -> Self {
         assert!(flight_bytes > 0, "flight_bytes must be at least 1");
         MultiPaxos { limits: Limits { flight_bytes, ..self.limits }, ..self }
@@ -139,7 +147,7 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
         MultiPaxos { window, ..self }
     }
 
-    /// Bounds the log by snapshots. By default it keeps all commands.
+    /// Enables log compaction. By default, the log keeps all commands.
     pub fn snapshots(self, compaction: Compaction) -> Self {
         MultiPaxos { compaction: Some(compaction), ..self }
     }

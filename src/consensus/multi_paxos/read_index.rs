@@ -1,5 +1,6 @@
-//! Linearizable reads that take no slot. A write quorum confirms that it has promised no higher ballot; so no later leader had a read quorum
-//! when the read was asked for. The read then waits for all that this leader has decided.
+//! Linearizable reads that use no slot. A write quorum confirms that it has promised no higher ballot, so no later
+//! leader had a read quorum when the read was requested. The read then waits until everything that this leader has
+//! decided is applied.
 
 use super::server::Server;
 use super::{Body, Role};
@@ -31,8 +32,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         }
     }
 
-    /// Begins a round, once the slots of earlier leaders are decided. Until then the leader does not know which of them a read has to see;
-    /// and a read that waited for all would wait for ever if the next leader has fewer.
+    /// Begins a round, once the slots of earlier leaders are decided. Until then the leader does not know which of them
+    /// a read has to see; and a read that waited for all would wait for ever if the next leader has fewer.
     pub(super) fn begin_round(&mut self) {
         let decided = self.state.decided();
         let Role::Leader(leader) = &mut self.state.role else { return };

@@ -1,4 +1,4 @@
-//! A server while it takes a step: the context of its handlers, and their choice by message.
+//! The context of the handlers during a step, and message dispatch.
 
 use super::{Body, Message, MultiPaxos, Role, State, Timer};
 use crate::consensus::replicated_log::limits::is_probe;
@@ -66,7 +66,8 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
         match &self.state.role {
             Role::Follower => self.ask_leader_again(),
             Role::Candidate(_) | Role::Recovering(_) => {
-                // Those that have promised hear it too, so that they do not give up on a candidate that has much to fetch.
+                // Those that have promised hear it too, so that they do not give up on a candidate that has much to
+                // fetch.
                 self.send_to_others(&Body::Prepare);
                 self.probe_source();
             }

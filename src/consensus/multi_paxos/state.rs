@@ -30,13 +30,13 @@ pub struct State<M: StateMachine> {
     pub applied: Sessions,
     /// The weight of the slots that were applied since the last snapshot.
     pub uncompacted: u64,
-    /// The proposals of the application that wait.
+    /// The application's pending proposals.
     pub proposals: Proposals<Operation<M::Command>>,
-    /// Its reads that wait.
+    /// The application's pending reads.
     pub reads: Reads<M::Command>,
-    /// The snapshots on their way to other servers.
+    /// The snapshots being sent to other servers.
     pub transfers: BTreeMap<Id, Transfer<PieceOf<M>>>,
-    /// The snapshot on its way to this one.
+    /// The snapshot being received.
     pub arrival: Arrival<PieceOf<M>>,
 }
 
@@ -60,7 +60,7 @@ impl<M: StateMachine> State<M> {
         }
     }
 
-    /// Returns the slot up to which all are decided, and applied.
+    /// Returns the last slot up to which every slot is decided and applied.
     pub fn decided(&self) -> u64 {
         self.acceptor.votes.decided
     }
@@ -69,11 +69,11 @@ impl<M: StateMachine> State<M> {
 /// The role of a server in a ballot.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Role {
-    /// The ballot is another's, or of an earlier incarnation.
+    /// The ballot belongs to another server, or to an earlier incarnation of this one.
     Follower,
     /// Phase 1: the server collects the promises of a read quorum.
     Candidate(BTreeMap<Id, Votes>),
-    /// It has these promises, and takes over their votes.
+    /// The server has a quorum of promises, and is fetching the values that they voted for.
     Recovering(BTreeMap<Id, Votes>),
     /// Phase 2.
     Leader(Leader),
@@ -97,15 +97,15 @@ pub struct Leader {
 pub struct Follower {
     /// The server has voted up to this slot.
     pub voted: u64,
-    /// It was sent the slots up to this one.
+    /// The last slot sent to the server.
     pub sent: u64,
 }
 
 /// A timer of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// There was no sign of a leader for too long.
+    /// The election timeout: the server has not heard from a leader.
     Election,
-    /// Messages that may have been lost are repeated.
+    /// The heartbeat interval: retransmits messages that may have been lost.
     Heartbeat,
 }

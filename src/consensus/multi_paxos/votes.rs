@@ -13,7 +13,8 @@ pub struct Span {
 
 /// The ballot of an acceptor's last vote for each slot.
 ///
-/// In each ballot it votes from its first undecided slot on. So later slots never have higher ballots, and there are few spans.
+/// In each ballot it votes from its first undecided slot on. So later slots never have higher ballots, and there are
+/// few spans.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 #[serde(from = "(u64, Vec<Span>)", into = "(u64, Vec<Span>)")]
 pub struct Votes {
@@ -39,7 +40,7 @@ impl From<Votes> for (u64, Vec<Span>) {
 }
 
 impl Votes {
-    /// Returns the slot up to which all are decided, or voted for in this ballot.
+    /// Returns the last slot up to which every slot is decided or has a vote in `ballot`.
     #[inline]
     pub fn reached(&self, ballot: u64) -> u64 {
         self.first.filter(|span| span.ballot == ballot).map_or(self.decided, |span| span.last)
@@ -80,8 +81,9 @@ impl Votes {
     }
 }
 
-/// Returns the promise that has the vote of the highest ballot for a slot, and the span through which that stays so; of equal ones, the last.
-/// `None` if nobody has voted for the slot, nor then for any later one.
+/// Returns the promise with the highest-ballot vote for `slot` (the last one, in a tie), and the span for which it
+/// remains the highest. Returns `None` if no acceptor has voted for the slot, in which case none has voted for a later
+/// slot.
 pub fn source<'a, P>(promises: impl Iterator<Item = (P, &'a Votes)>, slot: u64) -> Option<(P, Span)> {
     promises.filter_map(|(promiser, votes)| Some((promiser, votes.span_of(slot)?))).max_by_key(|(_, span)| *span)
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 /// Invariants: `promised` and the ballot of `vote` never decrease; the ballot of `vote` is at most `promised`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Acceptor<V> {
-    /// The ballot that the process has promised: it abstains from every smaller one that it has not voted for.
+    /// The promised ballot. The process casts no further vote in any lower ballot.
     pub promised: Option<Ballot>,
     /// The last vote of the process.
     pub vote: Option<Vote<V>>,

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt;
 
-/// A ballot: an attempt to reach consensus. Ballots are totally ordered, first by round, then by owner, and each process
-/// has its own, so no two processes ever start the same one.
+/// A ballot: an attempt to reach consensus. Ballots are totally ordered, first by round, then by owner, and each
+/// process has its own, so no two processes ever start the same one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Ballot {
     /// The number of the round, counted from 1.

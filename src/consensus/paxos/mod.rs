@@ -1,30 +1,30 @@
-//! Paxos: the single-decree Synod.
+//! Single-decree Paxos (the Synod protocol).
 //!
-//! **Guarantees** agreement, validity and integrity, whatever happens; termination once one process alone starts
-//! ballots, leaves each enough time, and can reach a read and a write quorum.
+//! **Guarantees** agreement, validity and integrity in every execution. It terminates once a single process starts
+//! ballots, gives each enough time, and can reach a read quorum and a write quorum.
 //!
-//! **Model**: asynchronous processes that crash and recover with what they saved; a network that loses, duplicates and
-//! reorders messages, but does not forge them. Any number of processes may be down; ballots succeed while a read quorum
-//! and a write quorum are up.
+//! **Model**: asynchronous crash-recovery processes with stable storage; a network that loses, duplicates and reorders
+//! messages, but does not forge them. Any number of processes may be down; ballots succeed while a read quorum and a
+//! write quorum are up.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, "safe algorithm, distributed version"; Lamport, *The Part-Time
 //! Parliament* (1998). Every process is proposer, acceptor and learner.
 //!
-//! **Cost** of a ballot that succeeds among n processes: 5(n-1) messages (prepare, promise, accept, accepted, decided),
-//! two round trips until the proposer decides and one more message delay for the others; one storage write for each
-//! promise and each vote.
+//! **Cost** of a successful ballot with n processes: 5(n-1) messages (prepare, promise, accept, accepted, decided), two
+//! round trips until the proposer decides and one more message delay for the others; one storage write per promise and
+//! per vote.
 //!
-//! **Deviations.** The source leaves out crashes that erase memory; here a promise and a vote are saved before they are
-//! told, and a proposer promises its own ballot in the step that starts it, so that it never uses a ballot twice. The
-//! source ends when the proposer decides; here it tells the others. As in the source (its *BallotTrigger*), the
-//! application decides which process starts ballots and when: it proposes again when it has waited too long. Each
-//! request starts a ballot above every ballot that the process has promised.
+//! **Deviations.** The source does not consider crashes that erase memory. Here promises and votes are saved before
+//! they are sent, and a proposer promises its own ballot in the step that starts it, so it never reuses a ballot. The
+//! source ends when the proposer decides; here the proposer notifies the others. As with the source's *BallotTrigger*,
+//! the application chooses which process starts ballots and when, by proposing again after a timeout. Each request
+//! starts a ballot higher than any that the process has promised.
 //!
-//! **Checked by** systems of one to seven processes, with crashes, recoveries, losses, duplicates and partitions; its
-//! steps against `tla/consensus/Paxos.tla`; the harness `proofs/consensus/paxos.rs`; errors put into its source, each
-//! of which must be noticed. `docs/runs/paxos.md` shows what it does not guarantee.
+//! **Checked by** systems of one to seven processes, with crashes, restarts, message loss, duplication and partitions;
+//! conformance to `tla/consensus/Paxos.tla`; the harness `proofs/consensus/paxos.rs`; and mutation testing.
+//! `docs/runs/paxos.md` shows what it does not guarantee.
 
 mod acceptor;
 mod ballot;
@@ -52,7 +52,7 @@ pub struct Paxos<V, Q> {
 }
 
 impl<V, Q: Quorums> Paxos<V, Q> {
-    /// Creates a process of the group that `quorums` is about. All of them have to use the same quorum system.
+    /// Creates a process. All processes must use the same quorum system.
     pub fn new(quorums: Q) -> Self {
         Paxos { quorums, values: PhantomData }
     }
@@ -61,26 +61,26 @@ impl<V, Q: Quorums> Paxos<V, Q> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message<V> {
-    /// Phase 1, to all: the sender starts a ballot.
+    /// Phase 1a: the sender starts a ballot.
     Prepare {
         /// The ballot that is started.
         ballot: Ballot,
     },
-    /// Phase 1, the answer: the sender abstains from every smaller ballot that it has not voted for.
+    /// Phase 1b: the sender promises to cast no further vote in any lower ballot.
     Promise {
         /// The ballot that was started.
         ballot: Ballot,
         /// The last vote of the sender, if it has ever voted.
         vote: Option<Vote<V>>,
     },
-    /// Phase 2, to all: the ballot has a value, and the sender asks for votes.
+    /// Phase 2a: the sender asks all processes to vote for a value.
     Accept {
         /// The ballot to vote for.
         ballot: Ballot,
         /// The value of the ballot.
         value: V,
     },
-    /// Phase 2, the answer: the sender votes for the ballot.
+    /// Phase 2b: the sender votes for the ballot.
     Accepted {
         /// The ballot that is voted for.
         ballot: Ballot,
@@ -97,9 +97,9 @@ pub enum Message<V> {
 pub struct State<V> {
     /// The last promise and the last vote, always equal to what is saved.
     pub acceptor: Acceptor<V>,
-    /// The ballot that the process conducts itself, from its start until it succeeds or the next one supersedes it.
+    /// The ballot that this process is running as proposer, until it succeeds or the next one replaces it.
     pub proposal: Option<Proposal<V>>,
-    /// The value that the process has decided. Once set it stays, as long as the process lives.
+    /// The decided value. Once set, it stays until the process crashes.
     pub decided: Option<V>,
 }
 

@@ -1,4 +1,4 @@
-//! A ballot, as the process that conducts it sees it.
+//! The proposer's view of a ballot.
 
 use super::ballot::{Ballot, Vote};
 use crate::quorum::ProcessSet;
@@ -6,10 +6,10 @@ use crate::rename::Rename;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// A ballot under way.
+/// A ballot in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Proposal<V> {
-    /// The ballot that is conducted.
+    /// The ballot number.
     pub ballot: Ballot,
     /// The value that the process proposes.
     pub value: V,

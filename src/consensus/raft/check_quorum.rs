@@ -1,8 +1,8 @@
-//! Check-quorum: a leader that hears nothing from a quorum steps down.
+//! CheckQuorum: a leader that does not hear from a quorum steps down.
 //!
-//! Such a leader could commit nothing any more, and would keep its application waiting while the others have long
-//! elected another. After it has stepped down, its application is told that there is no leader, and can ask another
-//! server. Safety does not depend on it: the entries that such a leader appends are not committed.
+//! Such a leader cannot commit, and would keep its application waiting long after the others have elected a new leader.
+//! Once it steps down, the application learns that there is no leader and can try another server. Safety does not
+//! depend on this check, because the entries that such a leader appends are not committed.
 //!
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.1 (the leader's out-beats are answered by in-beats);
 //! Ongaro's dissertation (2014), §6.2.

@@ -1,15 +1,14 @@
-//! The configurations that a log names, and the entries from which on each is in force.
+//! The configurations in a log, each with the index at which it takes effect.
 
 use crate::consensus::replicated_log::Configuration;
 use crate::rename::Rename;
 use stateright::actor::Id;
 
-/// The configurations that a log names, beginning with the one that is in force at its first entry.
+/// The configurations in a log, starting with the one in effect at its first entry.
 ///
-/// A server uses the last configuration, whether it is committed or not. The ones before are in force again when the
-/// end of the log is removed.
+/// A server uses the latest configuration, committed or not. An earlier one takes effect again if the log is truncated.
 ///
-/// Invariants: there is at least one configuration; their indices ascend.
+/// Invariants: there is at least one configuration, and their indices ascend.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Configurations {
     /// The configurations, each with the index of its entry.
@@ -17,7 +16,7 @@ pub struct Configurations {
 }
 
 impl Configurations {
-    /// Creates the configurations of a log that names only this one, in force from the entry at `index` on.
+    /// Creates a list with one configuration, in effect from `index` on.
     pub fn new(index: u64, configuration: Configuration) -> Self {
         Configurations { all: vec![(index, configuration)] }
     }
@@ -33,35 +32,35 @@ impl Configurations {
         self.last().1
     }
 
-    /// Returns the index of the entry that names the configuration in use.
+    /// Returns the index of the entry that contains the current configuration.
     pub fn index(&self) -> u64 {
         self.last().0
     }
 
-    /// Returns the configuration that is in force at the entry at `index`, which is not before the first.
+    /// Returns the configuration in effect at `index`, which must not precede the first configuration.
     pub fn at(&self, index: u64) -> Configuration {
         let before = self.all.iter().rev().find(|(first, _)| *first <= index);
         before.unwrap_or(&self.all[0]).1
     }
 
-    /// Returns whether a process has a vote in a configuration that may decide, when the entries up to `commit` are
-    /// known to be committed: in the one that is in force there, or in a later one.
+    /// Returns `true` if `process` is a voter in the configuration in effect at the commit index `commit`, or in a
+    /// later one.
     pub fn may_need(&self, process: Id, commit: u64) -> bool {
         let first = self.all.iter().rposition(|(first, _)| *first <= commit).unwrap_or(0);
         self.all[first..].iter().any(|(_, configuration)| configuration.voters().contains(process))
     }
 
-    /// Adds a configuration, which the entry at `index` names. That index is beyond all others.
+    /// Adds the configuration of the entry at `index`, which must be greater than all earlier indices.
     pub fn add(&mut self, index: u64, configuration: Configuration) {
         self.all.push((index, configuration));
     }
 
-    /// Removes the configurations named by the entries from `first` on. At least one configuration is before them.
+    /// Removes the configurations at index `first` and later. At least one configuration must precede them.
     pub fn truncate(&mut self, first: u64) {
         self.all.retain(|(index, _)| *index < first);
     }
 
-    /// Forgets the configurations that were replaced up to `index`: those entries will never be removed.
+    /// Discards the configurations that were replaced at or before `index`. Those entries must never be truncated.
     pub fn forget(&mut self, index: u64) {
         let first = self.all.iter().rposition(|(first, _)| *first <= index).unwrap_or(0);
         self.all.drain(..first);

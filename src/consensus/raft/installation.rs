@@ -1,11 +1,12 @@
-//! The handlers of snapshots: every server takes its own, and forgets the entries before; a follower that needs entries
-//! which its leader has forgotten is sent the leader's snapshot.
+//! Snapshot handlers. Every server takes its own snapshots and compacts its log. A follower that needs compacted
+//! entries receives the leader's snapshot.
 //!
 //! The receiver of a part, by the rules of Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.6:
 //!
 //! 1. a message of an earlier term is ignored ([`Server::on_message`]);
-//! 2. to 4. parts are collected in order, each is acknowledged by the number of the next, and a later snapshot takes the
-//!    place of an earlier one ([`super::snapshot::Arrival`]); what was begun by the leader of an earlier term is dropped;
+//! 2. to 4. parts are collected in order, each is acknowledged by the number of the next, and a later snapshot takes
+//!    the place of an earlier one ([`super::snapshot::Arrival`]); what was begun by the leader of an earlier term is
+//!    dropped;
 //! 5. a snapshot that is not beyond what is applied already changes nothing; any other is saved;
 //! 6. and 7. the entries after it stay if the log has its last entry, and are removed if not;
 //! 8. the machine, its last applied proposals, and the sessions of clients are replaced by those of the snapshot.

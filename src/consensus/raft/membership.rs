@@ -1,28 +1,27 @@
-//! Change of the membership by joint consensus, of any number of servers at once.
+//! Membership changes by joint consensus, of any number of servers at once.
 //!
-//! 1. The leader is asked for new voters and learners. First it sends the log to those future voters that have no vote
-//!    yet, and does not count them; when the entries that they lack fit into a message, the change goes on.
-//! 2. The leader appends the *joint* configuration, of the old voters and the new. A server uses the last configuration
-//!    in its log, committed or not; so from here on elections and commitment take a majority of each.
-//! 3. When the joint configuration is committed, the leader at that time appends the new one, which is in force at
-//!    once. Servers that are not in it are sent nothing any more.
-//! 4. When the new configuration is committed, the change is over. A leader that does not vote in it has led until
-//!    then, without counting itself, and steps down; it tells another voter that has its whole log to stand at once.
+//! 1. The leader receives a request with the new voters and learners. It first replicates its log to the new voters,
+//!    without counting them. The change proceeds once the entries that they lack fit into one message.
+//! 2. The leader appends the *joint* configuration of old and new voters. A server uses the latest configuration in its
+//!    log, committed or not, so from then on elections and commits need a majority of both sets.
+//! 3. When the joint configuration is committed, the current leader appends the new configuration, which takes effect
+//!    immediately. Removed servers receive no further messages.
+//! 4. The change is complete when the new configuration is committed. A leader that is not a voter in it leads until
+//!    then without counting itself. It then steps down, and tells a voter that has its whole log to start an election.
 //!
-//! A leader that is deposed in between leaves the old configuration or the joint one in force, depending on which of
-//! them the next leader has; from the joint one, that leader goes on. One change is made at a time.
+//! If the leader is deposed during a change, either the old or the joint configuration remains, depending on the next
+//! leader's log. A leader with the joint configuration completes the change. Only one change runs at a time.
 //!
-//! Until it knows the new configuration to be committed, a server that is not in it goes on standing for election:
-//! other servers may have heard nothing of that configuration and need its vote, which they do not get, since its log
-//! is longer. It does not count itself, and if it is elected, it leads as in rule 4. (Ongaro's dissertation, 2014,
-//! §4.2.2.)
+//! A server that is not in the new configuration keeps campaigning until it knows that the configuration is committed.
+//! Other servers may not have received it and may need this server's vote, which it denies because its log is longer.
+//! It does not count its own vote, and if elected it leads as in step 4 (Ongaro's dissertation, 2014, §4.2.2).
 //!
-//! A server that was removed and has not heard of it asks for pre-votes when it hears nothing any more, and disturbs no
-//! other: servers that hear of a leader give it none, and without a quorum of its configuration it enters no new term.
+//! A removed server that has not learned of its removal requests pre-votes when heartbeats stop. It disrupts no other
+//! server: those that hear from a leader deny the pre-vote, and without a quorum it starts no new term.
 //!
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.4; Ongaro and Ousterhout (2014), section 6.
 //!
-//! Cost: two entries of the log.
+//! Cost: two log entries.
 
 use super::Raft;
 use super::configurations::Configurations;

@@ -20,15 +20,16 @@ pub struct Message<C, P> {
 
 /// The content of a message, of a machine with commands `C` and snapshots in parts `P`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
-// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor waits.
+// Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor
+// waits.
 #[repr(u64)]
 pub enum Body<C, P> {
-    /// To all voters: asks whether they would vote for the sender, if it stood in the next term.
+    /// To all voters: asks whether they would vote for the sender in the next term.
     PreVote {
         /// The last position in the sender's log.
         last: Position,
     },
-    /// The answer: yes, as things stand.
+    /// The response to `PreVote`: the sender would currently vote for the receiver.
     PreVoteGranted,
     /// To all voters: asks for their votes.
     RequestVote {
@@ -46,29 +47,29 @@ pub enum Body<C, P> {
         /// The index up to which the log is committed.
         commit: u64,
     },
-    /// The answer: the index up to which the sender's log agrees with the leader's. A leader of an earlier term learns
-    /// from it only that there is a later one.
+    /// The response to a successful `AppendEntries`. A leader of an earlier term learns from it only that there is a
+    /// later term.
     Appended {
-        /// The index.
+        /// The index up to which the sender's log matches the leader's.
         matched: u64,
     },
-    /// The answer: the sender's log has no such entry at `previous`.
+    /// The response to a failed `AppendEntries`: the sender's log has no matching entry at `previous`.
     Rejected {
         /// The index of `previous`.
         previous: u64,
         /// The conflict at that index.
         conflict: Conflict,
     },
-    /// From the leader: a part of the snapshot that stands for forgotten entries. A heartbeat, too.
+    /// From the leader: a part of the snapshot that replaces compacted entries. Also serves as a heartbeat.
     InstallSnapshot(Box<Part<P>>),
     /// The answer: asks for the next part.
     Needs {
-        /// The index of the last entry that the snapshot stands for.
+        /// The index of the last entry that the snapshot covers.
         last: u64,
         /// The number of the part that is needed next.
         number: u64,
     },
-    /// From the leader: asks the receiver to stand for election at once.
+    /// From the leader: asks the receiver to start an election immediately.
     TimeoutNow,
     /// To the leader: proposes operations.
     Propose {
@@ -77,7 +78,7 @@ pub enum Body<C, P> {
         /// The operations.
         operations: Vec<Operation<C>>,
     },
-    /// To the leader: asks how far the sender's reads must wait, up to this one.
+    /// To the leader: requests the read index (ReadIndex) for the sender's pending reads.
     Read {
         /// The number of the last read that the sender's application has asked for.
         turn: Turn,
@@ -96,7 +97,7 @@ pub enum Body<C, P> {
     MayRead {
         /// The number of the last of these reads.
         turn: Turn,
-        /// The index.
+        /// The read index.
         index: u64,
     },
 }

@@ -1,103 +1,118 @@
-//! Raft: a log that a leader keeps, replicated so that a state machine takes the same commands in the same order
-//! everywhere.
+//! Raft: state machine replication with a leader and a replicated log. Every server applies the same commands in the
+//! same order.
 //!
-//! **Guarantees**, whatever happens, named as in Ongaro and Ousterhout's paper:
+//! Implement [`StateMachine`], create a [`Raft`] for each server, and send a [`Request`] to any of them. The types that
+//! do not depend on the protocol are in [`replicated_log`](crate::consensus::replicated_log), and are re-exported here.
+//!
+//! # Features
+//!
+//! - Leader election with PreVote, and optional [CheckQuorum](Raft::check_quorum)
+//! - Log replication with [batching](Raft::batch), [pipelining](Raft::flight) and [flow control](Raft::flight_bytes)
+//! - [Log compaction](Raft::snapshots), with snapshots sent in parts
+//! - [Membership changes](Request::Reconfigure) by joint consensus, and learners
+//! - [Leadership transfer](Request::Transfer)
+//! - [Linearizable reads](Request::Read) with ReadIndex, on the leader and on followers
+//! - Proposal forwarding from followers to the leader
+//! - [Client sessions](client_sessions), which apply a retried command only once
+//! - [Writing to the leader's disk in parallel](Raft::may_precede_save) with replication
+//!
+//! # Guarantees and costs
+//!
+//! **Guarantees** these safety properties in every execution, named as in Ongaro and Ousterhout's paper:
 //!
 //! | property | meaning |
 //! | --- | --- |
 //! | election safety | at most one leader is elected in a term |
-//! | leader append-only | a leader never overwrites or removes entries of its own log |
-//! | log matching | two logs that have an entry with the same index and term agree up to there |
-//! | leader completeness | an entry that is committed is in the log of every leader of a later term |
+//! | leader append-only | a leader never overwrites or removes entries in its own log |
+//! | log matching | two logs that have an entry with the same index and term are identical up to that entry |
+//! | leader completeness | a committed entry is in the log of every leader of a later term |
 //! | state machine safety | no two servers apply different commands at the same index |
-//! | one vote per term | a server votes for at most one candidate in a term, also across crashes |
+//! | one vote per term | a server votes for at most one candidate in a term, even across crashes |
 //!
-//! Besides: the proposals of a process are applied at most once each, and in order; and while the process stays up,
-//! exactly once, as soon as there is a leader for long enough and a majority that it can reach.
+//! In addition, the proposals of a server are applied in order and at most once each. They are applied exactly once if
+//! that server stays up and a leader can reach a majority for long enough.
 //!
-//! **Model**: processes that crash and recover with what they saved; a network that loses, duplicates and reorders
-//! messages, but does not forge them. Safety depends on no time. Progress does: a message must take much less than an
-//! election time-out, and an election time-out much less than the time between two failures. Of 2f+1 voters f may be
-//! down.
+//! **Model**: crash-recovery processes with stable storage; a network that loses, duplicates and reorders messages, but
+//! does not forge them. Safety does not depend on timing. Liveness does: the message delay must be much shorter than
+//! the election timeout, which must be much shorter than the time between failures. A cluster of 2f+1 voters tolerates
+//! f failures.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.2; Rudder, *Distributed Systems* (BU
-//! CS351, 2025), §2.3; Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (2014); pre-vote:
+//! CS351, 2025), §2.3; Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (2014); for PreVote,
 //! Ongaro's dissertation (2014), §9.6.
 //!
-//! **Cost** of a command that is proposed to the leader of n servers: 2(n-1) messages, one round trip until it is
-//! applied there; one storage write at each server, the leader's [at the same time](Raft::may_precede_save) as the others'.
-//! Commands that come while messages are in flight travel together. An election takes 4(n-1) messages, two round trips,
-//! and one write at each server. Reads take 2(n-1) messages and one round trip for all that wait together, and no write.
+//! **Cost** of a command proposed to the leader of n servers: 2(n-1) messages, one round trip until the leader applies
+//! it, and one storage write at each server. The leader's write can run [in parallel](Raft::may_precede_save) with the
+//! others. Commands that arrive while messages are in flight are batched. An election takes 4(n-1) messages, two round
+//! trips and one write at each server. A batch of pending reads takes 2(n-1) messages, one round trip and no write.
 //!
 //! **Flow control.** Messages and the data in flight to a peer are bounded in bytes ([`Raft::batch_bytes`],
 //! [`Raft::flight_bytes`]). A heartbeat retransmits unacknowledged entries or snapshot parts only if they amount to at
-//! most 1 KiB. Otherwise it is an empty probe, and the leader retransmits when the answer shows a loss. A follower
+//! most 1 KiB. Otherwise it is an empty probe, and the leader retransmits when the response shows a loss. A follower
 //! retransmits larger proposals after an election timeout without progress, with exponential backoff.
 //!
 //! # Structure
 //!
 //! | module | contents |
 //! | --- | --- |
-//! | [`log`] | the log, whose copies share common entries; the step that makes one log agree with another |
-//! | [`configuration`] | voters and learners; quorums, also of joint configurations; the index that a quorum has reached |
-//! | [`vote`] | terms, votes and tallies; which of two logs is more up to date |
-//! | [`progress`], `followers` | the leader's knowledge of a follower's log, and the number of messages in flight there; the same for all followers |
-//! | `limits`, `sending`, `forwarding` | flow control in bytes: for entries, snapshot parts and forwarded proposals |
-//! | [`proposal_order`] | the numbers of proposals, by process, and the last of each in a log |
-//! | [`client_sessions`] | sessions of clients: what they ask for again is applied once |
-//! | [`snapshot`], `parts` | what stands for the beginning of a log, and comes to a follower in parts, which are created lazily |
-//! | [`compaction`], [`operations`] | when a snapshot is taken, and of what; how operations are weighed and carried out |
-//! | `request` | what an application asks for, and what it is told |
-//! | `durable`, `state`, `message` | the state that survives a crash; the whole state; the messages between servers |
-//! | `server` | a server while it takes a step: the context of its handlers, and their choice by event |
-//! | `election`, `replication`, `application` | the handlers: `upon` time-outs and votes; entries and answers; proposals |
-//! | `pending_reads`, `read_index` | reads without an entry in the log: those that wait; the round in which a leader confirms that it still leads |
-//! | `installation` | the handlers that take snapshots, and send them to followers that need one |
-//! | [`configurations`], `membership` | the configuration in force; change of the membership by joint consensus |
-//! | `transfer` | transfer of the leadership |
-//! | `check_quorum` | a leader that hears nothing from a quorum steps down |
-//! | `early` | the messages that a leader may send before it has saved what they tell ([`Raft::may_precede_save`]) |
+//! | `state`, `message` | the state of a server; the messages between servers |
+//! | `server` | the context of the handlers during a step, and event dispatch |
+//! | `election`, [`vote`] | election timeouts, pre-votes and votes; the voting rules |
+//! | `replication` | AppendEntries and the commit index |
+//! | [`progress`], `followers` | the leader's view of each follower's log and of the messages in flight |
+//! | `application` | proposals, and applying committed entries |
+//! | `read_index` | ReadIndex |
+//! | `installation` | taking, sending and installing snapshots |
+//! | `membership`, [`configurations`] | joint consensus; the configurations in a log |
+//! | `transfer` | leadership transfer |
+//! | `check_quorum` | CheckQuorum |
+//! | `early` | the messages that a leader may send before its own write is durable |
 //!
-//! A handler is a method of `Server`. It changes the state in place, saves the durable part whenever that has changed,
-//! and names the messages to be sent. Two rules come before every handler, and stand in one place: a server enters a
-//! larger term that it hears of, and ignores a message of a smaller one.
+//! A handler is a method of `Server`. It updates the state in place, saves the durable part whenever that changes, and
+//! emits messages. Two rules run before every handler: a server adopts any higher term that it sees, and ignores
+//! messages from a lower term.
 //!
-//! | role | leaves by |
-//! | --- | --- |
-//! | follower | election time-out: pre-candidate |
-//! | pre-candidate | a quorum would vote for it: candidate of the next term; it hears of a leader, or votes for another: follower |
-//! | candidate | a quorum votes for it: leader; it hears of a leader: follower; time-out: pre-candidate again |
-//! | leader | a larger term: follower; nothing is heard from a quorum, where it looks for that ([`Raft::check_quorum`]): follower |
+//! | role | event | next role |
+//! | --- | --- | --- |
+//! | follower | election timeout | pre-candidate |
+//! | pre-candidate | a quorum grants pre-votes | candidate in the next term |
+//! | pre-candidate | hears from a leader, or votes for another server | follower |
+//! | candidate | a quorum grants votes | leader |
+//! | candidate | hears from a leader | follower |
+//! | candidate | election timeout | pre-candidate |
+//! | leader | sees a higher term, or [CheckQuorum](Raft::check_quorum) fails | follower |
 //!
-//! Time-outs are randomised by the range of the timer: a run-time system takes a random moment of it, a checker every
-//! one.
+//! Timeouts are randomized through the timer's range: a node picks a random moment in it, and the model checker
+//! explores every possibility.
 //!
-//! A server enters a new term of its own accord only when a quorum would vote for it. No server would that trusts a
-//! leader, which means that it has heard of the leader since its own last time-out. So a server that is cut off, or does
-//! not belong to the cluster any more, does not raise its term however often it times out, and deposes no leader of
-//! which the others hear.
+//! With PreVote, a server starts a new term only if a quorum would vote for it. A server denies a pre-vote if it has
+//! heard from a leader since its own last timeout. A partitioned or removed server therefore never increases its term,
+//! and cannot depose a leader that the others still hear from.
 //!
-//! A server in a later term than a leader no longer hears it. When its election time-out has passed, it asks for votes,
-//! and so the leader learns of the later term. A learner never asks for votes, and answers the leader with its own term
-//! instead. That deposes the leader once: no term grows by an answer, and the next leader is in a later one.
+//! A server whose term is higher than the leader's ignores that leader. After its election timeout it requests votes,
+//! which is how the leader learns of the higher term. A learner never requests votes, so it responds to the leader with
+//! its own term instead. That deposes the leader only once, because a response increases no term and the next leader
+//! has a higher one.
 //!
-//! **Deviations.** The slides let a cluster of one server wait for ever for an answer, and leave the uncommitted
-//! entries of an earlier leader until a process proposes something new: here a leader counts its own log at once, and
-//! begins its term with an entry that says nothing. They let a time-out fire though there is a leader, because not
-//! every way back to a follower cancels it: here a server that hears of a leader arms the timer anew. They promise the
-//! order in which a process broadcasts, but a forwarded message can be overtaken by a later one when the leader
-//! changes: here a leader takes a proposal only in its turn, and a forwarding server sends again what is not applied
-//! yet. Both sources answer every message; here a server refuses a vote, and ignores a message of an earlier term, by
-//! silence: the sender learns of the later term from its leader, or from a request for votes. Only a server that never
-//! asks for votes answers.
+//! **Deviations.** In Kleppmann's slides, a single-server cluster waits forever for a response, and entries from an
+//! earlier leader stay uncommitted until the next proposal. Here a leader counts its own log immediately, and starts
+//! its term with a no-op entry. In the slides, the election timer can fire although there is a leader, because some
+//! transitions to follower do not cancel it. Here a server resets the timer whenever it hears from a leader. The slides
+//! promise FIFO order per sender, but a forwarded message can be overtaken when the leader changes. Here a leader
+//! accepts proposals only in sequence, and the forwarding server retransmits those that are not yet applied. Both
+//! lecture sources respond to every message. Here a server sends no response when it denies a vote or receives a
+//! message from an earlier term: the sender learns of the higher term from that term's leader or from a vote request.
+//! Only a server that never requests votes responds.
 //!
-//! **Checked by** systems of one to four servers, with crashes, recoveries, losses and duplicates; random runs of
-//! five servers with every fault at once; its steps against `tla/consensus/Raft.tla`, which has no sessions, reads,
-//! requested transfers, check-quorum or entries that are sent before they are saved; the harness
-//! `proofs/consensus/raft.rs`; servers that err, each of which must be noticed. `docs/guarantees.md` says how far that
-//! reaches, `docs/runs/raft.md` shows what Raft does not guarantee.
+//! **Checked by** systems of one to four servers, with crashes, restarts, message loss and duplication; random runs of
+//! five servers with all faults at once; conformance to `tla/consensus/Raft.tla`, which does not model sessions, reads,
+//! requested leadership transfers, CheckQuorum or entries sent before they are saved; the harness
+//! `proofs/consensus/raft.rs`; and mutation testing. `docs/guarantees.md` describes the limits of these checks, and
+//! `docs/runs/raft.md` shows what Raft does not guarantee.
+
+#![doc(alias("ReadIndex", "PreVote", "joint consensus", "leadership transfer"))]
 
 pub mod configurations;
 pub mod progress;
@@ -158,12 +173,12 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The largest number of entries in a message, unless [`Raft::batch`] sets another.
+/// The default for [`Raft::batch`]: the maximum number of entries in a message.
 pub const BATCH: u64 = 1024;
-/// The largest number of messages with entries in flight to a follower, unless [`Raft::flight`] sets another.
+/// The default for [`Raft::flight`]: the maximum number of messages with entries in flight to a follower.
 pub const FLIGHT: usize = 16;
 
-/// A server that replicates the state machine `M`.
+/// A Raft server that replicates the state machine `M`.
 #[derive(Clone, Debug)]
 pub struct Raft<M> {
     configuration: Configuration,
@@ -182,9 +197,8 @@ pub struct Raft<M> {
 }
 
 impl<M> Raft<M> {
-    /// Creates a server of a cluster that begins with this configuration, and everywhere with this state of the
-    /// machine. A server that joins a running cluster is given the same two, and learns the present members from its
-    /// log.
+    /// Creates a server. All servers must be given the same initial `configuration` and `machine`, including a server
+    /// that joins a running cluster: it learns the current members from the log.
     pub fn new(configuration: Configuration, machine: M) -> Self {
         Raft {
             configuration,
@@ -202,9 +216,11 @@ impl<M> Raft<M> {
         }
     }
 
-    /// Sets the time to wait for a leader, or for an election to succeed: each time a random moment of the range. The
-    /// range should begin well above the heartbeat interval and the time that messages take, and be about as wide as it
-    /// is long: then two servers seldom time out together.
+    /// Sets how long to wait for a leader, or for an election to succeed. Each timeout is drawn at random from `range`.
+    /// The default is [`ELECTION_TIMEOUT`].
+    ///
+    /// The range should start well above the heartbeat interval and the message delay, and end at about twice its
+    /// start, so that two servers rarely time out together.
     pub fn election_timeout(self, range: Range<Duration>) -> Self {
         Raft { election_timeout: range, ..self }
     }
@@ -215,18 +231,18 @@ impl<M> Raft<M> {
         Raft { heartbeat_interval: interval, ..self }
     }
 
-    /// Sets the largest number of entries in a message.
+    /// Sets the maximum number of entries in a message. The default is [`BATCH`].
     ///
     /// # Panics
     ///
-    /// When `entries` is 0.
+    /// Panics if `entries` is 0.
     pub fn batch(self, entries: u64) -> Self {
-        assert!(entries > 0, "messages without entries replicate nothing");
+        assert!(entries > 0, "batch must be at least 1, but is 0");
         Raft { batch: entries, ..self }
     }
 
-    /// Sets the largest [weight](StateMachine::weight) of the commands in a message together. A single heavier command
-    /// is still sent. By default, only the number of entries and their [size](Self::batch_bytes) are bounded.
+    /// Sets the maximum total [weight](StateMachine::weight) of the commands in a message. A single heavier command is
+    /// still sent. By default, only the number of entries and their [size](Self::batch_bytes) are bounded.
     pub fn batch_weight(self, weight: u64) -> Self {
         Raft { limits: Limits { batch_weight: weight, ..self.limits }, ..self }
     }
@@ -248,70 +264,72 @@ impl<M> Raft<M> {
     ///
     /// # Panics
     ///
-    /// When `bytes` is 0.
+    /// Panics if `bytes` is 0.
     pub fn flight_bytes(self, bytes: u64) -> Self {
         assert!(bytes > 0, "flight_bytes must be at least 1");
         Raft { limits: Limits { flight_bytes: bytes, ..self.limits }, ..self }
     }
 
-    /// Sets the largest number of messages with entries that are in flight to a follower. Entries that come meanwhile
-    /// travel together after that.
+    /// Sets the maximum number of messages with entries in flight to a follower. Entries that arrive while the limit is
+    /// reached are sent later, in a batch. The default is [`FLIGHT`].
     ///
     /// # Panics
     ///
-    /// When `messages` is 0.
+    /// Panics if `messages` is 0.
     pub fn flight(self, messages: usize) -> Self {
-        assert!(messages > 0, "without messages on the way nothing is replicated");
+        assert!(messages > 0, "flight must be at least 1, but is 0");
         Raft { flight: messages, ..self }
     }
 
-    /// Sets the largest number of proposals of this server that wait, and of reads; more are refused.
+    /// Sets the maximum number of pending proposals, and of pending reads, at this server. Further requests get
+    /// [`Refusal::Full`]. The default is [`WINDOW`].
     ///
     /// # Panics
     ///
-    /// When `proposals` is 0.
+    /// Panics if `proposals` is 0.
     pub fn window(self, proposals: usize) -> Self {
-        assert!(proposals > 0, "a server that lets nothing wait proposes nothing");
+        assert!(proposals > 0, "window must be at least 1, but is 0");
         Raft { window: proposals, ..self }
     }
 
-    /// Sets the largest number of client sessions that are kept when this server is asked to open one more. Each keeps
-    /// the output of one command.
+    /// Sets the maximum number of client sessions, which is enforced whenever a session is opened through this server.
+    /// Each session stores the output of one command. The default is [`SESSIONS`].
     ///
     /// # Panics
     ///
-    /// When `sessions` is 0.
+    /// Panics if `sessions` is 0.
     pub fn sessions(self, sessions: u64) -> Self {
-        assert!(sessions > 0, "where no session is kept none can be opened");
+        assert!(sessions > 0, "sessions must be at least 1, but is 0");
         Raft { sessions, ..self }
     }
 
-    /// Takes a snapshot whenever entries of weight `after` were applied since the last one, and forgets the log up to
-    /// there but for the last entries, of weight `keep`: followers that are no further behind need no snapshot. By
-    /// default, a server keeps its log for ever.
+    /// Enables log compaction. The server takes a snapshot whenever it has applied entries of total weight `after`
+    /// since the last one. It then discards the log up to the snapshot, except for the latest entries of total weight
+    /// `keep`, so that slightly lagging followers need no snapshot. By default, the log is never compacted.
     ///
-    /// The weight of an entry is that of its [command](StateMachine::weight), which is 1 unless the machine says
-    /// otherwise. A machine with a large state is [spared](StateMachine::size) some snapshots.
+    /// An entry has the [weight](StateMachine::weight) of its command, which is 1 by default. A state machine that
+    /// reports a large [size](StateMachine::size) takes snapshots less often.
     ///
-    /// A snapshot is saved whole, in the step that takes it, unless it is taken [ahead](Self::snapshots_ahead): on a slow disk, one of
-    /// a large machine can take longer than an election time-out, and another leads then.
+    /// Unless [`snapshots_ahead`](Self::snapshots_ahead) is set, the whole snapshot is saved in the step that takes it.
+    /// With a large state and a slow disk, that can exceed the election timeout and cause a leader change.
     ///
     /// # Panics
     ///
-    /// When `after` is 0.
+    /// Panics if `after` is 0.
     pub fn snapshots(self, after: u64, keep: u64) -> Self {
-        assert!(after > 0, "a snapshot of nothing new stands for nothing");
+        assert!(after > 0, "the snapshot interval `after` must be at least 1, but is 0");
         Raft { compaction: Some((after, keep)), ..self }
     }
 
-    /// Takes snapshots ahead: a snapshot replaces the beginning of the log only after entries of this weight were applied after it, or of a
-    /// twelfth of the machine's [size](StateMachine::size) if that is more. Meanwhile the store writes the snapshot piece by piece, and no
-    /// step waits for it. Snapshots are taken more often then: whenever entries of a seventh to a fifth of the machine's size were applied.
+    /// Writes snapshots in the background. A snapshot replaces the log prefix only after further entries of total
+    /// `weight` have been applied, or of a twelfth of the state machine's [size](StateMachine::size) if that is more.
+    /// Meanwhile storage writes the snapshot piece by piece, and no step waits for it. Snapshots are then taken more
+    /// often: each time entries worth a seventh to a fifth of the state machine's size have been applied.
     pub fn snapshots_ahead(self, weight: u64) -> Self {
         Raft { ahead: weight, ..self }
     }
 
-    /// As a leader steps down when it has heard nothing from a quorum within an election time-out.
+    /// Enables CheckQuorum: a leader steps down if it has not heard from a quorum within an election timeout.
     pub fn check_quorum(self) -> Self {
         Raft { check_quorum: true, ..self }
     }
@@ -319,7 +337,7 @@ impl<M> Raft<M> {
 
 /// The state of a server that replicates the machine `M`.
 pub type StateOf<M> = State<<M as StateMachine>::Command, M, <M as StateMachine>::Output, PieceOf<M>>;
-/// A message between such servers.
+/// A message between servers that replicate the state machine `M`.
 pub type MessageOf<M> = Message<<M as StateMachine>::Command, PieceOf<M>>;
 /// The content of a message.
 type BodyOf<M> = Body<<M as StateMachine>::Command, PieceOf<M>>;

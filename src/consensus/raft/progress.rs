@@ -30,7 +30,7 @@ pub enum Flow {
         #[rename(unchanged)]
         in_flight: VecDeque<u64>,
     },
-    /// The follower needs entries that are forgotten: a snapshot is sent, one part at a time.
+    /// The follower needs compacted entries, and is being sent a snapshot.
     Snapshot {
         /// Whether a part is in flight.
         awaiting: bool,
@@ -42,7 +42,7 @@ impl Progress {
     ///
     /// # Panics
     ///
-    /// When `next` is before the first entry.
+    /// Panics if `next` is before the first entry.
     pub fn new(next: u64) -> Self {
         assert!(next > 0, "the first entry has index 1");
         Progress { matched: 0, next, flow: Flow::Probe { awaiting: false } }
@@ -56,7 +56,7 @@ impl Progress {
         }
     }
 
-    /// Notes that a message was sent whose last entry is at `last`, or that has none after `next - 1`.
+    /// Records a sent message that ends at index `last`. For a message without entries, `last` is `next - 1`.
     #[inline]
     pub fn sent(&mut self, last: u64) {
         match &mut self.flow {
@@ -69,8 +69,8 @@ impl Progress {
         }
     }
 
-    /// Notes that the logs agree up to `index`, as the follower says; that stays true while the leader stays. Returns
-    /// whether it is news.
+    /// Records that the follower's log matches up to `index`, which remains true for this leader's term. Returns `true`
+    /// if this is new information.
     #[inline]
     pub fn acknowledged(&mut self, index: u64) -> bool {
         let is_news = index > self.matched;
@@ -96,8 +96,8 @@ impl Progress {
         is_news
     }
 
-    /// Notes that the follower does not have the entry before those of a message, which is at index `rejected`. The
-    /// logs may agree up to `agreeing`. Returns whether that is news.
+    /// Records that the follower lacks the entry at index `rejected`, which precedes the entries of a message. The logs
+    /// may match up to `agreeing`. Returns `true` if this is new information.
     pub fn rejected(&mut self, rejected: u64, agreeing: u64) -> bool {
         let is_old = match &self.flow {
             Flow::Probe { .. } => rejected + 1 != self.next,
@@ -112,7 +112,7 @@ impl Progress {
         true
     }
 
-    /// Counts the messages in flight as lost, since they were not answered by now.
+    /// Treats the unacknowledged messages in flight as lost.
     pub fn expire(&mut self) {
         match &mut self.flow {
             Flow::Probe { awaiting } | Flow::Snapshot { awaiting } => *awaiting = false,

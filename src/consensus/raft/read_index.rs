@@ -1,19 +1,19 @@
-//! Linearizable reads that leave no entry in the log.
+//! ReadIndex: linearizable reads that add no entry to the log.
 //!
-//! 1. A leader knows which entries are committed only when one of its own term is: reads wait for that.
-//! 2. The leader begins a numbered round of heartbeats. A server that confirms the round is still in the leader's term.
-//!    When a quorum has, no other leader was elected before the round began, and so no entry was committed that the
-//!    leader does not know of.
-//! 3. A server that asked before the round began answers its application when it has applied the entries that the
-//!    leader has committed.
+//! 1. A leader knows the commit index only after it has committed an entry of its own term. Reads wait until then.
+//! 2. The leader starts a numbered round of heartbeats. A server that confirms the round is still in the leader's term.
+//!    Once a quorum confirms, no other leader was elected before the round started, so the leader knows every committed
+//!    entry.
+//! 3. A server that requested a read before the round started serves it after applying the log up to the leader's
+//!    commit index.
 //!
-//! An application may ask any server: one that does not lead asks the leader for the index, and answers from its own
-//! machine. A question that gets lost is asked again.
+//! Any server can serve reads: a follower gets the index from the leader and reads its own state machine. Lost requests
+//! are retransmitted.
 //!
-//! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.5 (syncing leader logs: the entry that says nothing,
-//! and signs of life to a majority before the answer); Ongaro's dissertation (2014), §6.4.
+//! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.5 (syncing leader logs: the no-op entry, and heartbeats
+//! to a majority before the response); Ongaro's dissertation (2014), §6.4.
 //!
-//! Cost: 2(n-1) messages and one round trip for all reads that wait, two more messages for those of another server.
+//! Cost: 2(n-1) messages and one round trip for all pending reads, and two more messages for those at a follower.
 
 use super::message::Body;
 use super::server::Server;

@@ -1,4 +1,4 @@
-//! A server while it takes a step: the context of its handlers, and their choice by event.
+//! The context of the handlers during a step, and event dispatch.
 
 use super::message::{Body, Message};
 use super::state::Timer;
@@ -31,7 +31,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
         let base = self.state.durable.log.base().index;
         let commit = self.state.commit;
-        assert!(base <= commit, "the log begins after entry {base}, and no snapshot stands for what was before");
+        assert!(base <= commit, "the log begins after entry {base}, but no snapshot covers the earlier entries");
     }
 
     /// Handles a request of the application.

@@ -39,23 +39,23 @@ pub struct State<C, M, O, P> {
     pub applied: Sessions,
     /// The sessions of clients, with the output of the last command of each.
     pub clients: Clients<O>,
-    /// The proposals of the application that wait for their outcome.
+    /// The application's pending proposals.
     pub proposals: Proposals<Operation<C>>,
-    /// The reads of the application that wait.
+    /// The application's pending reads.
     pub reads: Reads<C>,
-    /// The configurations that the log names.
+    /// The configurations in the log.
     pub configurations: Configurations,
-    /// The change of the membership that the application has asked for, if it has.
+    /// The pending membership change, if the application has requested one.
     pub reconfiguration: Option<Reconfiguration>,
-    /// The transfer of the leadership that the application has asked for, if it has.
+    /// The pending leadership transfer, if the application has requested one.
     pub handover: Option<Handover>,
     /// The parts of the leader's snapshot that have arrived.
     pub arrival: Arrival<P>,
-    /// Of a leader: the snapshots that it sends.
+    /// The snapshots that this server is sending as leader.
     pub transfers: BTreeMap<Id, Transfer<P>>,
 }
 
-/// A change of the membership that the application has asked for.
+/// A requested membership change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Reconfiguration {
     /// The number of the request.
@@ -66,7 +66,7 @@ pub struct Reconfiguration {
     pub joint: Option<u64>,
 }
 
-/// A transfer of the leadership that the application has asked for.
+/// A requested leadership transfer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Handover {
     /// The number of the request.
@@ -80,12 +80,12 @@ pub struct Handover {
 pub enum Role {
     /// The server follows a leader, or waits for one.
     Follower,
-    /// The server asks whether it would win an election, before it disturbs the others by a new term.
+    /// The server runs PreVote: it checks that it could win an election before it starts a new term.
     PreCandidate {
         /// The servers that would vote for it.
         tally: Tally,
     },
-    /// The server stands for election.
+    /// The server is requesting votes.
     Candidate {
         /// The servers that vote for it.
         tally: Tally,
@@ -96,9 +96,9 @@ pub enum Role {
         followers: Followers,
         /// The last proposal of each process in the leader's log, to its end.
         sessions: Sessions,
-        /// The servers that the leader has heard from since its last check for a quorum, where it makes such checks.
+        /// The servers that the leader has heard from since the last quorum check, if CheckQuorum is enabled.
         heard: ProcessSet,
-        /// The rounds in which the leader confirms for reads that it still leads.
+        /// The ReadIndex rounds, in which the leader confirms its leadership.
         rounds: Rounds,
     },
 }
@@ -106,14 +106,13 @@ pub enum Role {
 /// The timers of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Timer {
-    /// Of every server but a leader: no leader was heard of for too long, or no election has succeeded. Of a leader,
-    /// where it makes such checks: time to check for a quorum.
+    /// The election timeout. On a leader with CheckQuorum enabled, it triggers the quorum check.
     Election,
-    /// Of a leader: time for a heartbeat.
+    /// The leader's heartbeat interval.
     Heartbeat,
-    /// Of every server but a leader: messages with proposals to the leader may have been lost.
+    /// On a server other than the leader: retransmits forwarded proposals.
     Propose,
-    /// Of every server but a leader: questions to the leader about reads may have been lost.
+    /// On a server other than the leader: retransmits ReadIndex requests.
     Read,
 }
 

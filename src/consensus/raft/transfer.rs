@@ -1,21 +1,21 @@
-//! Transfer of the leadership to another voter, without a time in which no server leads.
+//! Leadership transfer to another voter, without waiting for an election timeout.
 //!
-//! 1. The leader appends no more proposals: those of its own application wait, others come again.
-//! 2. When the other server has the leader's whole log, the leader tells it to stand for election, and again with every
+//! 1. The leader stops appending proposals. Its own application's proposals wait, and forwarded ones are retransmitted.
+//! 2. Once the target has the leader's whole log, the leader sends it `TimeoutNow`, and repeats that with every
 //!    heartbeat.
-//! 3. The other server stands at once, without pre-votes, which servers that hear of a leader would refuse. It has the
-//!    whole log of the leader, so every server may vote for it.
-//! 4. When the other server leads, the former leader has heard of a later term, follows it, and passes on the waiting
-//!    proposals.
+//! 3. The target starts an election immediately. It skips PreVote, which servers that hear from a leader would deny.
+//!    Its log is up to date, so every server can vote for it.
+//! 4. The former leader sees the higher term, follows the new leader, and forwards its pending proposals.
 //!
-//! If that takes longer than an election time-out, the transfer has failed, and the leader goes on. Safety does not
-//! depend on it: the other server is elected like any leader.
+//! If this takes longer than an election timeout, the transfer fails and the leader resumes. Safety does not depend on
+//! the transfer, because the target is elected like any other leader.
 //!
-//! A leader that steps down because it was removed hands over to a voter that has its whole log, if there is any.
+//! A leader that steps down after its own removal transfers leadership to a voter that has its whole log, if there is
+//! one.
 //!
 //! Source: Ongaro's dissertation (2014), §3.10.
 //!
-//! Cost: one message besides those of the election.
+//! Cost: one message in addition to the election.
 
 use super::message::Body;
 use super::server::Server;

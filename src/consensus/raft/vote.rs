@@ -1,4 +1,4 @@
-//! Votes, and tallies that tell whether they are enough.
+//! Raft's voting rules, and vote counting.
 
 use crate::consensus::replicated_log::{Configuration, Position};
 use crate::quorum::ProcessSet;
@@ -8,19 +8,19 @@ use stateright::actor::Id;
 #[doc(no_inline)]
 pub use crate::consensus::replicated_log::Ballot;
 
-/// Returns whether a process whose log ends at `last` may vote for a candidate whose log ends at `candidate`: only if
-/// the candidate's log is at least as up to date. So the winner of an election has every entry that may be committed.
+/// Returns `true` if a log that ends at `candidate` is at least as up to date as one that ends at `last`. A server
+/// votes only for such a candidate, so an elected leader has every entry that may be committed.
 pub fn is_up_to_date(candidate: Position, last: Position) -> bool {
     candidate >= last
 }
 
-/// Returns whether a process that stands at `ballot` in the candidate's term, and whose log ends at `last`, votes for
-/// `candidate`, whose log ends at `end`.
+/// Returns `true` if a server grants its vote to `candidate`, whose log ends at `end`. `ballot` is the server's ballot
+/// in the candidate's term, and `last` is the end of its log.
 pub fn grants(ballot: Ballot, last: Position, candidate: Id, end: Position) -> bool {
     ballot.vote.is_none_or(|other| other == candidate) && is_up_to_date(end, last)
 }
 
-/// The votes that a candidate was granted. Silence is a refusal.
+/// The votes granted to a candidate. Denied votes get no response, and are not counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Tally {
     granted: ProcessSet,

@@ -1,14 +1,13 @@
-//! Sessions of clients, which outlive the server that a client talks to.
+//! Client sessions, which apply each command once even if the client retries at another server.
 //!
-//! A client that has heard nothing does not know whether its command was applied, and tries again, at another server if
-//! the first is down. It opens a session once, and numbers its commands there. Every machine keeps, for every session,
-//! the number and the outcome of the last command: a command that comes again is not applied again, and gets the same
-//! answer.
+//! A client that gets no response cannot know whether its command was applied, so it retries, at another server if the
+//! first is down. It opens a session once and numbers its commands. For each session, every replica stores the sequence
+//! number and output of the latest command. A duplicate is not applied again, and gets the same response.
 //!
-//! Sessions are opened and used through the log, so all servers keep the same. Their number is bounded by the entry
-//! that opens one: the session that was not used for the longest time makes room. Its client is refused from then on,
-//! because it is no longer known which of its commands were applied: the client learns that, and nothing is applied
-//! twice. The number of a session is the index of the entry that has opened it, so it is never given again.
+//! Sessions are opened and used through the log, so all servers have the same ones. The entry that opens a session
+//! carries a limit on their number, and evicts the least recently used. An evicted client's commands are refused,
+//! because it is no longer known which of them were applied; none is applied twice. A session's ID is the index of the
+//! entry that opened it, so IDs are never reused.
 //!
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.5, definition 3.17 (command ids); Ongaro's dissertation
 //! (2014), §6.3.

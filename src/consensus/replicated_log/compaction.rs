@@ -1,4 +1,4 @@
-//! When a server takes a snapshot, what goes into it, and how much of the log it replaces. None of that depends on how entries are agreed on.
+//! Log compaction: when a server takes a snapshot, what it contains, and how much of the log it replaces.
 
 use super::client_sessions::Clients;
 use super::entry::Position;
@@ -12,44 +12,46 @@ use std::sync::Arc;
 /// The largest number of client sessions in one part of a snapshot.
 const CLIENTS: usize = 256;
 
-/// A snapshot that is taken ahead counts once entries of this part of the machine's size were applied after it, at least. The smaller the
-/// part, the more of the snapshot a store has to write with each entry.
+/// A snapshot that is taken ahead counts once entries of this part of the machine's size were applied after it, at
+/// least. The smaller the part, the more of the snapshot a store has to write with each entry.
 const AHEAD: u64 = 12;
 
-/// A snapshot is taken ahead when entries of this part of the machine's size were applied after the last one. The smaller the part, the
-/// fewer overwritten values are held in memory. The interval depends on the server's id as well, so that the servers seldom write
-/// their snapshots at the same time.
+/// A snapshot is taken ahead when entries of this part of the machine's size were applied after the last one. The
+/// smaller the part, the fewer overwritten values are held in memory. The interval depends on the server's id as well,
+/// so that the servers seldom write their snapshots at the same time.
 const OFTEN: u64 = 7;
 
-/// Where snapshots are taken ahead, the first one is taken so many times earlier than the others: no earlier snapshot can announce it, so
-/// it should be small.
+/// Where snapshots are taken ahead, the first one is taken so many times earlier than the others: no earlier snapshot
+/// can announce it, so it should be small.
 const FIRST: u64 = 16;
 
-/// The rule for taking snapshots. All three are [weights](StateMachine::weight) of entries.
+/// The compaction policy. All three fields are total [weights](StateMachine::weight) of entries.
 #[derive(Clone, Copy, Debug)]
 pub struct Compaction {
-    /// So much is applied between two snapshots, at least.
+    /// The minimum weight applied between two snapshots.
     pub after: u64,
-    /// So much stays in the log, for servers that are only a little behind.
+    /// The weight retained in the log, for servers that lag only slightly.
     pub keep: u64,
-    /// So much is applied while the store writes a snapshot [ahead](crate::consensus::raft::Raft::snapshots_ahead); with 0 it counts at once.
+    /// The weight applied while storage writes a snapshot [in the
+    /// background](crate::consensus::raft::Raft::snapshots_ahead). With 0, a snapshot takes effect immediately.
     pub ahead: u64,
 }
 
 /// The result of the entries that a server has applied.
 pub struct Applied<'a, M: StateMachine> {
-    /// The index of the last of them.
+    /// The index of the last applied entry.
     pub index: u64,
     /// The machine.
     pub machine: &'a M,
     /// The sessions of clients.
     pub clients: &'a Clients<M::Output>,
-    /// The weight of those since the last snapshot was taken.
+    /// The weight of the entries applied since the last snapshot.
     pub uncompacted: &'a mut u64,
 }
 
 impl Compaction {
-    /// Takes a snapshot at server `id` if one is due. When a snapshot begins to count, returns its last index; then `durable` is to be saved.
+    /// Takes a snapshot at server `id` if one is due. When a snapshot takes effect, returns its last index; the caller
+    /// must then save `durable`.
     pub fn compact<M: StateMachine>(
         self,
         id: Id,
@@ -136,7 +138,7 @@ impl<M: StateMachine> Applied<'_, M> {
     }
 }
 
-/// Gives a machine the state of a snapshot, and returns the sessions of clients in it.
+/// Restores `machine` from a snapshot, and returns the snapshot's client sessions.
 pub fn restore<M: StateMachine>(machine: &mut M, snapshot: &SnapshotOf<M>) -> Clients<M::Output> {
     machine.restore(snapshot.parts().filter_map(|piece| match piece {
         Piece::Machine(part) => Some(part),

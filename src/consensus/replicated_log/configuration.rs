@@ -63,7 +63,7 @@ impl Configuration {
         Ok(Configuration { voters: next.voters, outgoing: self.voters, learners: next.learners })
     }
 
-    /// Returns the configuration to which a joint one leads; a simple configuration is returned as it is.
+    /// Returns the configuration that follows a joint one. Any other configuration is returned unchanged.
     pub fn left(self) -> Self {
         Configuration { outgoing: ProcessSet::new(), ..self }
     }
@@ -73,7 +73,7 @@ impl Configuration {
         !self.outgoing.is_empty()
     }
 
-    /// Returns the old voters of a joint configuration; of a simple one none.
+    /// Returns the old voters of a joint configuration, or an empty set if it is not joint.
     pub fn outgoing(self) -> ProcessSet {
         self.outgoing
     }
@@ -116,7 +116,7 @@ pub fn has_majority(voters: ProcessSet, processes: ProcessSet) -> bool {
 ///
 /// # Panics
 ///
-/// When `voters` is empty.
+/// Panics if `voters` is empty.
 pub fn reached_by_majority(voters: ProcessSet, index_of: impl Fn(Id) -> u64) -> u64 {
     // To clear room for as many as there can be takes longer than to look through most clusters.
     const FEW: usize = 8;
@@ -145,7 +145,7 @@ fn reached_with_room<const ROOM: usize>(voters: ProcessSet, index_of: impl Fn(Id
     indices[most_behind_of_a_majority]
 }
 
-/// The reason why there is no such configuration.
+/// An error from constructing an invalid configuration.
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigurationError {
@@ -163,15 +163,11 @@ pub enum ConfigurationError {
 impl Display for ConfigurationError {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Self::NoVoter => {
-                f.write_str("the configuration has no voter, so nothing could ever be decided: name at least one")
+            Self::NoVoter => f.write_str("the configuration has no voter: add at least one"),
+            Self::VotingLearner { process } => {
+                write!(f, "process {} is both a voter and a learner: remove it from one list", usize::from(*process))
             }
-            Self::VotingLearner { process } => write!(
-                f,
-                "process {} is to vote and only to learn: name it in one of the two lists",
-                usize::from(*process)
-            ),
-            Self::Joint => f.write_str("the membership is being changed already: wait until that change has ended"),
+            Self::Joint => f.write_str("a membership change is already in progress: wait until it completes"),
         }
     }
 }
@@ -211,7 +207,7 @@ mod tests {
         assert_eq!(Configuration::new(set(0)), Err(ConfigurationError::NoVoter));
         let both = Configuration::with_learners(set(0b011), set(0b110)).unwrap_err();
         assert_eq!(both, ConfigurationError::VotingLearner { process: Id::from(1) });
-        assert_eq!(both.to_string(), "process 1 is to vote and only to learn: name it in one of the two lists");
+        assert_eq!(both.to_string(), "process 1 is both a voter and a learner: remove it from one list");
         let (one, other) = (Configuration::new(set(1)).unwrap(), Configuration::new(set(2)).unwrap());
         let joint = one.towards(other).unwrap();
         assert_eq!(joint.towards(other), Err(ConfigurationError::Joint));

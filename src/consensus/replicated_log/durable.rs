@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// The content of an entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Payload<C> {
-    /// Nothing: a new leader begins its term with such an entry, to commit those of earlier terms.
+    /// A no-op. A new leader starts its term with one, to commit the entries of earlier terms.
     Nothing,
     /// A proposal of a process.
     Command(Proposal<C>),
@@ -36,8 +36,8 @@ pub struct Proposal<C> {
 
 /// The promise of a process: its term, and its vote in that term.
 ///
-/// Invariants: the term never decreases; a vote is not changed within a term. Both hold across crashes, because every
-/// change is saved before it is told.
+/// Invariants: the term never decreases, and a vote never changes within a term. Both hold across crashes, because
+/// every change is saved before it is sent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Ballot {
     /// The last term that the process has heard of.
@@ -48,7 +48,7 @@ pub struct Ballot {
 
 /// The durable state of a process. Clones share the log and the snapshot.
 ///
-/// Invariant: the snapshot stands for all entries that the log has forgotten, and perhaps for more.
+/// Invariant: the snapshot covers at least all compacted entries.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 #[serde(bound(serialize = "C: Serialize, P: Serialize", deserialize = "C: Deserialize<'de>, P: Deserialize<'de>"))]
 pub struct Durable<C, P> {
@@ -56,7 +56,7 @@ pub struct Durable<C, P> {
     pub incarnation: u64,
     /// The term of the process, and its vote in that term.
     pub ballot: Ballot,
-    /// The snapshot that stands for the beginning of the log.
+    /// The snapshot that replaces the log prefix.
     pub snapshot: Option<Arc<Snapshot<P>>>,
     /// The log.
     pub log: Log<Payload<C>>,
@@ -78,7 +78,7 @@ pub struct Change<C, P> {
     pub ballot: Ballot,
     /// The new snapshot, if there is one.
     pub snapshot: Option<Arc<Snapshot<P>>>,
-    /// The last entry that is forgotten.
+    /// The last compacted entry.
     pub base: Position,
     /// The index up to which the log keeps its entries.
     pub kept: u64,
@@ -86,8 +86,8 @@ pub struct Change<C, P> {
     pub appended: Run<Payload<C>>,
 }
 
-/// A save costs what was appended since the one before, besides a logarithm of the number of appends. The pieces are the parts of
-/// the snapshot.
+/// A save costs what was appended since the one before, besides a logarithm of the number of appends. The pieces are
+/// the parts of the snapshot.
 impl<C, P> Patch for Durable<C, P>
 where
     C: Clone + PartialEq + Serialize + DeserializeOwned,
@@ -158,7 +158,8 @@ where
         }
     }
 
-    /// Returns the value with the next snapshot, and without the entries that it stands for. Changes may still contain these.
+    /// Returns the value with the next snapshot, and without the entries that it stands for. Changes may still contain
+    /// these.
     fn coming(&self) -> Option<Self> {
         let next = self.snapshot.as_ref()?.next()?;
         let mut log = self.log.clone();
@@ -244,8 +245,8 @@ mod tests {
         assert_eq!((change.snapshot, change.kept, change.appended.len()), (None, 9, 1));
     }
 
-    /// A snapshot is taken, entries are appended, and then the snapshot counts. The changes since it was taken lead from the value that was
-    /// written in advance to the last one.
+    /// A snapshot is taken, entries are appended, and then the snapshot counts. The changes since it was taken lead
+    /// from the value that was written in advance to the last one.
     #[test]
     fn what_comes_is_known_beforehand() {
         let taken = durable(&[1, 1, 2, 4, 4]);

@@ -2,9 +2,9 @@
 
 use crate::event::Data;
 
-/// A state machine: a value that commands change, in the same way everywhere.
+/// A replicated state machine.
 ///
-/// A state machine is deterministic: its next state and the output depend on its state and the command alone.
+/// It must be deterministic: the next state and the output must depend only on the current state and the command.
 ///
 /// ```
 /// use synod::consensus::replicated_log::StateMachine;
@@ -34,7 +34,7 @@ use crate::event::Data;
 pub trait StateMachine: Data {
     /// A command, which changes the state.
     type Command: Data;
-    /// The output of a command, which is told to the process that proposed it.
+    /// The output of a command, which is returned to the process that proposed it.
     type Output: Data;
     /// A part of the state, which travels in one message. The slowest link must carry a part in less than the election
     /// timeout; up to 1 MiB suits the default settings.
@@ -43,24 +43,25 @@ pub trait StateMachine: Data {
     /// Applies a command; returns the output.
     fn apply(&mut self, command: &Self::Command) -> Self::Output;
 
-    /// Returns the output that a command would have, and changes nothing. By default, a clone applies the command; a
-    /// machine that is read often should compute the output without one.
+    /// Returns the output that `query` would have, without changing the state. The default applies it to a clone, so
+    /// override this method if reads are frequent.
     fn read(&self, query: &Self::Command) -> Self::Output {
         self.clone().apply(query)
     }
 
-    /// Returns the weight of a command where the size of [messages](crate::consensus::raft::Raft::batch_weight) and of the
-    /// [log](crate::consensus::raft::Raft::snapshots) is bounded. By default all commands weigh 1; a machine whose commands differ much
-    /// in size should return their bytes. Messages are also [bounded in bytes](crate::consensus::raft::Raft::batch_bytes), whatever the
+    /// Returns the weight of a command, which bounds [messages](crate::consensus::raft::Raft::batch_weight) and the
+    /// [log](crate::consensus::raft::Raft::snapshots). The default is 1. If commands vary widely in size, return their
+    /// size in bytes. Messages are also [bounded in bytes](crate::consensus::raft::Raft::batch_bytes), regardless of
     /// weight.
     fn weight(command: &Self::Command) -> u64 {
         let _ = command;
         1
     }
 
-    /// Returns the weight of the state, in the same unit. A snapshot is taken only when commands of at least half this weight were applied
-    /// since the last one, or of less where snapshots are taken [ahead](crate::consensus::raft::Raft::snapshots_ahead). So the cost of the snapshots of a
-    /// large state is, in the long run, proportional to that of its commands.
+    /// Returns the size of the state, in the unit of [`weight`](Self::weight). A snapshot is taken only after commands
+    /// of at least half this weight have been applied since the last one, or less with [background
+    /// snapshots](crate::consensus::raft::Raft::snapshots_ahead). The amortized cost of snapshots is therefore
+    /// proportional to that of the commands.
     fn size(&self) -> u64 {
         0
     }
@@ -68,12 +69,13 @@ pub trait StateMachine: Data {
     /// Returns the state, in any number of parts.
     fn snapshot(&self) -> Vec<Self::Part>;
 
-    /// Returns an iterator that creates the same parts one by one. A server takes a snapshot within a step, so this should cost little: a
-    /// machine whose clones share their data leaves all work to the iterator.
+    /// Returns an iterator that lazily creates the same parts as [`snapshot`](Self::snapshot). A server calls this
+    /// within a step, so it should be cheap: a state machine whose clones share their data can leave all the work to
+    /// the iterator.
     fn parts(&self) -> Box<dyn Iterator<Item = Self::Part> + Send> {
         Box::new(self.snapshot().into_iter())
     }
 
-    /// Takes the state that these parts are of, all of them and in order, in place of its own.
+    /// Replaces the state with that of a snapshot, given all of its parts in order.
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Self::Part>);
 }

@@ -18,6 +18,8 @@
 //! | [`Proposals`] | a server's pending proposals |
 //! | [`Reads`], [`Rounds`] | pending linearizable reads, and the ReadIndex rounds that confirm them |
 
+#![doc(alias("state machine replication", "SMR"))]
+
 pub mod client_sessions;
 pub mod compaction;
 pub mod configuration;

@@ -1,4 +1,4 @@
-//! Operations on their way through a log: how they become entries, what they weigh, and how they are carried out.
+//! Creating, weighing and applying log entries.
 
 use super::client_sessions::{Clients, Operation};
 use super::durable::{Payload, Proposal};
@@ -7,7 +7,7 @@ use super::proposal_order::Turn;
 use super::{Indication, StateMachine};
 use stateright::actor::Id;
 
-/// Returns the first of these items, as many as weigh `limit` together, and one at least.
+/// Returns the longest prefix of `items` whose total weight is at most `limit`. The first item is always included.
 pub fn fitting<T>(limit: u64, items: impl Iterator<Item = T>, weight: impl Fn(&T) -> u64) -> impl Iterator<Item = T> {
     let mut room = None;
     items.take_while(move |item| {
@@ -31,8 +31,8 @@ pub fn weight_of_entry<M: StateMachine>(entry: &&Entry<Payload<M::Command>>) -> 
     }
 }
 
-/// Carries out the operation of the entry at `index`. Returns the indication to the application, if its request
-/// `waiting` is for that.
+/// Applies the operation of the entry at `index`. Returns the response if `waiting` holds the ID of a pending request
+/// for it.
 #[inline]
 pub fn carry_out<M: StateMachine>(
     machine: &mut M,
@@ -60,8 +60,7 @@ pub fn carry_out<M: StateMachine>(
     }
 }
 
-/// Returns the entries with the operations that a process proposes, for a leader of this term. The first operation has
-/// this turn.
+/// Returns entries of `term` for the `operations` that `process` proposes, numbered consecutively from `first`.
 pub fn entries_of<C>(
     term: u64,
     process: Id,

@@ -1,8 +1,8 @@
-//! The parts of a snapshot, which are created lazily.
+//! Lazily created snapshot parts.
 //!
-//! So a step takes a snapshot at no cost, however large the machine is: the snapshot shares the state of the machine, and the store, on a
-//! thread of its own, creates the parts one by one while it writes them. The parts are the same whenever they are created; so they are
-//! compared, hashed and serialised like any list.
+//! Taking a snapshot is cheap regardless of the state's size: the snapshot shares the state machine's data, and the
+//! storage thread creates the parts one at a time as it writes them. The parts are the same whenever they are created,
+//! so they are compared, hashed and serialized like any list.
 
 use crate::rename::{Rename, Renaming};
 use crate::size;

@@ -1,4 +1,4 @@
-//! Reads that wait: those of a server's application, and those that a leader has yet to confirm.
+//! Pending reads: those of a server's application, and those that a leader has yet to confirm.
 
 use super::configuration::Configuration;
 use super::proposal_order::Turn;
@@ -7,8 +7,7 @@ use crate::rename::Rename;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 
-/// The reads of the application above a server that wait, in order. Reads have successive numbers of their own, apart
-/// from those of proposals.
+/// The pending reads of a server's application, in order. Reads are numbered consecutively, separately from proposals.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Reads<C> {
     /// The number of the last read.
@@ -16,14 +15,14 @@ pub struct Reads<C> {
     waiting: VecDeque<Read<C>>,
 }
 
-/// A read that waits.
+/// A pending read.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Read<C> {
     /// The number of the request.
     pub number: u64,
-    /// The question to the machine.
+    /// The query for the state machine.
     pub query: C,
-    /// The index of the entry after which the answer is right; `None` while it is not known.
+    /// The read index: the read can be served once this entry is applied. `None` until it is known.
     pub index: Option<u64>,
 }
 
@@ -50,7 +49,7 @@ impl<C> Reads<C> {
         self.waiting.push_back(Read { number, query, index: None });
     }
 
-    /// Returns the number of the last read for which it is not known yet how far it must wait, if there is one.
+    /// Returns the number of the last read whose read index is still unknown, if there is one.
     pub fn unconfirmed(&self) -> Option<u64> {
         self.waiting.back().filter(|read| read.index.is_none()).map(|_| self.last)
     }
@@ -73,7 +72,7 @@ impl<C> Reads<C> {
     }
 }
 
-/// The rounds in which a leader confirms that it still leads, and the reads that each round serves.
+/// The ReadIndex rounds in which a leader confirms its leadership, and the reads that each round serves.
 ///
 /// One round is in flight at a time, and serves all reads that were asked for before it began. Later ones wait for the
 /// next round, since another leader may have been elected and have committed something in between.
@@ -93,8 +92,8 @@ pub struct Rounds {
 }
 
 impl Rounds {
-    /// Enrols this server's reads up to this one in the next round, unless the round in flight serves them already.
-    /// Reads that an earlier round has served need none: returns the last of them, and how far they must wait.
+    /// Enrolls the reads of `process` up to `turn` in the next round, unless the round in flight already serves them.
+    /// If an earlier round served them, returns the last read that it served and the read index instead.
     pub fn enrol(&mut self, process: Id, turn: Turn) -> Option<(Turn, u64)> {
         let served = self.served.get(&process).filter(|(last, _)| turn <= *last);
         if served.is_none() && self.readers.get(&process).is_none_or(|last| *last < turn) {
@@ -146,7 +145,7 @@ impl Rounds {
         self.serve(index)
     }
 
-    /// Ends the round as [`Rounds::end`] does, for a leader that has other quorums, and has found the confirmations to be one.
+    /// Like [`Rounds::end`], for a leader that has verified the confirmations against its own quorum system.
     pub fn serve(&mut self, index: u64) -> BTreeMap<Id, Turn> {
         let readers = std::mem::take(&mut self.readers);
         self.served.extend(readers.iter().map(|(reader, turn)| (*reader, (*turn, index))));

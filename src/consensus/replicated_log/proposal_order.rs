@@ -1,19 +1,19 @@
-//! The order of proposals: a log has each proposal of a process once, and in the order in which they were made.
+//! Ordering and deduplication of proposals: a log contains each proposal of a process once, in FIFO order.
 //!
-//! Every process numbers its proposals. A leader appends one only if it is the next of its process after those in the
-//! leader's own log. So in every log the proposals of a process have all numbers from 1 on, in order. A proposal is
-//! applied once, however often its process or the network sends it; and it never comes before an earlier one of the
-//! same process, whichever leaders they went to.
+//! Every process numbers its proposals. A leader appends a proposal only if it directly follows that process's last one
+//! in the leader's log, so every log contains a process's proposals consecutively from 1. A proposal is therefore
+//! applied once, however often it is retransmitted or duplicated, and never overtakes an earlier one from the same
+//! process, even across leader changes.
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// The number of a proposal among those of its process. The later of two is the larger.
+/// The sequence number of a proposal within its process. Later proposals compare greater.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Turn {
-    /// The number of times that the process had been started. Proposals of an earlier incarnation that are not in the
-    /// log by then never come.
+    /// The number of times that the process has started. Proposals from an earlier incarnation are dropped once the log
+    /// has one from this incarnation.
     pub incarnation: u64,
     /// The number of the proposal within the incarnation, counted from 1.
     pub serial: u64,
@@ -41,8 +41,8 @@ impl Sessions {
         self.admit_all(process, turn, 1) == 0
     }
 
-    /// Adds successive proposals of a process, `count` of them and the first in this turn, from the one on that is the
-    /// next of their process. Returns how many come before that one: all, if it is not among them.
+    /// Records `count` consecutive proposals numbered from `first`, starting with the next one expected from `process`.
+    /// Returns how many were skipped, which is `count` if the expected one is not among them.
     #[inline(always)]
     pub fn admit_all(&mut self, process: Id, first: Turn, count: usize) -> usize {
         let place = self.last.binary_search_by_key(&process, |(process, _)| *process);

@@ -1,11 +1,11 @@
-//! The proposals of a server's application that wait for their outcome.
+//! The pending proposals of a server's application.
 
 use super::forwarding::Forwarding;
 use crate::rename::Rename;
 use std::collections::VecDeque;
 use std::fmt;
 
-/// The waiting proposals of a server, in order. Their numbers follow one another.
+/// The pending proposals of a server, in order and numbered consecutively.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Proposals<C> {
     /// The number of the last proposal.

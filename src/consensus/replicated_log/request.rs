@@ -1,4 +1,4 @@
-//! The requests of an application to a server, and its indications.
+//! The requests that an application sends to a server, and the responses.
 
 use super::Configuration;
 use crate::rename::Rename;
@@ -10,61 +10,61 @@ use stateright::actor::Id;
 pub enum Request<C> {
     /// Proposes a command.
     Propose {
-        /// Names the request; unique within the incarnation of the process.
+        /// The request ID, which must be unique within the process's incarnation.
         number: u64,
         /// The command.
         command: C,
     },
-    /// Proposes several commands, to be applied in this order. That costs less than one request for each; commands of
-    /// others may come in between. Either all are refused or none.
+    /// Proposes several commands, to be applied in order. This is cheaper than one request per command. Commands from
+    /// other processes may be interleaved. Either all are refused or none.
     ProposeAll {
-        /// Names the first of them; the following numbers name the others. Unique within the incarnation of the process.
+        /// The request ID of the first command; the others get the following IDs. All must be unique within the
+        /// process's incarnation.
         number: u64,
         /// The commands.
         commands: Vec<C>,
     },
-    /// Opens a session, in which a client's commands are applied once however often it sends them, to whichever server.
+    /// Opens a client session, in which each command is applied once even if it is retried, at any server.
     Open {
-        /// Names the request; unique within the incarnation of the process.
+        /// The request ID, which must be unique within the process's incarnation.
         number: u64,
     },
-    /// Proposes a command of a client, to be applied once. A client repeats it until it is answered, and only then
-    /// sends the next one.
+    /// Proposes a command within a client session. The client must retry it until it gets a response, and only then
+    /// send its next command.
     ProposeOnce {
-        /// Names the request; unique within the incarnation of the process.
+        /// The request ID, which must be unique within the process's incarnation.
         number: u64,
         /// The session of the client.
         session: u64,
-        /// The number of the command in the session: the same whenever the command is repeated, and larger than those
-        /// before.
+        /// The command's sequence number in the session. It must be the same for every retry, and greater than that of
+        /// earlier commands.
         serial: u64,
         /// The command.
         command: C,
     },
-    /// Asks for the output that a command would have now, without changing anything. The answer is not out of date at
-    /// the time of the request.
+    /// A linearizable read: returns the output that a command would have, without changing the state.
     Read {
-        /// Names the request; unique within the incarnation of the process.
+        /// The request ID, which must be unique within the process's incarnation.
         number: u64,
-        /// The question to the machine.
+        /// The query for [`StateMachine::read`](super::StateMachine::read).
         query: C,
     },
-    /// Asks the leader for other voters and learners. Future voters catch up first; until then a change makes room for
-    /// the next one that is requested, even for one back to the configuration in force.
+    /// Asks the leader to change the membership. New voters catch up first. Until they have, a later request replaces
+    /// this one, even a request for the current configuration.
     ///
-    /// A server that has lost its disk must come back with an id that no server ever had, in place of the old one:
-    /// under the old id, late answers of its first life would be believed, and it could vote twice in a term.
+    /// A server that has lost its disk must rejoin under an ID that was never used. Under its old ID, delayed responses
+    /// from its earlier incarnation would be trusted, and it could vote twice in a term.
     Reconfigure {
-        /// Names the request; unique within the incarnation of the process.
+        /// The request ID, which must be unique within the process's incarnation.
         number: u64,
         /// The voters and learners that the cluster is to have. It must not be joint.
         configuration: Configuration,
     },
-    /// Asks the leader to hand over to another server. Proposals wait meanwhile.
+    /// Asks the leader to transfer leadership to another server. Proposals wait during the transfer.
     Transfer {
-        /// Names the request; unique within the incarnation of the process.
+        /// The request ID, which must be unique within the process's incarnation.
         number: u64,
-        /// The server that is to lead: a voter.
+        /// The new leader, which must be a voter.
         to: Id,
     },
 }
@@ -76,14 +76,13 @@ pub enum Indication<O> {
     Applied {
         /// The request.
         number: u64,
-        /// The index of the command in the log; of a client's command that came again, the index at which it was
-        /// applied.
+        /// The log index of the command. For a retried session command, the index at which it was first applied.
         index: u64,
         /// The output of the state machine.
         output: O,
     },
-    /// A proposed command is applied, or a session is open. The outcome is not known here: a snapshot has replaced the
-    /// entry.
+    /// The command was applied or the session was opened, but the result is unknown because this server received the
+    /// entry as part of a snapshot.
     Covered {
         /// The request.
         number: u64,
@@ -100,7 +99,7 @@ pub enum Indication<O> {
         /// The request.
         number: u64,
     },
-    /// The requested server leads.
+    /// The requested server is now the leader.
     Transferred {
         /// The request.
         number: u64,
@@ -112,7 +111,7 @@ pub enum Indication<O> {
         /// The output of the state machine.
         output: O,
     },
-    /// Nothing comes of the request: a refused command is not applied, and never will be.
+    /// The request was refused. A refused command has not been applied by this request, and never will be.
     Refused {
         /// The request.
         number: u64,
@@ -122,7 +121,7 @@ pub enum Indication<O> {
 }
 
 impl<C> Request<C> {
-    /// Returns the number that names the request and its answer: of several commands, that of the first.
+    /// Returns the request ID. For several commands, returns the ID of the first.
     pub fn number(&self) -> u64 {
         match self {
             Request::Propose { number, .. }
@@ -142,8 +141,8 @@ impl<C> Request<C> {
 }
 
 impl<O> Indication<O> {
-    /// Returns whether the request was refused only because it came too early: there is no leader yet, or too many
-    /// requests wait. It may be made again in a little while.
+    /// Returns `true` if the request was refused for a transient reason: there is no leader yet, or too many requests
+    /// are pending. The request can be retried after a short delay.
     pub fn is_too_early(&self) -> bool {
         matches!(self, Indication::Refused { reason: Refusal::NoLeader | Refusal::Full, .. })
     }
@@ -166,30 +165,28 @@ impl<O> Indication<O> {
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Refusal {
-    /// No leader is known: there is an election, or the server is cut off. Try again, a little later or at another
-    /// server.
+    /// No leader is known: an election is in progress, or the server is partitioned. Retry later, or at another server.
     NoLeader,
-    /// As many proposals or reads wait as may. Try again when one is answered.
+    /// Too many proposals or reads are pending. Retry after one completes.
     Full,
-    /// There is no such session: it was not opened, or it was not used for long and had to make room. It is no longer
-    /// known which commands were applied in it.
+    /// The session was never opened, or was evicted as the least recently used. Which of its commands were applied is
+    /// no longer known.
     NoSession,
-    /// A later command of the session was applied. It is no longer known whether this one was, before.
+    /// A later command of the session was applied. Whether this one was applied earlier is no longer known.
     Superseded,
-    /// Only the leader does that.
+    /// Only the leader can serve this request.
     NotLeader {
         /// The leader.
         leader: Id,
     },
-    /// A change of the membership or of the leader is under way; or the requested configuration is itself joint, the
-    /// middle of a change.
+    /// A membership change or leadership transfer is in progress, or the requested configuration is joint.
     Changing,
-    /// Another change of the membership, or another leader, has come in between.
+    /// Another membership change or a leader change superseded the request.
     Withdrawn,
-    /// Only a voter can lead.
+    /// The target of the leadership transfer is not a voter.
     NoVoter,
-    /// The server that was to lead does not lead in time, or another one does.
+    /// The leadership transfer timed out, or a different server became leader.
     InVain,
-    /// The algorithm does not do that: Multi-Paxos keeps its members, and does not hand over.
+    /// The algorithm does not support the request: Multi-Paxos has no membership changes or leadership transfer.
     Unsupported,
 }

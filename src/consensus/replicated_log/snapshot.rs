@@ -1,7 +1,7 @@
-//! Snapshots, which replace the beginning of a log, and their way to a follower part by part.
+//! Snapshots, which replace a log prefix, and their transfer to a follower in parts.
 //!
-//! A server takes a snapshot of what it has applied, and forgets that part of its log ([`Log::compact`]). A follower
-//! that needs forgotten entries is sent the leader's snapshot instead, and puts it in place of its own log's beginning
+//! A server takes a snapshot of the applied entries and discards them ([`Log::compact`]). A follower that needs
+//! compacted entries receives the leader's snapshot instead, and replaces its own log prefix with it
 //! ([`Log::begin_after`]).
 
 use super::client_sessions::Client;
@@ -22,7 +22,7 @@ use std::sync::Arc;
 /// The position of a snapshot in the log, and the state that belongs to it besides the machine.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Header {
-    /// The last entry that the snapshot stands for, which is committed.
+    /// The last entry that the snapshot covers, which is committed.
     pub last: Position,
     /// The configuration that is in force at that entry.
     pub configuration: Configuration,
@@ -31,7 +31,7 @@ pub struct Header {
     pub sessions: Sessions,
 }
 
-/// The content of a part of a snapshot, of a machine with such parts and outputs.
+/// The content of one part of a snapshot, for a state machine with parts `P` and outputs `O`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Piece<P, O> {
     /// Some of the client sessions: without them, a command that a client sends again would be applied again.
@@ -40,7 +40,7 @@ pub enum Piece<P, O> {
     Machine(P),
 }
 
-/// A snapshot on the way to a follower.
+/// A snapshot being sent to a follower.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Transfer<P> {
     /// The snapshot.
@@ -49,7 +49,7 @@ pub struct Transfer<P> {
     pub number: u64,
 }
 
-/// A state of the machine, and all else that the entries up to there have changed. Clones share the parts.
+/// The state machine and all other replicated state as of one log position. Clones share the parts.
 ///
 /// Invariant: there is at least one part.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
@@ -68,12 +68,12 @@ pub struct Snapshot<P> {
 
 /// The next snapshot, if one is taken that does not count yet: a store that knows of it writes it in advance.
 ///
-/// The next snapshot follows from the rest of the server's state: its position from the weight that was applied since, and its content
-/// from the entries up to there. So two states that differ in it alone are equal, and it is not saved.
+/// The next snapshot follows from the rest of the server's state: its position from the weight that was applied since,
+/// and its content from the entries up to there. So two states that differ in it alone are equal, and it is not saved.
 #[derive(Clone)]
 struct Next<P>(Option<Arc<Snapshot<P>>>);
 
-/// A part of a snapshot on the way.
+/// A part of a snapshot, as sent in a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Part<P> {
     /// The header of the snapshot.
@@ -87,11 +87,11 @@ pub struct Part<P> {
 }
 
 impl<P> Snapshot<P> {
-    /// Creates a snapshot of these parts.
+    /// Creates a snapshot from its parts.
     ///
     /// # Panics
     ///
-    /// When there are none: an empty state is one part that says so.
+    /// Panics if there are no parts. Represent an empty state by one empty part.
     pub fn new(header: Header, parts: impl IntoIterator<Item = P>) -> Self {
         let parts: Vec<_> = parts.into_iter().map(Arc::new).collect();
         assert!(!parts.is_empty(), "a snapshot has at least one part");
@@ -196,7 +196,7 @@ impl<P: Rename + Ord> Rename for Next<P> {
     }
 }
 
-/// A snapshot that is arriving: all its parts up to some number.
+/// A partially received snapshot.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Arrival<P> {
     snapshot: Option<Snapshot<P>>,
@@ -238,8 +238,8 @@ impl<P> Default for Arrival<P> {
 }
 
 impl<P> Arrival<P> {
-    /// Takes a part that is next in order, or within the sender's window after that. The first part of a later snapshot
-    /// takes the place of what has arrived of an earlier one; any other part says nothing new.
+    /// Accepts a part that is next in order, or within the sender's window. The first part of a newer snapshot replaces
+    /// a partially received older one. Any other part is ignored.
     pub fn take(&mut self, part: Part<P>) -> Arrived<P> {
         let Part { header, number, of, part } = part;
         if number == 0 && self.snapshot.as_ref().is_none_or(|begun| begun.header.last < header.last) {

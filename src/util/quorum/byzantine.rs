@@ -2,8 +2,8 @@
 
 use super::{ProcessSet, QuorumError, Quorums, at_least, checked_size};
 
-/// Returns the least number of processes such that any two sets of that size share a correct one, when `faulty` of the
-/// `processes` may lie: the least number above `(n + f) / 2`.
+/// Returns the smallest quorum size for which any two quorums share a correct process, when `faulty` of the `processes`
+/// may be Byzantine: the smallest integer above `(n + f) / 2`.
 ///
 /// ```
 /// use synod::quorum::byzantine_quorum;
@@ -15,8 +15,8 @@ pub const fn byzantine_quorum(processes: usize, faulty: usize) -> usize {
     (processes + faulty) / 2 + 1
 }
 
-/// Returns the least number of processes such that any two sets of that size share `faulty + 1` correct ones, more than
-/// there are liars: the least number above `n / 2 + f`.
+/// Returns the smallest quorum size for which any two quorums share `faulty + 1` correct processes, which outnumber the
+/// Byzantine ones: the smallest integer above `n / 2 + f`.
 ///
 /// ```
 /// use synod::quorum::masking_quorum;
@@ -38,16 +38,17 @@ pub const fn tolerates_unsigned_lies(processes: usize, faulty: usize) -> bool {
     processes > faulty.saturating_mul(4)
 }
 
-/// Quorums that meet in correct processes although up to `f` processes lie, for reads and writes alike.
+/// Byzantine quorums, which intersect in correct processes when up to `f` processes are Byzantine. Reads and writes use
+/// the same quorums.
 ///
-/// [`new`](Self::new) is for values that cannot be forged (signed, or confirmed by an echo): one correct process in
-/// common is enough to pass on the written value, and its value is recognised as genuine. [`masking`](Self::masking) is
-/// for values that a liar could make up: the correct processes in common outnumber all liars, so that a value on which
-/// `f + 1` processes agree comes from a correct one. In both, the correct processes make a quorum, so no operation
-/// waits for an answer that does not come.
+/// Use [`new`](Self::new) for values that cannot be forged, because they are signed or confirmed by an echo: one
+/// correct process in the intersection is enough to pass on the written value. Use [`masking`](Self::masking) for
+/// values that a Byzantine process could fabricate: the correct processes in the intersection outnumber all Byzantine
+/// ones, so a value reported by `f + 1` processes comes from a correct one. In both cases the correct processes form a
+/// quorum, so no operation waits forever.
 ///
 /// Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1 and, for values without signatures,
-/// §6.1.2; the name of masking quorums: Malkhi and Reiter, *Byzantine quorum systems* (Distributed Computing, 1998).
+/// §6.1.2; for the term "masking quorum", Malkhi and Reiter, *Byzantine quorum systems* (Distributed Computing, 1998).
 ///
 /// ```
 /// use synod::quorum::{Byzantine, ProcessSet, Quorums};
@@ -68,7 +69,7 @@ pub struct Byzantine {
 }
 
 impl Byzantine {
-    /// Creates quorums that share a correct process, when `faulty` of the processes may lie.
+    /// Creates quorums that share a correct process when `faulty` of the processes may be Byzantine.
     ///
     /// # Errors
     ///
@@ -82,7 +83,7 @@ impl Byzantine {
         Ok(Self { processes, faulty, quorum: byzantine_quorum(processes, faulty) })
     }
 
-    /// Creates quorums that share more correct processes than may lie.
+    /// Creates masking quorums, which share more correct processes than there are Byzantine ones.
     ///
     /// # Errors
     ///
@@ -96,7 +97,7 @@ impl Byzantine {
         Ok(Self { processes, faulty, quorum: masking_quorum(processes, faulty) })
     }
 
-    /// Returns the number of processes that may lie, `f`.
+    /// Returns `f`, the number of processes that may be Byzantine.
     pub const fn faulty(&self) -> usize {
         self.faulty
     }

@@ -23,7 +23,7 @@ impl Display for Operation {
     }
 }
 
-/// The reason why the requested quorums make no quorum system.
+/// An error from constructing an invalid quorum system.
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum QuorumError {
@@ -32,7 +32,7 @@ pub enum QuorumError {
         /// The requested number of processes.
         processes: usize,
     },
-    /// A threshold that all processes together do not reach.
+    /// A quorum size exceeds the number of processes.
     Unreachable {
         /// The operation that the quorum is for.
         operation: Operation,
@@ -41,7 +41,7 @@ pub enum QuorumError {
         /// The number of processes.
         processes: usize,
     },
-    /// Thresholds that leave room for a read quorum beside a write quorum.
+    /// The quorum sizes are too small for read and write quorums to intersect.
     Apart {
         /// The number of answers to a read.
         read: usize,
@@ -50,7 +50,7 @@ pub enum QuorumError {
         /// The number of processes.
         processes: usize,
     },
-    /// More faulty processes than quorums of this kind can bear.
+    /// There are more faulty processes than this kind of quorum tolerates.
     TooManyFaulty {
         /// The number of processes that may be faulty, `f`.
         faulty: usize,
@@ -87,13 +87,11 @@ impl Display for QuorumError {
                 write!(f, "a quorum system has 1 to {} processes, not {processes}", ProcessSet::LIMIT)
             }
             Self::Unreachable { operation, threshold, processes } => {
-                write!(f, "a {operation} waits for {threshold} answers, but there are only {processes} processes")
+                write!(f, "{operation} quorum ({threshold}) must not exceed cluster size ({processes})")
             }
-            Self::Apart { read, write, processes } => write!(
-                f,
-                "{read} processes for a read and {write} for a write need not meet among {processes}: \
-                 their sum must be more than {processes}"
-            ),
+            Self::Apart { read, write, processes } => {
+                write!(f, "read quorum ({read}) + write quorum ({write}) must exceed cluster size ({processes})")
+            }
             Self::TooManyFaulty { faulty, processes, share } => write!(
                 f,
                 "{faulty} faulty processes among {processes} are too many: \

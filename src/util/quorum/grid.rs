@@ -6,7 +6,7 @@ use super::{ProcessSet, QuorumError, Quorums, checked_size};
 ///
 /// # Panics
 ///
-/// If the grid has more than [`ProcessSet::LIMIT`] places.
+/// Panics if the grid has more than [`ProcessSet::LIMIT`] places.
 pub const fn holds_row(rows: usize, columns: usize, answered: ProcessSet) -> bool {
     let mut row = 0;
     while row < rows {
@@ -24,7 +24,7 @@ pub const fn holds_row(rows: usize, columns: usize, answered: ProcessSet) -> boo
 ///
 /// # Panics
 ///
-/// If the grid has more than [`ProcessSet::LIMIT`] places.
+/// Panics if the grid has more than [`ProcessSet::LIMIT`] places.
 pub const fn holds_column(rows: usize, columns: usize, answered: ProcessSet) -> bool {
     let mut first = ProcessSet::new();
     let mut row = 0;
@@ -44,9 +44,9 @@ pub const fn holds_column(rows: usize, columns: usize, answered: ProcessSet) -> 
 
 /// Processes on a grid: a read quorum is a full row, a write quorum a full column.
 ///
-/// Every row crosses every column in one process. With as many rows as columns a quorum has `√n` processes, far fewer
-/// than half, and the load of each process falls as the grid grows; the price is that a silent process in every row
-/// stops the reads, and one in every column the writes. Two rows are disjoint, as are two columns.
+/// Every row intersects every column in one process. In a square grid a quorum has `√n` processes, far fewer than half,
+/// and the load per process decreases as the grid grows. The drawback is that one failure in every row blocks reads,
+/// and one in every column blocks writes. Two rows are disjoint, as are two columns.
 ///
 /// Process `row · columns + column` stands in that row and column: with 2 rows and 3 columns, the rows are `{0, 1, 2}`
 /// and `{3, 4, 5}`, the columns `{0, 3}`, `{1, 4}` and `{2, 5}`.

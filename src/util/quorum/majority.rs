@@ -15,9 +15,9 @@ pub const fn majority(processes: usize) -> usize {
 
 /// Quorums of more than half of the processes, for reads and writes alike.
 ///
-/// Any two majorities share a process, and a majority answers as long as fewer than half of the processes are silent:
-/// one of three, two of five. No quorum system in which all quorums meet survives more. An even number of processes
-/// survives no more than the odd number below it.
+/// Any two majorities intersect, and a majority is available while fewer than half of the processes fail: one of three,
+/// two of five. No system in which all quorums intersect tolerates more. An even number of processes tolerates no more
+/// failures than the odd number below it.
 ///
 /// Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.2; Lynch, MIT 6.852 (2009), class 23.
 ///
@@ -39,7 +39,7 @@ impl Majority {
     ///
     /// # Panics
     ///
-    /// If there is no process or there are more than [`ProcessSet::LIMIT`].
+    /// Panics if there is no process or there are more than [`ProcessSet::LIMIT`].
     pub fn new(processes: usize) -> Self {
         Self::try_from(processes).unwrap_or_else(|error| panic!("{error}"))
     }

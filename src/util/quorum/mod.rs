@@ -1,30 +1,29 @@
-//! Quorum systems: the sets of processes whose answers are enough.
+//! Quorum systems: the sets of processes whose responses are enough to complete an operation.
 //!
-//! An algorithm asks all processes and goes on when enough of them have answered, so that slow and crashed processes do
-//! not hold it up. A *quorum system* says which answers are enough: for a read, a set that holds a *read quorum*; for a
-//! write, one that holds a *write quorum*. Every read quorum meets every write quorum, so a reader always hears from a
-//! process that knows what was written. The algorithms are written against the trait [`Quorums`], hence for every
-//! system below.
+//! An algorithm contacts all processes and proceeds when enough have responded, so that slow and crashed processes do
+//! not block it. A *quorum system* defines "enough": a read needs a *read quorum*, and a write needs a *write quorum*.
+//! Every read quorum intersects every write quorum, so a reader always hears from a process that has seen the write.
+//! Algorithms are generic over the [`Quorums`] trait, and work with every system below.
 //!
-//! | system | read quorum | write quorum | a read and a write quorum share | works while |
-//! | --- | --- | --- | --- | --- |
-//! | [`Majority`] | more than half | more than half | a process | fewer than half are silent |
-//! | [`ReadWrite`] | any `r` | any `w`, with `r + w > n` | a process | `n − r` silent for reads, `n − w` for writes |
-//! | [`Configuration`] | one of a list of sets | one of another list | a process | one set of the list answers |
-//! | [`Grid`] | a full row | a full column | a process | a row answers for reads, a column for writes |
-//! | [`Byzantine::new`] | more than `(n + f) / 2` | the same | a correct process | at most `f < n / 3` lie |
-//! | [`Byzantine::masking`] | at least `(n + 2f + 1) / 2` | the same | `f + 1` correct processes | at most `f < n / 4` lie |
+//! | system | read and write quorums | intersection | available while |
+//! | --- | --- | --- | --- |
+//! | [`Majority`] | more than half | a process | fewer than half fail |
+//! | [`ReadWrite`] | any `r`; any `w`; `r + w > n` | a process | at most `n − r` (reads) or `n − w` (writes) fail |
+//! | [`Configuration`] | two explicit lists of sets | a process | a listed set responds |
+//! | [`Grid`] | a full row; a full column | a process | a row (reads) or a column (writes) responds |
+//! | [`Byzantine::new`] | more than `(n + f) / 2` | a correct process | at most `f < n / 3` are Byzantine |
+//! | [`Byzantine::masking`] | at least `(n + 2f + 1) / 2` | `f + 1` correct ones | at most `f < n / 4` are Byzantine |
 //!
 //! Sources: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.2, for majorities and for `r + w > n`;
 //! Lynch, MIT 6.852 (2009), class 23, for quorum configurations; lecture notes after Cachin, Guerraoui and Rodrigues
 //! (Bern 2020), §6, for Byzantine quorums; Cheung, Ammar and Ahamad, *The grid protocol* (ICDE 1990), for the grid.
 //!
-//! The arithmetic of each system is a free function ([`majority`], [`thresholds_meet`], [`byzantine_quorum`] …), which
-//! the system itself and the harnesses in `proofs/quorum.rs` call.
+//! The arithmetic of each system is a free function, such as [`majority`], [`thresholds_meet`] or [`byzantine_quorum`],
+//! which both the system and the harnesses in `proofs/quorum.rs` call.
 //!
 //! # Examples
 //!
-//! An operation collects answers until they hold a quorum.
+//! An operation collects responses until they contain a quorum.
 //!
 //! ```
 //! use stateright::actor::Id;
@@ -59,22 +58,21 @@ use std::fmt::Debug;
 
 /// A quorum system over the processes `0 … n-1`.
 ///
-/// # The laws
+/// # Laws
 ///
-/// An implementation promises, for all sets `a` and `b`:
+/// An implementation must satisfy these laws for all sets `a` and `b`:
 ///
-/// 1. *A superset of a quorum is a quorum*: when `a` holds a quorum, so does `a ∪ b`. An algorithm may therefore ask
-///    after each answer, and an answer too many does no harm.
-/// 2. *Every read quorum meets every write quorum*: when `a` holds a read quorum and `b` a write quorum, some process
-///    of the system is in both.
-/// 3. *Strangers do not count*: a process outside `0 … n-1` makes no difference.
+/// 1. *Monotonicity*: if `a` contains a quorum, so does `a ∪ b`. An algorithm can therefore test after every response,
+///    and extra responses are harmless.
+/// 2. *Intersection*: if `a` contains a read quorum and `b` a write quorum, some process of the system is in both.
+/// 3. *Non-members are ignored*: a process outside `0 … n-1` does not affect the result.
 ///
-/// Nothing is promised of two read quorums, nor of two write quorums: with [`ReadWrite`] or [`Grid`] two writes may
-/// reach disjoint processes. An algorithm that needs two writes to meet lets each of them read first, from a read
-/// quorum. In a symmetric system ([`Majority`], [`Byzantine`]) read and write quorums are the same sets, so there any
-/// two quorums meet.
+/// Two read quorums need not intersect, and neither need two write quorums: with [`ReadWrite`] or [`Grid`], two writes
+/// may reach disjoint sets. An algorithm that needs writes to intersect must have each one read from a read quorum
+/// first. In a symmetric system ([`Majority`], [`Byzantine`]), read and write quorums are the same sets, so any two
+/// quorums intersect.
 ///
-/// The harnesses in `proofs/quorum.rs` check the laws for every system of this module.
+/// The harnesses in `proofs/quorum.rs` check the laws for every system in this module.
 pub trait Quorums: Clone + Debug + Send + Sync + 'static {
     /// Returns the number of processes, `n`.
     fn processes(&self) -> usize;

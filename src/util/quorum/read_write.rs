@@ -1,16 +1,16 @@
-//! Thresholds for reads and writes.
+//! Read and write quorums of fixed sizes.
 
 use super::{Operation, ProcessSet, QuorumError, Quorums, at_least, checked_size};
 
-/// Returns whether any `read` of the processes meet any `write` of them: `r + w > n`.
+/// Returns `true` if every set of `read` processes intersects every set of `write` processes: `r + w > n`.
 pub const fn thresholds_meet(processes: usize, read: usize, write: usize) -> bool {
     read.saturating_add(write) > processes
 }
 
-/// Any `r` processes for a read, any `w` for a write, where `r + w > n`.
+/// Any `r` processes form a read quorum and any `w` a write quorum, where `r + w > n`.
 ///
-/// Fewer answers to a read are paid for with more answers to a write. Reads go on while at most `n − r` processes are
-/// silent, writes while at most `n − w` are. Two writes meet only if `2w > n`.
+/// Smaller read quorums require larger write quorums. Reads tolerate `n − r` unresponsive processes, and writes `n −
+/// w`. Two write quorums are guaranteed to intersect only if `2w > n`.
 ///
 /// Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.2; lecture notes after Cachin, Guerraoui and
 /// Rodrigues (Bern 2020), §6.1.3.
@@ -23,7 +23,7 @@ pub const fn thresholds_meet(processes: usize, read: usize, write: usize) -> boo
 /// assert!(!quorums.is_write_quorum(ProcessSet::all(2)));
 ///
 /// let error = ReadWrite::new(5, 2, 3).unwrap_err();
-/// assert!(error.to_string().starts_with("2 processes for a read and 3 for a write need not meet among 5"));
+/// assert!(error.to_string().starts_with("read quorum (2) + write quorum (3) must exceed"));
 /// # Ok::<(), synod::quorum::QuorumError>(())
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -109,7 +109,7 @@ mod tests {
         );
         assert_eq!(
             ReadWrite::new(3, 4, 1).unwrap_err().to_string(),
-            "a read waits for 4 answers, but there are only 3 processes"
+            "read quorum (4) must not exceed cluster size (3)"
         );
     }
 

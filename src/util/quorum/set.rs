@@ -48,7 +48,7 @@ impl ProcessSet {
     ///
     /// # Panics
     ///
-    /// If `processes` is more than [`LIMIT`](Self::LIMIT).
+    /// Panics if `processes` is more than [`LIMIT`](Self::LIMIT).
     pub const fn all(processes: usize) -> Self {
         assert!(processes <= Self::LIMIT, "a ProcessSet holds at most 64 processes, with ids 0 to 63");
         match processes {
@@ -71,7 +71,7 @@ impl ProcessSet {
     ///
     /// # Panics
     ///
-    /// If the id is not below [`LIMIT`](Self::LIMIT).
+    /// Panics if the id is not below [`LIMIT`](Self::LIMIT).
     pub fn insert(&mut self, process: Id) -> bool {
         let Some(bit) = bit(process) else {
             panic!("process {} cannot be in a ProcessSet: its ids go from 0 to 63", usize::from(process));
@@ -150,7 +150,7 @@ impl Debug for ProcessSet {
 impl FromIterator<Id> for ProcessSet {
     /// # Panics
     ///
-    /// If an id is not below [`ProcessSet::LIMIT`].
+    /// Panics if an id is not below [`ProcessSet::LIMIT`].
     fn from_iter<I: IntoIterator<Item = Id>>(processes: I) -> Self {
         let mut set = Self::new();
         set.extend(processes);
@@ -161,7 +161,7 @@ impl FromIterator<Id> for ProcessSet {
 impl Extend<Id> for ProcessSet {
     /// # Panics
     ///
-    /// If an id is not below [`ProcessSet::LIMIT`].
+    /// Panics if an id is not below [`ProcessSet::LIMIT`].
     fn extend<I: IntoIterator<Item = Id>>(&mut self, processes: I) {
         for process in processes {
             self.insert(process);

@@ -1,11 +1,12 @@
 //! The macro that implements [`Rename`](trait@super::Rename) from a list of fields.
 
 /// Implements [`Rename`](trait@crate::rename::Rename) for a struct or an enum on which [the
-/// derive](derive@crate::rename::Rename) cannot be put: every field is named, and one that is forgotten does not compile.
+/// derive](derive@crate::rename::Rename) cannot be put: every field is named, and one that is forgotten does not
+/// compile.
 ///
-/// A field is renamed as its type says, unless a function is named after it: `acknowledged: indexed` for a vector with an
-/// entry for each process ([`indexed`](crate::rename::indexed)), `voters: sorted` for a vector kept in order
-/// ([`sorted`](crate::rename::sorted)), `text: unchanged` for what has no ids in it
+/// A field is renamed by its own implementation unless a function follows its name: `acknowledged: indexed` for a
+/// vector indexed by process ([`indexed`](crate::rename::indexed)), `voters: sorted` for a sorted vector
+/// ([`sorted`](crate::rename::sorted)), or `text: unchanged` for data without IDs
 /// ([`unchanged`](crate::rename::unchanged)).
 ///
 /// ```

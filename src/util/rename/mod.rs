@@ -1,9 +1,9 @@
-//! Exchanging the names of processes in data.
+//! Renaming process IDs, for symmetry reduction.
 //!
-//! A system may declare processes [interchangeable](crate::system::System::interchangeable); then the engine explores
-//! one state of each class of states that differ by their names alone. For that it has to rename every process id in
-//! states, messages, timers, stored values and histories. [`Rename`](trait@Rename) says how. No implementation fits
-//! every type, so each type has its own, best [derived](derive@Rename).
+//! A system can declare processes [interchangeable](crate::system::System::interchangeable). The model checker then
+//! explores one representative of each class of states that differ only by a permutation of those processes. To do so,
+//! it must rename every process ID in states, messages, timers, storage and histories. Each of these types must
+//! implement [`Rename`](trait@Rename), usually by [deriving](derive@Rename) it.
 //!
 //! ```
 //! # use stateright::actor::Id;
@@ -29,18 +29,21 @@
 //! # use synod::rename::Renaming;
 //! # let swap = Renaming::swapping(3, Id::from(0), Id::from(2));
 //! # let (zero, two) = (Id::from(0), Id::from(2));
-//! # let before = Election { term: 7, voted_for: Some(zero), supporters: [zero].into(), terms_of_others: vec![7, 8, 9] };
+//! # let before =
+//! #     Election { term: 7, voted_for: Some(zero), supporters: [zero].into(), terms_of_others: vec![7, 8, 9] };
 //! # let after = Election { term: 7, voted_for: Some(two), supporters: [two].into(), terms_of_others: vec![9, 8, 7] };
 //! # assert_eq!(before.rename(&swap), after);
 //! # assert_eq!(Message::Support(zero).rename(&swap), Message::Support(two));
 //! # assert_eq!(Message::Ask { term: 7 }.rename(&swap), Message::Ask { term: 7 });
 //! ```
 //!
-//! For a type that cannot have a derive, such as one that another macro declares, [`rename!`](crate::rename!) does the
-//! same from a list of its fields.
+//! For a type that cannot take a derive, such as one declared by another macro, [`rename!`](crate::rename!) generates
+//! the same implementation from a list of its fields.
 //!
-//! Numbers, text and the like are left as they are. So an id that is kept as a number is not renamed, and the check of
-//! a system whose actors keep ids so ends with an error.
+//! Numbers, strings and similar types are left unchanged. An ID stored as a number is therefore not renamed, and
+//! checking a system whose actors store IDs that way fails with an error.
+
+#![doc(alias("symmetry reduction"))]
 
 mod implementations;
 mod macros;
@@ -51,10 +54,10 @@ mod tests;
 pub use renaming::Renaming;
 /// Implements [`Rename`](trait@Rename) for a struct or an enum, every field in its order.
 ///
-/// A field is renamed as its type says, unless an attribute names a function for it: `#[rename(indexed)]` for a vector with
-/// an entry for each process ([`indexed`]), `#[rename(sorted)]` for a vector kept in order ([`sorted`]),
-/// `#[rename(each_sorted)]` for a map to such vectors ([`each_sorted`]), `#[rename(unchanged)]` for what has no ids in it
-/// ([`unchanged`]). Type parameters have to be `Rename + Ord`.
+/// A field is renamed by its own implementation unless an attribute selects another function: `#[rename(indexed)]` for
+/// a vector indexed by process ([`indexed`]), `#[rename(sorted)]` for a sorted vector ([`sorted`]),
+/// `#[rename(each_sorted)]` for a map of sorted vectors ([`each_sorted`]), or `#[rename(unchanged)]` for data without
+/// IDs ([`unchanged`]). Type parameters must be `Rename + Ord`.
 ///
 /// ```
 /// # use stateright::actor::Id;
@@ -97,17 +100,17 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::hash::Hash;
 
-/// Data in which processes can be renamed.
+/// Data whose process IDs can be permuted.
 ///
-/// An implementation renames every part, and depends on no name: for a renaming `p` and a renaming `q`,
-/// `x.rename(p).rename(q)` is `x` renamed by both one after the other. Parts that are kept in an order that depends on
-/// names, as in a map by process, are renamed by [`Renaming::unordered`].
+/// An implementation must rename every part, and must not depend on particular IDs: `x.rename(p).rename(q)` must equal
+/// `x` renamed by the composition of `p` and `q`. Use [`Renaming::unordered`] for parts whose order depends on IDs,
+/// such as the entries of a map keyed by process.
 pub trait Rename {
     /// Returns the same data with other names.
     fn rename(&self, to: &Renaming) -> Self;
 }
 
-/// Renames a field of which nothing else is said, as its type says.
+/// Renames a field with its own [`Rename`](trait@Rename) implementation. This is the default.
 pub fn part<T: Rename>(part: &T, to: &Renaming) -> T {
     part.rename(to)
 }
@@ -116,13 +119,13 @@ pub fn part<T: Rename>(part: &T, to: &Renaming) -> T {
 ///
 /// # Panics
 ///
-/// When it has an entry for only one of two processes that exchange their names.
+/// Panics if it has an entry for only one of two processes that exchange their names.
 pub fn indexed<T: Rename>(entries: &[T], to: &Renaming) -> Vec<T> {
     let renamed = |(place, entry): (usize, &T)| (to.id(Id::from(place)), entry.rename(to));
     let mut entries = to.unordered(entries.iter().enumerate(), renamed);
     entries.sort_by_key(|(id, _)| *id);
     let is_whole = (0..).zip(&entries).all(|(place, (id, _))| *id == Id::from(place));
-    assert!(is_whole, "a vector of {} entries is not one entry for each process", entries.len());
+    assert!(is_whole, "an indexed vector must have one entry per process, but has {}", entries.len());
     entries.into_iter().map(|(_, entry)| entry).collect()
 }
 

@@ -1,9 +1,9 @@
-//! Renamings of processes, and the digests that they take of the data that they rename.
+//! Permutations of process IDs, and the digests that they compute while renaming.
 //!
-//! While it is applied, a renaming digests the *shape* of the data, in which an id counts only by its colour. Data that
-//! differ by a permutation of ids have equal shapes, if the ids that correspond have equal colours. That is all that is
-//! needed of shapes, and all that [`Rename`](trait@super::Rename) has to see to: a shape that tells too little, or one
-//! digest for two shapes, makes the search for a representative longer, and never wrong.
+//! While it is applied, a renaming digests the *shape* of the data, in which each ID is represented only by its color.
+//! Values that differ by a permutation of IDs have equal shapes if corresponding IDs have equal colors. This is the
+//! only property that [`Rename`](trait@super::Rename) must preserve: an imprecise shape or a digest collision makes the
+//! search for a representative slower, but never wrong.
 
 use stateright::actor::Id;
 use std::cell::Cell;
@@ -21,31 +21,31 @@ pub struct Renaming {
 }
 
 impl Renaming {
-    /// Creates the renaming that leaves every process its name.
+    /// Creates the identity permutation.
     pub fn identity(processes: usize) -> Self {
         let to = (0..processes).map(Id::from).collect();
         Renaming { to, colours: (0..processes as u64).collect(), shape: Cell::new(0), met: Cell::default() }
     }
 
-    /// Creates a renaming in which each process takes the name that stands at the index of its id.
+    /// Creates a permutation that maps process `i` to the `i`-th item of `names`.
     ///
     /// # Panics
     ///
-    /// When two processes take the same name, or one takes a name that no process has.
+    /// Panics if `names` is not a permutation of the IDs `0 … n-1`.
     pub fn new(names: impl IntoIterator<Item = Id>) -> Self {
         let to: Vec<Id> = names.into_iter().collect();
         let identity = Renaming::identity(to.len());
         let mut sorted = to.clone();
         sorted.sort_unstable();
-        assert!(sorted == identity.to, "processes that are renamed take the names of one another");
+        assert!(sorted == identity.to, "a renaming must be a permutation of the process IDs");
         Renaming { to, ..identity }
     }
 
-    /// Creates a renaming in which two of so many processes exchange their names.
+    /// Creates a permutation that swaps `one` and `other` in a group of size `processes`.
     ///
     /// # Panics
     ///
-    /// When one of them does not exist.
+    /// Panics if either ID is not below `processes`.
     pub fn swapping(processes: usize, one: Id, other: Id) -> Self {
         let mut renaming = Renaming::identity(processes);
         renaming.to.swap(one.into(), other.into());

@@ -32,17 +32,18 @@ pub struct Ed25519 {
 }
 
 impl Ed25519 {
-    /// Creates the keys of the process with this secret; `public` has those of all processes, by id.
+    /// Creates the keys of the process that owns `secret`. `public` holds the public keys of all processes, indexed by
+    /// ID.
     ///
-    /// `context` is signed with each message. Give each register and each agreement its own, or a liar can quote in one what was signed in
-    /// another.
+    /// `context` is signed with each message. Each register and each agreement instance must have its own, or a
+    /// Byzantine process can replay a signature from one in another.
     ///
     /// # Panics
     ///
-    /// When the public key of the secret is not among `public`.
+    /// Panics if `public` does not contain the public key of `secret`.
     pub fn new(context: &str, secret: &[u8; 32], public: impl Into<Vec<[u8; 32]>>) -> Self {
         let public = public.into();
-        assert!(public.contains(&Self::public_key(secret)), "the secret key belongs to none of the public keys");
+        assert!(public.contains(&Self::public_key(secret)), "`public` must contain the public key of `secret`");
         Ed25519 { context: context.to_string(), own: Arc::new(pair(secret)), public }
     }
 

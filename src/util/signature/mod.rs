@@ -1,6 +1,7 @@
-//! Digital signatures: a process signs a message, and everyone can verify that it did, whoever has passed the message on.
+//! Digital signatures: any process can verify who signed a message, even if another process relayed it.
 //!
-//! An algorithm takes any [`Signatures`]. Systems are checked with [`Ideal`] ones; nodes have `Ed25519`, with the feature `tls`.
+//! Algorithms are generic over [`Signatures`]. Model checking uses [`Ideal`] signatures; nodes use `Ed25519`, which
+//! requires the `tls` feature.
 //!
 //! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2.
 
@@ -15,7 +16,8 @@ mod ed25519;
 #[cfg(feature = "nodes-tls")]
 pub use ed25519::Ed25519;
 
-/// The keys of one process for messages `M`: its own to sign, and those of all to verify. Both must depend on their arguments alone.
+/// One process's keys for messages `M`: its own signing key, and the verification keys of all processes. Both methods
+/// must be deterministic.
 pub trait Signatures<M>: Send + Sync + 'static {
     /// A signature.
     type Signature: Data;
@@ -27,8 +29,9 @@ pub trait Signatures<M>: Send + Sync + 'static {
     fn verify(&self, signer: Id, message: &M, signature: &Self::Signature) -> bool;
 }
 
-/// The keys of this process in a model: a signature is the signer and the message. It protects nothing on a node. In a system, liars are
-/// kept from making those of others by [`System::quoting`](crate::system::System::quoting).
+/// Idealized signatures for model checking: a signature is the signer's ID and the message. They provide no security on
+/// a node. In a system, [`System::quoting`](crate::system::System::quoting) prevents Byzantine processes from forging
+/// them.
 #[derive(Clone, Copy, Debug)]
 pub struct Ideal(pub Id);
 

@@ -96,8 +96,8 @@ fn a_leader_that_is_removed_steps_down_when_that_is_committed() {
     assert!(three.in_flight.is_empty(), "who is no voter does not stand");
 }
 
-/// It crashes before anybody else has the configuration that does not name it. The others may need its vote, and its log is
-/// longer than theirs: so it leads once more.
+/// It crashes before anybody else has the configuration that does not name it. The others may need its vote, and its
+/// log is longer than theirs: so it leads once more.
 #[test]
 fn a_leader_that_is_removed_is_elected_again_if_nobody_else_can_be() {
     let cases: [(&[usize], &[usize], &[usize]); 4] =

@@ -2,7 +2,8 @@
 
 use super::*;
 
-/// Three servers of which the last has stored a log with entries of these terms, and is in the term of the last of them.
+/// Three servers of which the last has stored a log with entries of these terms, and is in the term of the last of
+/// them.
 fn with_log(terms: &[u64]) -> Servers {
     Servers::of(3, |server| server, &[None, None, crashed_log(terms.last().copied().unwrap_or(0), terms)])
 }

@@ -151,7 +151,8 @@ fn those_that_are_a_little_behind_need_no_snapshot() {
     assert!(matches!(&sent[0], Body::AppendEntries { entries, .. } if entries.len() == 3), "{sent:?}");
 }
 
-/// The third entry is the last of a snapshot that is taken ahead. It counts two entries later; until then, what is saved says what comes.
+/// The third entry is the last of a snapshot that is taken ahead. It counts two entries later; until then, what is
+/// saved says what comes.
 #[test]
 fn a_snapshot_that_is_taken_ahead_counts_later() {
     let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
@@ -357,7 +358,7 @@ fn what_a_snapshot_does_not_stand_for_comes_again() {
 }
 
 #[test]
-#[should_panic(expected = "the log begins after entry 2, and no snapshot stands for what was before")]
+#[should_panic(expected = "the log begins after entry 2, but no snapshot covers the earlier entries")]
 fn a_log_without_its_beginning_is_refused() {
     let mut stored = crashed_log(1, &[1, 1, 1]);
     stored.as_mut().expect("it is there").log.compact(2);

@@ -1,5 +1,5 @@
-//! Commands of different weight: what a message has at most, and when a snapshot is taken. In a [`Journal`], commands from 200 on
-//! weigh 10, all others 1.
+//! Commands of different weight: what a message has at most, and when a snapshot is taken. In a [`Journal`], commands
+//! from 200 on weigh 10, all others 1.
 
 use super::*;
 
@@ -63,6 +63,7 @@ fn a_snapshot_is_taken_and_the_log_forgotten_by_weight() {
         one.propose(0, number, command);
         bases.push((one.state(0).durable.log.base().index, one.state(0).uncompacted));
     }
-    // The first entry says nothing, and weighs 1. At 12 a snapshot is taken, and of what it covers 11 are kept at least.
+    // The first entry says nothing, and weighs 1. At 12 a snapshot is taken, and of what it covers 11 are kept at
+    // least.
     assert_eq!(bases, [(0, 11), (1, 0), (1, 1), (1, 11), (4, 0), (4, 1)]);
 }

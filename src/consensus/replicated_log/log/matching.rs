@@ -87,8 +87,8 @@ impl<T: Clone> Log<T> {
     /// Makes the log agree with a leader's, which has these entries after `previous`: the step that keeps logs
     /// *matching*.
     ///
-    /// Entries that the log has already stay, and so do all that follow them, because the message may be an old one. An
-    /// entry that differs is removed, with all that follow it.
+    /// Matching entries are kept, and so are those after them, because the message may be stale. A conflicting entry is
+    /// removed with all that follow it.
     ///
     /// # Errors
     ///

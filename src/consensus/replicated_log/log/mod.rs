@@ -1,10 +1,10 @@
-//! The log: a sequence of entries, whose copies share common entries.
+//! The log: a sequence of entries with structural sharing between clones.
 //!
-//! A copy costs nothing, an append no more than the appended entries, and it takes logarithmic time to find the entries
-//! that were appended since an older copy. So a process saves its log at each append, and a store writes no more than
-//! the new entries. The beginning of the log can be forgotten once a snapshot stands for it.
+//! Cloning takes constant time, appending takes time proportional to the new entries, and finding the entries appended
+//! since an older clone takes logarithmic time. A process can therefore save its log on every append, and storage
+//! writes only the new entries. A prefix can be compacted once a snapshot covers it.
 //!
-//! Two logs are equal if they have the same entries, no matter in how many pieces they were appended.
+//! Two logs are equal if they have the same entries, however the appends were batched.
 
 mod chunk;
 mod matching;
@@ -28,7 +28,7 @@ use std::sync::Arc;
 /// and a receiver puts them into its log as they are.
 pub type Run<T> = Arc<[Entry<T>]>;
 
-/// A log, the beginning of which may have been forgotten.
+/// A log, of which a prefix may have been compacted.
 pub struct Log<T> {
     /// The position of the last entry. Of a log without entries, that of the last forgotten one; the position before
     /// the first entry where none was forgotten.
@@ -50,12 +50,12 @@ impl<T> Clone for Log<T> {
 }
 
 impl<T> Log<T> {
-    /// Creates a log whose entries up to `base` are forgotten, and that has no others.
+    /// Creates an empty log that is compacted up to `base`.
     pub fn after(base: Position) -> Self {
         Log { last: base, chain: None }
     }
 
-    /// Returns the position of the last forgotten entry.
+    /// Returns the position of the last compacted entry.
     pub fn base(&self) -> Position {
         self.chain.as_ref().map_or(self.last, Top::base)
     }
@@ -65,31 +65,31 @@ impl<T> Log<T> {
         self.last
     }
 
-    /// Returns the number of entries, without those that are forgotten.
+    /// Returns the number of entries, excluding compacted ones.
     pub fn len(&self) -> usize {
         (self.last.index - self.base().index) as usize
     }
 
-    /// Returns whether the log has no entry, apart from those that are forgotten.
+    /// Returns `true` if the log has no entries other than compacted ones.
     pub fn is_empty(&self) -> bool {
         self.chain.is_none()
     }
 
-    /// Returns the entry at `index`, unless it is forgotten or not there yet. Takes logarithmic time, constant near the
-    /// end.
+    /// Returns the entry at `index`, or `None` if it is compacted or past the end. Takes logarithmic time, and constant
+    /// time near the end.
     pub fn get(&self, index: u64) -> Option<&Entry<T>> {
         let top = self.chain.as_ref().filter(|_| index <= self.last.index)?;
         top.reaching(index).map(|top| top.entry(index))
     }
 
-    /// Returns the term of the entry at `index`, which may be the last that is forgotten.
+    /// Returns the term of the entry at `index`, which may be the last compacted entry.
     #[inline]
     pub fn term_at(&self, index: u64) -> Option<u64> {
         let known = [self.last, self.base()].into_iter().find(|known| known.index == index);
         known.map(|known| known.term).or_else(|| self.get(index).map(|entry| entry.term))
     }
 
-    /// Returns the position of the entry at `index`, which may be the last that is forgotten.
+    /// Returns the position of the entry at `index`, which may be the last compacted entry.
     pub fn position_at(&self, index: u64) -> Option<Position> {
         self.term_at(index).map(|term| Position { term, index })
     }
@@ -102,7 +102,7 @@ impl<T> Log<T> {
         Entries::new(&self.chain, first, last.saturating_add(1))
     }
 
-    /// Returns all entries that are not forgotten.
+    /// Returns all entries that are not compacted.
     pub fn iter(&self) -> Entries<'_, T> {
         self.entries(0..=u64::MAX)
     }
@@ -111,7 +111,7 @@ impl<T> Log<T> {
     ///
     /// # Panics
     ///
-    /// When a term is less than the one before it.
+    /// Panics if a term is less than the one before it.
     #[inline]
     pub fn append(&mut self, entries: Run<T>) {
         let Some(end) = entries.last() else { return };
@@ -129,7 +129,7 @@ impl<T: Clone> Log<T> {
     ///
     /// # Panics
     ///
-    /// When the log does not have the entries.
+    /// Panics if the log does not have the entries.
     #[inline]
     pub fn run(&self, first: u64, last: u64) -> Run<T> {
         match self.whole_run(first, last) {
@@ -148,25 +148,25 @@ impl<T: Clone> Log<T> {
     ///
     /// # Panics
     ///
-    /// When `last` is forgotten.
+    /// Panics if `last` is before [`Log::base`].
     #[inline]
     pub fn truncate(&mut self, last: u64) {
-        assert!(last >= self.base().index, "entry {} is forgotten: what follows it cannot be told", last);
+        assert!(last >= self.base().index, "cannot truncate the log after entry {last}, which is compacted");
         if last < self.last.index {
             self.last = self.position_at(last).expect("it is not forgotten");
             self.chain = chunk::cut(&self.chain, last);
         }
     }
 
-    /// Forgets all entries up to `last`, for which a snapshot stands from now on. Takes time in proportion to the
-    /// entries that remain.
+    /// Discards all entries up to `last`, which a snapshot must cover. Takes time proportional to the remaining
+    /// entries.
     ///
     /// # Panics
     ///
-    /// When the log does not have the entry `last`.
+    /// Panics if `last` is past the end of the log.
     pub fn compact(&mut self, last: u64) {
         if last > self.base().index {
-            let base = self.position_at(last).expect("only what the log has can be forgotten");
+            let base = self.position_at(last).expect("cannot compact past the end of the log");
             let rest = self.entries(last + 1..=u64::MAX).cloned().collect();
             *self = Log::after(base);
             self.append(rest);

@@ -208,7 +208,8 @@ proptest! {
                 prop_assert_eq!(one == other, plain == other_plain);
                 prop_assert_eq!(one.cmp(other).is_eq(), plain == other_plain);
                 let first = one.base().index.max(other.base().index) + 1;
-                let agree = (first..=one.last().index.min(other.last().index)).take_while(|index| one.get(*index) == other.get(*index)).count() as u64;
+                let both = first..=one.last().index.min(other.last().index);
+                let agree = both.take_while(|index| one.get(*index) == other.get(*index)).count() as u64;
                 prop_assert_eq!(one.agrees_up_to(other), first - 1 + agree);
             }
         }
