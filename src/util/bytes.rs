@@ -25,7 +25,7 @@ impl Deref for Bytes {
 }
 
 impl fmt::Debug for Bytes {
-    /// Writes the bytes as text, shortened, because states are read by people.
+    /// Formats the bytes as truncated text, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const SHOWN: usize = 32;
         let text = String::from_utf8_lossy(&self.0[..self.0.len().min(SHOWN)]);
@@ -35,7 +35,7 @@ impl fmt::Debug for Bytes {
 }
 
 impl Serialize for Bytes {
-    /// Serialises all bytes at once, not one by one.
+    /// Serializes all bytes at once, not one by one.
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_bytes(&self.0)
     }

@@ -1,4 +1,4 @@
-//! Lets the TCP transport recognise the retransmissions of a numbered message.
+//! Lets the TCP transport recognize the retransmissions of a numbered message.
 //!
 //! A copy of a numbered message differs from the original in the progress that it reports, such as the number below
 //! which everything was acknowledged. A field with `#[serde(serialize_with = "synod::copies::varying")]` declares that

@@ -8,7 +8,7 @@ use std::alloc::System;
 #[global_allocator]
 static ALLOCATOR: Cap<System> = Cap::new(System, usize::MAX);
 
-/// Calls a reader that may have so many bytes beyond those in use now. Where it wants more, it gets none and the
+/// Calls a reader with a budget of bytes beyond those in use now. Where it wants more, it gets none and the
 /// program ends, with the stack of whoever wanted it.
 ///
 /// # Panics

@@ -142,7 +142,7 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
         MultiPaxos { limits: Limits { flight_bytes, ..self.limits }, ..self }
     }
 
-    /// Limits the number of proposals, and of reads, that wait at a server. By default it is [`WINDOW`].
+    /// Limits the number of pending proposals, and of pending reads, at a server. The default is [`WINDOW`].
     pub fn window(self, window: usize) -> Self {
         MultiPaxos { window, ..self }
     }

@@ -55,7 +55,7 @@ impl Votes {
         }
     }
 
-    /// Notes that the slots up to this one are decided.
+    /// Records that the slots up to `decided` are decided.
     #[inline]
     pub fn decide(&mut self, decided: u64) {
         self.decided = decided;

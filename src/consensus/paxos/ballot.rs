@@ -29,7 +29,7 @@ impl Ballot {
 }
 
 impl fmt::Debug for Ballot {
-    /// Writes round and owner alone, because states are read by people.
+    /// Formats only the round and the owner, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{:?}", self.round, self.owner)
     }

@@ -1,4 +1,4 @@
-//! The handlers of replication: the leader's log is sent to everyone, and entries are committed.
+//! The handlers of replication: the leader sends its log to the followers, and commits entries.
 
 use super::BodyOf;
 use super::membership::configurations_named;

@@ -68,7 +68,7 @@ impl Configuration {
         Configuration { outgoing: ProcessSet::new(), ..self }
     }
 
-    /// Returns whether two sets of voters are in force.
+    /// Returns `true` if the configuration has both old and new voters.
     pub fn is_joint(self) -> bool {
         !self.outgoing.is_empty()
     }

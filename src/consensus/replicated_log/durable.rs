@@ -19,7 +19,7 @@ pub enum Payload<C> {
     Nothing,
     /// A proposal of a process.
     Command(Proposal<C>),
-    /// The configuration that is in force from here on.
+    /// A configuration, which takes effect at this entry.
     Configuration(Configuration),
 }
 
@@ -95,7 +95,7 @@ where
 {
     type Change = Change<C, P>;
 
-    /// Returns `None` if `before` has forgotten more entries, or had a snapshot that is gone.
+    /// Returns `None` if `before` is compacted further, or has a snapshot while this value has none.
     fn change_since(&self, before: &Self) -> Option<Change<C, P>> {
         let base = self.log.base();
         if base.index < before.log.base().index || before.snapshot.is_some() && self.snapshot.is_none() {
@@ -158,7 +158,7 @@ where
         }
     }
 
-    /// Returns the value with the next snapshot, and without the entries that it stands for. Changes may still contain
+    /// Returns the value with the next snapshot, and without the entries that it covers. Changes may still contain
     /// these.
     fn coming(&self) -> Option<Self> {
         let next = self.snapshot.as_ref()?.next()?;

@@ -18,7 +18,7 @@ pub struct Position {
 }
 
 impl fmt::Debug for Position {
-    /// Writes term and index alone, because states are read by people.
+    /// Formats as `term.index`, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.term, self.index)
     }

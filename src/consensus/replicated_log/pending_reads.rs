@@ -33,12 +33,12 @@ impl<C> Default for Reads<C> {
 }
 
 impl<C> Reads<C> {
-    /// Returns the number of reads that wait.
+    /// Returns the number of pending reads.
     pub fn len(&self) -> usize {
         self.waiting.len()
     }
 
-    /// Returns whether no read waits.
+    /// Returns `true` if no read is pending.
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
@@ -54,7 +54,7 @@ impl<C> Reads<C> {
         self.waiting.back().filter(|read| read.index.is_none()).map(|_| self.last)
     }
 
-    /// Notes that the reads up to this number may be answered when the entries up to `index` are applied.
+    /// Records that the reads up to `serial` can be served once the entries up to `index` are applied.
     pub fn confirm(&mut self, serial: u64, index: u64) {
         let first = self.last + 1 - self.waiting.len() as u64;
         let confirmed = serial.min(self.last).saturating_sub(first.saturating_sub(1)) as usize;

@@ -20,7 +20,7 @@ pub struct Turn {
 }
 
 impl std::fmt::Debug for Turn {
-    /// Writes both numbers alone, because states are read by people.
+    /// Formats as `incarnation.serial`, to keep states readable.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}.{}", self.incarnation, self.serial)
     }

@@ -14,7 +14,7 @@ pub struct Proposals<C> {
     pub(super) forwarding: Forwarding,
 }
 
-/// A command that waits to be applied.
+/// A pending command.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Waiting<C> {
     /// The number of the request.
@@ -42,12 +42,12 @@ impl<C: fmt::Debug> fmt::Debug for Proposals<C> {
 }
 
 impl<C> Proposals<C> {
-    /// Returns the number of proposals that wait.
+    /// Returns the number of pending proposals.
     pub fn len(&self) -> usize {
         self.waiting.len()
     }
 
-    /// Returns whether no proposal waits.
+    /// Returns `true` if no proposal is pending.
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
@@ -67,12 +67,12 @@ impl<C> Proposals<C> {
         first
     }
 
-    /// Returns the number of the first proposal that waits.
+    /// Returns the sequence number of the first pending proposal.
     pub fn first(&self) -> u64 {
         self.last + 1 - self.waiting.len() as u64
     }
 
-    /// Returns all proposals that wait from this number on, each with its number.
+    /// Returns the pending proposals from `serial` on, each paired with its sequence number.
     pub fn from(&self, serial: u64) -> impl ExactSizeIterator<Item = (u64, &C)> {
         let skipped = serial.saturating_sub(self.first()) as usize;
         let rest = self.waiting.range(skipped.min(self.waiting.len())..);

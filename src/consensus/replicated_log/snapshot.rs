@@ -24,7 +24,7 @@ use std::sync::Arc;
 pub struct Header {
     /// The last entry that the snapshot covers, which is committed.
     pub last: Position,
-    /// The configuration that is in force at that entry.
+    /// The configuration in effect at that entry.
     pub configuration: Configuration,
     /// The last proposal of each process among those entries: without it, a proposal that is sent again would be
     /// applied again.

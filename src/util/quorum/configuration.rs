@@ -15,7 +15,8 @@ pub fn disjoint_pair(reads: &[ProcessSet], writes: &[ProcessSet]) -> Option<(Pro
     })
 }
 
-/// A quorum configuration: a list of read quorums and a list of write quorums, each pair of which meets.
+/// A quorum configuration: explicit lists of read and write quorums, in which each read quorum intersects each write
+/// quorum.
 ///
 /// The most general form: quorums may follow racks, sites or the weights of processes. A set that holds one of the
 /// listed sets holds a quorum, so the least sets suffice.
@@ -52,7 +53,7 @@ impl Configuration {
     /// - [`QuorumError::Size`] if there is no process or there are more than [`ProcessSet::LIMIT`];
     /// - [`QuorumError::NoQuorum`] if a list is empty;
     /// - [`QuorumError::Stranger`] if a quorum has a member outside the system;
-    /// - [`QuorumError::Disjoint`] if a read quorum and a write quorum do not meet.
+    /// - [`QuorumError::Disjoint`] if a read quorum and a write quorum are disjoint.
     pub fn new(
         processes: usize,
         reads: impl IntoIterator<Item = ProcessSet>,

@@ -34,7 +34,7 @@ pub struct Majority {
 }
 
 impl Majority {
-    /// Creates the majorities of this number of processes. For a number that comes from outside the program, use
+    /// Creates majority quorums for a group of size `processes`. For a number that comes from outside the program, use
     /// `try_from`.
     ///
     /// # Panics
@@ -48,7 +48,7 @@ impl Majority {
 impl TryFrom<usize> for Majority {
     type Error = QuorumError;
 
-    /// Creates the majorities of this number of processes.
+    /// Creates majority quorums for a group of size `processes`.
     ///
     /// # Errors
     ///

@@ -40,7 +40,7 @@ impl ReadWrite {
     ///
     /// - [`QuorumError::Size`] if there is no process or there are more than [`ProcessSet::LIMIT`];
     /// - [`QuorumError::Unreachable`] if a threshold is more than the number of processes;
-    /// - [`QuorumError::Apart`] if a read quorum and a write quorum need not meet.
+    /// - [`QuorumError::Apart`] if a read quorum and a write quorum can be disjoint.
     pub fn new(processes: usize, read: usize, write: usize) -> Result<Self, QuorumError> {
         checked_size(processes)?;
         for (operation, threshold) in [(Operation::Read, read), (Operation::Write, write)] {

@@ -106,7 +106,7 @@ use std::hash::Hash;
 /// `x` renamed by the composition of `p` and `q`. Use [`Renaming::unordered`] for parts whose order depends on IDs,
 /// such as the entries of a map keyed by process.
 pub trait Rename {
-    /// Returns the same data with other names.
+    /// Returns a copy with its process IDs permuted.
     fn rename(&self, to: &Renaming) -> Self;
 }
 
