@@ -270,7 +270,7 @@ fn a_violation_is_explained_by_few_operations() {
     assert_eq!((violation.until, violation.is_shortest), (23, true));
     assert_eq!(violation.concerned, [20, 21, 23]);
     let said = "\
-it shows first at client 2, 96 to 97: (0, Read) answered Value(Some(1))
+the violation first appears at client 2, 96 to 97: (0, Read) answered Value(Some(1))
   client 1, 90 to 91: (0, Write(1)) answered Written
   client 1, 92 to 93: (0, Write(2)) answered Written
   client 2, 96 to 97: (0, Read) answered Value(Some(1))";
