@@ -18,7 +18,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "agreed",
         family: "broadcast",
-        summary: "total order by Raft: everyone delivers the same in the same order while a majority is up",
+        summary: "total order broadcast over Raft: makes progress while a majority is up",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -27,21 +27,21 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// in step with time, two processes broadcast, before there is a leader or later
+    /// two processes broadcast in a synchronous system, before or after a leader is elected
     two_senders: verified(474, two_senders(in_step(in_total_order(group(2)))));
-    /// a network that loses, duplicates and reorders what it likes: the order is one, and that of each sender
+    /// arbitrary loss, duplication and reordering: total order and FIFO order hold
     any_network: verified(885, on_any_network(super::fifo_order(super::totally_ordered_system(group(2)))));
-    /// the leader of three processes may stop: what another broadcasts arrives all the same
+    /// the leader of three processes may crash: another process's broadcast is still delivered
     leader_stops: verified(5_967, leader_stops(super::system(group(3))));
-    /// a process crashes and recovers, and delivers everything again
+    /// a process restarts and delivers every message again
     recovers: verified(1_899, recovers(in_line(group(2))));
-    /// the same where messages are forgotten: it is told how many it has missed
+    /// a process restarts after log compaction, and learns how many messages it missed
     forgotten: verified(2_509, recovers(misses(in_line(forgetting(2)))));
-    /// one of three processes misses whatever it is sent, now and then, and the others forget a message meanwhile
+    /// one of three processes intermittently loses its incoming messages while the others compact a message away
     away: verified(18_731, away(misses(in_line(forgetting(3)))));
-    /// a process crashes and recovers: expects that it delivers a message twice
+    /// a process restarts: expects that it delivers a message twice
     again: violated(186, "no duplication", 13, again(super::system(group(2))));
-    /// one of two processes stops, and no majority is left: expects that nothing is delivered any more
+    /// one of two processes crashes, leaving no majority: expects that delivery stops
     half_stops: violated(739, "validity eventually", 4, two_senders(in_step(in_total_order(group(2))).crash_stop(Faults::at_most(1).among([1]))));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "fifo",
         family: "broadcast",
-        summary: "FIFO order on any broadcast: what a process broadcasts is delivered in the order in which it did so",
+        summary: "FIFO order over any broadcast: each sender's messages are delivered in the order sent",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -30,19 +30,20 @@ pub fn algorithm() -> Algorithm {
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
-    /// two processes over best effort, of which one broadcasts twice: counted by hand
+    /// two processes over best-effort broadcast; one broadcasts twice; the state count is derived by hand
     in_order: verified(IN_ORDER, waits(causal::in_order(delivering(over(BestEffort::new(2), 2)))));
-    /// three processes over eager broadcast, of which one broadcasts twice and any two stop
+    /// three processes over eager broadcast; one broadcasts twice and any two may crash
     two_messages: verified(533, waits(runs::two_messages(super::agreement(guarantees(over(Eager::new(3), 3))), 2)));
-    /// over best effort, of three processes one broadcasts twice and another once, and any two stop: nobody waits in vain
+    /// three processes over best-effort broadcast; one broadcasts twice, another once, and any two may crash: no
+    /// message is held back in vain
     without_agreement: verified(1_124, waits(three_messages(guarantees(over(BestEffort::new(3), 3)).crash_stop(2))));
-    /// any message may arrive again at any time: it is dropped
+    /// any message may be duplicated at any time: duplicates are dropped
     duplicating: verified(105, waits(three_messages(duplicating(guarantees(over(BestEffort::new(3), 3))))));
-    /// over perfect links, on a network that loses a message and duplicates one, and either process may stop
+    /// over perfect links, with one lost message and one duplicate; either process may crash
     linked: verified(49_769, waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
-    /// without the layer: expects that a message overtakes another
+    /// without the FIFO layer: expects that a message overtakes another
     without: violated(7, "FIFO order", 3, causal::in_order(super::system(vec![BestEffort::new(2); 2])));
-    /// expects that a reply overtakes what it replies to: that takes causal order
+    /// expects that a reply overtakes the original message, which only causal order prevents
     reply: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
 }
 

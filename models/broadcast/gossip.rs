@@ -13,7 +13,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "gossip",
         family: "broadcast",
-        summary: "gossip: who hears something new tells a few others at random; everyone delivers it with a known probability",
+        summary: "gossip: new messages are forwarded to random peers, and reach all with a known probability",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -31,21 +31,21 @@ const THREE: u64 = 2 + 2 * 8 + 1;
 const UP_TO_THE_THIRD: u64 = 1 + 1 + 2 + 2 + 4 + 2;
 
 systems! {
-    /// each of three processes tells one other: who hears of it from the sender thinks of the third in one of two cases
+    /// three processes with a fanout of one: the first receiver picks the third process half of the time
     three: verified(THREE, everyone_delivers(one_message(group(3, 1)), (1, 2)));
-    /// each of four processes tells two others
+    /// four processes with a fanout of two
     four: verified(7_769, everyone_delivers(one_message(group(4, 2)), (8, 9)));
-    /// the same, and one that did not broadcast may stop, at the worst moment
+    /// as `four`, but a process other than the sender may crash at the worst moment
     stops: verified(15_392, everyone_delivers(one_message(group(4, 2)).crash_stop(Faults::at_most(1).among(1..4)), (4, 9)));
-    /// each of three processes would tell five others, so it tells both, and one may stop: as if they relayed eagerly
+    /// three processes with a fanout of five, which amounts to eager broadcast; one may crash
     everyone: verified(17_022, forgets(two_senders(guarantees(group(3, 5)).crash_stop(1))));
-    /// the same on a network that loses a message
+    /// as `everyone`, on a network that loses one message
     one_loss: verified(19_489, runs::one_loss(guarantees(group(3, 2))));
-    /// a message arrives twice
+    /// a message is duplicated
     duplicating: verified(8_740, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1));
-    /// nobody thinks of the third process: expects that it never hears of the message
+    /// no process picks the third one: expects that it never receives the message
     agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
-    /// each of four processes tells two others: expects that one is left out more often than in one of ten cases
+    /// four processes with a fanout of two: expects that a process is missed with a probability above 1/10
     overrated: violated(7_769, "everyone delivers it", 13, everyone_delivers(one_message(group(4, 2)), (9, 10)));
 }
 

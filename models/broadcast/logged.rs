@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "logged",
         family: "broadcast",
-        summary: "causal broadcast that survives crashes and losses: each process logs, and asks for what it lacks",
+        summary: "crash-recovery causal broadcast: each process logs messages and fetches those it is missing",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -29,21 +29,22 @@ pub fn algorithm() -> Algorithm {
 const PAIR: u64 = 3;
 
 systems! {
-    /// one of two processes broadcasts, and no interval ends: counted by hand
+    /// one of two processes broadcasts, and no timer fires; the state count is derived by hand
     pair: verified(PAIR, sending(group(2, NEVER), &[&[1]]).firings(0));
-    /// two of three processes broadcast, one of them twice, and messages overtake one another
+    /// two of three processes broadcast, one of them twice, and messages are reordered
     replies: verified(33_744, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
-    /// one of three broadcasts and may stop, on links that lose: the others get the update from one another
+    /// one of three processes broadcasts and may crash, on lossy links: the others get the update from each other
     relayed: verified(28_784, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])));
-    /// one of two broadcasts twice, on links that lose and duplicate, and either crashes and recovers
+    /// one of two processes broadcasts twice, with loss and duplication; either may restart
     recovers: verified(27_494, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
-    /// two of three broadcast, any one crashes and recovers, and no interval ends
+    /// two of three processes broadcast, any one may restart, and no timer fires
     three: verified(707, recovering(group(3, NEVER), &[&[1], &[2]]).firings(0));
-    /// as `recovers`, with a snapshot after each update: a process that is two behind gets one, in parts
+    /// as `recovers`, with a snapshot after each update: a process two updates behind receives a snapshot in chunks
     snapshots: verified(328_035, snapshots());
-    /// one of two broadcasts twice, on links that lose and duplicate; a message holds one update, so probes get offers
+    /// one of two processes broadcasts twice, with loss and duplication; a message holds one update, so probes are
+    /// answered with offers
     offers: verified(3_352, offers());
-    /// a sender stops for good: expects that what it has delivered reaches nobody
+    /// the sender crashes permanently: expects that a message it delivered reaches no other process
     sender_lost: violated(89, "uniform agreement", 3, uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1));
 }
 

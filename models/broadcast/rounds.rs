@@ -19,7 +19,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "rounds",
         family: "broadcast",
-        summary: "total order by any consensus: each round decides which messages come next",
+        summary: "total order broadcast over any consensus: each round decides the next batch of messages",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -28,21 +28,21 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes on an arbiter, of which the two others broadcast, and one of these may stop
+    /// three processes over `arbiter`; the two that are not the arbiter broadcast, and one of them may crash
     two_senders: verified(16_206, senders(in_total_order(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
-    /// two processes, of which one broadcasts three times: a round may have several messages
+    /// one of two processes broadcasts three times: a round may decide several messages
     batches: verified(422, three_messages(in_total_order(group(2))));
-    /// the same on links that keep the order, where the broadcast below does so too
+    /// as `batches`, on FIFO links, where the underlying broadcast preserves order too
     fifo: verified(58, three_messages(fifo_order(in_total_order(group(2)))).network(Network::fifo()));
-    /// as `fifo`, where a round has room for one message
+    /// as `fifo`, with at most one message per round
     small_batches: verified(58, small_batches());
-    /// two processes that say after each round how far they are
+    /// two processes that report their progress after each round
     forgetting: verified(762, forgetting());
-    /// two processes on Paxos, both of which broadcast, and wait as long as it takes
+    /// two processes over Paxos; both broadcast, and neither times out
     on_paxos: verified(115, senders(in_total_order(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
-    /// the broadcast below reorders: expects that a message is decided before an earlier one of its sender
+    /// the underlying broadcast reorders: expects that a message is decided before an earlier one from the same sender
     not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(in_total_order(group(2)))));
-    /// the arbiter stops, and so consensus does not end: expects that nothing is delivered
+    /// the arbiter crashes, so consensus does not terminate: expects that nothing is delivered
     undecided: violated(42, "validity", 2, senders(in_total_order(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])));
 }
 

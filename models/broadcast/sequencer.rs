@@ -16,7 +16,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "sequencer",
         family: "broadcast",
-        summary: "total order by a sequencer, which numbers all messages: everyone delivers the same in the same order",
+        summary: "total order broadcast with a fixed sequencer, which numbers every message",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -25,19 +25,19 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes, of which each broadcasts once, and nobody stops
+    /// three processes broadcast once each, without crashes
     three_senders: verified(203, three_senders(super::in_total_order(group(3)).network(Network::fifo())));
-    /// one of them broadcasts twice, and any stop but the sequencer
+    /// one process broadcasts twice, and any process except the sequencer may crash
     stops: verified(405, happens::stops(three_messages(guarantees(group(3)).crash_stop(Faults::at_most(2).among([1, 2])))));
-    /// links that reorder: total order holds, and so does everything but FIFO order
+    /// links reorder messages: every property except FIFO order holds, including total order
     any_links: verified(521, happens::overtaking(three_messages(super::in_total_order(group(3)))));
-    /// over links that keep the order, on a network that loses a message and duplicates one
+    /// over FIFO perfect links, with one lost message and one duplicate
     linked: verified(1_624_016, over_lossy_links(guarantees(vec![over_links(3); 3])));
-    /// links that reorder: expects that a message overtakes an earlier one of its sender
+    /// links reorder messages: expects that a message overtakes an earlier one from the same sender
     not_fifo: violated(40, "FIFO order", 3, three_messages(guarantees(group(3)).network(Network::unordered())));
-    /// the sequencer stops: expects that nothing is delivered any more
+    /// the sequencer crashes: expects that delivery stops
     sequencer_stops: violated(74, "validity", 3, three_messages(guarantees(group(3)).crash_stop(Faults::at_most(1).among([0]))));
-    /// two processes take different ones for the sequencer: expects that they deliver in different orders
+    /// two processes disagree on which is the sequencer: expects that they deliver in different orders
     two_sequencers: violated(55, "total order", 3, three_senders(super::in_total_order(of_two_minds())));
 }
 

@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "stamped",
         family: "broadcast",
-        summary: "total order by Lamport stamps: no process is special, and all have to be up",
+        summary: "total order broadcast with Lamport timestamps: leaderless, but every process must be up",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -24,19 +24,19 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes, of which two broadcast, and one only acknowledges
+    /// three processes; two broadcast and one only acknowledges
     two_senders: verified(5_163, two_senders(guarantees(group(3))));
-    /// two processes, of which both broadcast twice
+    /// two processes broadcast twice each
     four_messages: verified(463, four_messages(super::fifo_order(guarantees(group(2)))));
-    /// the same, and what happened before what: nobody delivers a reply first
+    /// as `four_messages`, checking causal order: no process delivers a reply before the original message
     replies: verified(463, four_messages(happens::replies(super::ordered_system(group(2)).network(Network::fifo()))));
-    /// two processes over links that keep the order, on a network that loses a message and duplicates one
+    /// two processes over FIFO perfect links, with one lost message and one duplicate
     linked: verified(66_477, over_lossy_links(guarantees(vec![over_links(2); 2])));
-    /// any one of three processes stops: what is delivered is in total order
+    /// any one of three processes may crash: the delivered messages stay totally ordered
     order_survives: verified(17_928, two_senders(super::totally_ordered_system(group(3)).network(Network::fifo()).crash_stop(1)));
-    /// links that reorder: expects that a message comes that nobody has waited for
+    /// links reorder messages: expects that a message arrives after its place in the order has passed
     not_fifo: violated(132, "total order", 4, four_messages(guarantees(group(2)).network(Network::unordered())));
-    /// a process stops: expects that nothing is delivered any more
+    /// a process crashes: expects that delivery stops
     stops: violated(1_529, "validity", 7, two_senders(guarantees(group(3)).crash_stop(Faults::at_most(1).among([2]))));
 }
 

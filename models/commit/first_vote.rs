@@ -16,7 +16,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "first_vote",
         family: "commit",
-        summary: "atomic commitment on total order: of the votes of a participant, or in its name, the first counts",
+        summary: "atomic commit over total order broadcast: the first vote by or for each participant counts",
         spec: "Commit.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -25,17 +25,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three participants that vote as they like, and nothing fails
+    /// three participants vote freely, without faults
     faultless: verified(1_360, forgetting(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
-    /// one process neither coordinates nor takes part, and is told nothing
+    /// one process is neither coordinator nor participant, and receives no indication
     bystander: verified(30, forgetting(faultless(voting(group(3), 1, &[2], ANY))));
-    /// requests are repeated, and a transaction has no participants
+    /// repeated requests, and a transaction without participants
     repeating: verified(195, forgetting(repeating(group(2))));
-    /// the coordinator stops, or another participant, or both: the others decide
+    /// the coordinator, another participant or both crash: the others decide
     stops: verified(4_581, stopping(voting(group(3), 1, &[0, 1, 2], YES), &[1, 2]));
-    /// the coordinator and another participant suspect one another wrongly, at any time
+    /// the coordinator and another participant may falsely suspect each other at any time
     suspected: verified(11_964, suspected());
-    /// the sequencer stops: expects that nobody decides
+    /// the sequencer crashes: expects that no process decides
     sequencer_stops: violated(72, "termination", 5, stopping(voting(group(3), 1, &[1, 2], YES), &[0]));
 }
 

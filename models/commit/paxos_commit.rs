@@ -21,7 +21,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "paxos_commit",
         family: "commit",
-        summary: "atomic commitment that survives its coordinator: a consensus decides the vote of each participant",
+        summary: "Paxos Commit: consensus decides each vote, so a coordinator crash does not block",
         spec: "Commit.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -30,21 +30,21 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three participants on an arbiter, which vote as they like, and wait as long as it takes
+    /// three participants over `arbiter` vote freely and never time out
     faultless: verified(2_225, faultless(voting(on_an_arbiter(3), 1, &[0, 1, 2], ANY)).firings(0));
-    /// requests are repeated, and a transaction has no participants
+    /// repeated requests, and a transaction without participants
     repeating: verified(35, repeating(on_an_arbiter(2)).firings(0));
-    /// two participants, which lose patience at any time, and of which one may stop
+    /// two participants may time out at any time, and one may crash
     impatient: verified(6_031, impatient(&[1, 2]));
-    /// on Paxos among three: the only participant stops, or the coordinator, and the other decides
+    /// three processes over Paxos: the coordinator or the only participant crashes, and the other decides
     one_stops: verified(9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])));
-    /// on Paxos among two, of which one crashes and recovers, and messages are lost and duplicated
+    /// two processes over Paxos, with one restart, loss and duplication
     recovers: verified(34_822, recovers());
-    /// both apply the decision, and lose patience at any time; messages are duplicated
+    /// both processes apply the decision and may time out at any time; messages are duplicated
     forgetting: verified(189, forgetting());
-    /// as `impatient`, on the scalable state: the number of states is the same
+    /// as `impatient`, with the scalable state: the state count is equal
     scalable: verified(6_031, stopping(scalable(), &[1, 2]));
-    /// half of the acceptors stop: expects that the other does not decide
+    /// half of the acceptors crash: expects that the remaining process does not decide
     no_majority: violated(54, "termination", 3, terminating(voting(on_paxos(2), 0, &[1], YES)).firings(1).crash_stop(1));
 }
 

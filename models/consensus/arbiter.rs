@@ -12,7 +12,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "arbiter",
         family: "consensus",
-        summary: "the simplest consensus: one process decides the first proposal that reaches it",
+        summary: "centralized consensus: one process decides the first proposal that it receives",
         spec: "Consensus.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -25,15 +25,15 @@ pub fn algorithm() -> Algorithm {
 const PAIR: u64 = 2 + 4 + 6;
 
 systems! {
-    /// two processes, both of which propose: counted by hand
+    /// two processes propose; the state count is derived by hand
     pair: verified(PAIR, two_proposals(terminating(group(2))));
-    /// three processes, all of which propose
+    /// three processes propose
     three: verified(88, three_proposals(terminating(group(3))));
-    /// the same, where any two stop
+    /// three processes propose, and any two may crash
     stops: verified(337, three_proposals(system(group(3)).crash_stop(2)));
-    /// three proposals on a network that duplicates and reorders
+    /// three proposals, with duplication and reordering
     any_order: verified(183, three_proposals(terminating(group(3))).network(Network::unordered().duplication(1)));
-    /// the arbiter stops: expects that nobody decides
+    /// the arbiter crashes: expects that no process decides
     arbiter_stops: violated(22, "a decision", 2, two_proposals(deciding(system(group(2))).crash_stop(Faults::at_most(1).among([0]))));
 }
 

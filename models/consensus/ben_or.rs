@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ben_or",
         family: "consensus",
-        summary: "randomised consensus on one bit, without a leader or a time-out",
+        summary: "Ben-Or's randomized binary consensus, without a leader or timeouts",
         spec: "Consensus.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -24,15 +24,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes propose the same, and any one stops: the others decide in the first round
+    /// three processes propose the same value, and any one may crash: the others decide in the first round
     unanimous: verified(4_427, terminating(proposing(system(group(3, 1)), &[1, 1, 1])).crash_stop(1));
-    /// two processes differ: from the second round on, their coins fall alike in every other one, so 7/8 of the runs decide in four
+    /// two processes propose different values: from round two on, their coins match half of the time, so 7/8 of the
+    /// runs decide within four rounds
     pair: verified(184, likely(proposing(system(group(2, 4)), &[1, 2]), (7, 8)));
-    /// three processes differ, on links that keep the order: the worst scheduler leaves 1/8 of the runs to decide in two rounds
+    /// three processes with differing proposals, on FIFO links: under the worst scheduler, 1/8 of the runs decide
+    /// within two rounds
     three: verified(174_755, likely(proposing(system(group(3, 2)), &[1, 2, 2]).network(Network::fifo()), (1, 8)));
-    /// an application proposes twice, which changes nothing
+    /// an application proposes twice, and the second proposal has no effect
     again: verified(29, terminating(proposing(system(group(2, 1)), &[1, 1]).replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))));
-    /// rounds without end: expects that the coins may fall differently for ever
+    /// unbounded rounds: expects that the coins may differ forever
     unlucky: violated(83, "a decision eventually", 12, unlucky());
 }
 

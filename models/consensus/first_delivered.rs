@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "first_delivered",
         family: "consensus",
-        summary: "consensus on any broadcast in total order: everyone decides the proposal that is delivered first",
+        summary: "consensus from total order broadcast: every process decides the first proposal delivered",
         spec: "Consensus.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -26,15 +26,15 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes on a sequencer, all of which propose
+    /// three processes propose, over `sequencer`
     on_a_sequencer: verified(219, three_proposals(terminating(on_sequencer(3))));
-    /// the same, where any two stop but the sequencer
+    /// as `on_a_sequencer`, but any two processes other than the sequencer may crash
     stops: verified(386, three_proposals(system(on_sequencer(3)).crash_stop(Faults::at_most(2).among([1, 2]))));
-    /// two processes, whose messages are put in order by their stamps
+    /// two processes whose messages are ordered by timestamps
     on_stamps: verified(22, two_proposals(terminating(vec![over(Stamped::new(2)); 2])));
-    /// on a broadcast without total order: expects that each decides its own proposal
+    /// over a broadcast without total order: expects that each process decides its own proposal
     without_order: violated(12, "agreement", 2, two_proposals(system(vec![over(Eager::new(2)); 2])));
-    /// the sequencer stops: expects that nobody decides
+    /// the sequencer crashes: expects that no process decides
     sequencer_stops: violated(21, "a decision", 2, two_proposals(deciding(system(on_sequencer(2))).crash_stop(Faults::at_most(1).among([0]))));
 }
 

@@ -13,7 +13,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "last_writer",
         family: "crdt",
-        summary: "a map whose copies merge: of concurrent writes to a key, the one with the largest timestamp wins",
+        summary: "last-writer-wins (LWW) map CRDT: the write with the highest timestamp wins",
         spec: "Convergence.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -25,15 +25,15 @@ pub fn algorithm() -> Algorithm {
 const PAIR: u64 = 3 * 3;
 
 systems! {
-    /// two processes write different keys: counted by hand
+    /// two processes write different keys; the state count is derived by hand
     pair: verified(PAIR, lossless(map(unordered(2, empty()), putting(&["a", "B"]))));
-    /// three processes write one key, on a broadcast without order
+    /// three processes write one key, over an unordered broadcast
     three_writers: verified(509, map(unordered(3, empty()), putting(&["a", "b", "c"])));
-    /// one of them removes it again, and the links keep the order
+    /// as `three_writers`, but one process also removes the key, and links are FIFO
     removal: verified(2_857, map(unordered(3, empty()), putting(&["a-", "b", "c"])).network(Network::fifo()));
-    /// two processes send whole states, which are lost and duplicated
+    /// two processes exchange full states, with loss and duplication
     states: verified(285, lossy(map(whole(empty()), putting(&["a-", "b"]))));
-    /// two processes on a log with snapshots, of which one crashes and recovers
+    /// two processes over a log with snapshots; one restarts
     recovers: verified(7_664, briefly(map(logged(empty()), putting(&["a-", "b"]))));
     /// expects that one of two concurrent writes is lost
     lost_write: violated(13, "nothing is lost", 3, lossless(map(unordered(2, empty()), putting(&["a", "b"]))));

@@ -18,7 +18,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "merged",
         family: "crdt",
-        summary: "state-based replication: each process sends its whole copy again and again, and merges those that it gets",
+        summary: "state-based CRDT replication: each process periodically sends its state and merges others'",
         spec: "Convergence.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -27,13 +27,13 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// of three processes one adds and removes, and another writes; states are lost and duplicated
+    /// three processes; one adds and removes a key, and another writes; states are lost and duplicated
     three: verified(3_771, lossy(writing(Map::default(), &["a-", "b", ""])));
-    /// two processes do the same, and one crashes and recovers
+    /// the workload of `three` on two processes, one of which restarts
     recovers: verified(1_918, recovering(writing(Map::default(), &["a-", "b"])));
-    /// two processes write, and send their state only after a probe; one crashes and recovers
+    /// two processes write, and send their state only after a probe; one restarts
     probes: verified(103_340, recovering(map(vec![Merged::new(2, Map::default(), Duration::from_millis(10)).probing(); 2], putting(&["a", "b"]))));
-    /// timestamps are of wall clocks, one of which is ahead: expects that a write loses against one that its author has seen
+    /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
     wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
 }
 

@@ -12,7 +12,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "multi_value",
         family: "crdt",
-        summary: "a map whose copies merge: concurrent writes to a key are kept side by side",
+        summary: "multi-value map CRDT: concurrent writes to a key are all kept",
         spec: "Convergence.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -21,11 +21,11 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes write one key, and one removes it again, in causal order
+    /// three processes write one key and one removes it, in causal order
     three_writers: verified(4_146, lossless(map(causal(3, empty()), putting(&["a-", "b", "c"]))));
-    /// two processes on a log with snapshots, of which one crashes and recovers
+    /// two processes over a log with snapshots; one restarts
     recovers: verified(7_664, briefly(lossless(map(logged(empty()), putting(&["a-", "b"])))));
-    /// without causal order: expects that a value arrives after the write that replaces it, and stays
+    /// without causal order: expects that a value arrives after the write that replaced it, and survives
     any_order: violated(45, "nothing comes back", 5, map(unordered(3, empty()), putting(&["a", "b"])));
 }
 

@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "text",
         family: "crdt",
-        summary: "a text whose copies merge: each character has a position, and between two there is always room",
+        summary: "text CRDT: each character has an immutable position in a dense order",
         spec: "Convergence.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -26,17 +26,17 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// two processes make two edits each, anywhere in "BC"
     anywhere: verified(6_774, editing("BC", typing(3, &["ab", "x-"])));
-    /// two processes type at the same place, and then between the two letters
+    /// two processes insert at the same position, and then between the two new characters
     crowded: verified(925, editing("", typing(2, &["ab", "xy"])));
-    /// one deletes a letter and types another, while the other deletes too
+    /// one process deletes a character and inserts another, while the other process also deletes
     retyped: verified(52, editing("", typing(1, &["a-b", "-"])));
-    /// three processes: one deletes "x", and the others type before or after it
+    /// three processes: one deletes "x", and the others insert before or after it
     three: verified(2_301, editing("x", typing(2, &["-", "b", "a"])));
-    /// two processes send whole states, which are lost and duplicated
+    /// two processes exchange full states, with loss and duplication
     states: verified(1_785, lossy(list(whole(Text::from("B")), "B", typing(2, &["a-", "x"]))));
-    /// two processes on a log with snapshots, of which one crashes and recovers
+    /// two processes over a log with snapshots; one restarts
     recovers: verified(60_387, briefly(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"]))));
-    /// one types "ab" letter by letter, and the other "x" at the same place: expects "axb"
+    /// one process types "ab" character by character, and the other types "x" at the same position: expects "axb"
     interleaved: violated(35, "whole words", 4, interleaved());
 }
 

@@ -16,7 +16,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "transformation",
         family: "crdt",
-        summary: "operational transformation of a text, on total order: indices are adjusted for concurrent edits",
+        summary: "operational transformation (OT) over total order: indices are adjusted for concurrent edits",
         spec: "Convergence.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -25,15 +25,15 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two processes type anywhere in "BC", one of them twice: without deletions there is one order
+    /// two processes insert anywhere in "BC", one of them twice: without deletions, the order is unique
     insertions: verified(1_360, editing("BC", 3, &["x", "ab"]));
-    /// two processes type and delete
+    /// two processes insert and delete
     anywhere: verified(9_337, editing("BC", 3, &["-a", "x-"]).without_property("one order"));
-    /// three processes: one deletes "x", and the others type before or after it
+    /// three processes: one deletes "x", and the others insert before or after it
     three: verified(2_404, editing("x", 2, &["-", "b", "a"]).without_property("one order"));
-    /// as `insertions`, and either process stops: copies with the same edits are equal
+    /// as `insertions`, and either process may crash: replicas with the same edits are equal
     stops: verified(4_983, editing("BC", 3, &["x", "ab"]).without_property("all have seen the same").crash_stop(1));
-    /// the same: expects "ax", "xb", and then "ba"
+    /// one process deletes "x", and two others insert before and after it: expects "ax", "xb", and then "ba"
     swapped: violated(836, "one order", 5, editing("x", 2, &["-", "b", "a"]));
 }
 

@@ -11,7 +11,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "eventually_perfect",
         family: "detector",
-        summary: "an eventually perfect failure detector: it takes mistakes back, and waits longer after each",
+        summary: "eventually perfect failure detector: retracts false suspicions and increases its timeout",
         spec: "Detector.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -20,13 +20,13 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two processes, of which one may stop: rounds are too short at first
+    /// two processes; one may crash, and the initial timeout is too short
     two: verified(10_672, accurate_in_the_end(system(group(2, 3)).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()));
-    /// the same, and messages take any time up to some moment
+    /// as `two`, under partial synchrony: delays are unbounded until some point in time
     partially: verified(37_900, accurate_in_the_end(partially_synchronous(group(2, 3)).crash_stop(1)));
-    /// a process may restart, and any message may be lost: a process that stays down is suspected
+    /// a process may restart and any message may be lost: a process that stays down is suspected
     restarts: verified(55_220, system(group(2, 2)).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1));
-    /// rounds may not grow longer than a question and its answer take: expects that mistakes never end
+    /// the timeout cannot grow beyond one round trip: expects that false suspicions never end
     impatient: violated(3_721, "accuracy in the end", 14, accurate_in_the_end(system(group(2, 1))));
 }
 

@@ -14,7 +14,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "oracle",
         family: "detector",
-        summary: "a perfect failure detector for models: the system tells it who has stopped",
+        summary: "perfect failure detector for models only: the model notifies it of each crash",
         spec: "Detector.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -23,11 +23,11 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes, of which all may stop
+    /// three processes, all of which may crash
     three: verified(26, accurate(told(vec![Oracle::new(); 3]).crash_stop(3)));
-    /// two processes, of which one suspects the other wrongly, and either may stop
+    /// two processes; one falsely suspects the other, and either may crash
     erring: verified(9, accurate_in_the_end(told(erring()).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()));
-    /// one process suspects another wrongly: expects that who is up is suspected
+    /// one process falsely suspects another: expects that a live process is suspected
     mistaken: violated(3, "accuracy", 1, accurate(told(erring())));
 }
 

@@ -11,7 +11,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ping",
         family: "detector",
-        summary: "a perfect failure detector: who does not answer in time has stopped",
+        summary: "perfect failure detector: a process that does not answer a ping in time has crashed",
         spec: "Detector.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -20,12 +20,11 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two processes, of which both may stop
+    /// two processes, both of which may crash
     two: verified(85, accurate(system(group(2)).crash_stop(2)));
-    /// three processes, of which one may stop
+    /// three processes, one of which may crash
     three: verified(9_891, accurate(system(group(3)).crash_stop(1)));
-    /// a message takes longer than was stated, and so a question and its answer as long as a round: expects that a process is
-    /// suspected that is up
+    /// a message exceeds the delay bound, so a round trip takes a whole round: expects that a live process is suspected
     slow: violated(82, "accuracy", 5, accurate(system(group(2)).timing(Timing::Ticks { unit: DELAY * 3 / 2 }).crash_stop(1)));
 }
 

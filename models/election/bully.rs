@@ -12,7 +12,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "bully",
         family: "election",
-        summary: "the bully algorithm: a process leads if no higher one answers in time",
+        summary: "bully leader election: a process becomes leader if no higher process answers in time",
         spec: "Election.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -21,11 +21,11 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two processes, of which both may stop
+    /// two processes, both of which may crash
     two: verified(62, succeeded(orderly(in_ticks(group(2)).crash_stop(2))));
-    /// three processes, of which any two may stop
+    /// three processes, any two of which may crash
     three: verified(3_192, succeeded(orderly(in_ticks(group(3)).crash_stop(2))));
-    /// a message may take any time at first: expects that two lead, since one has not heard of the other
+    /// delays are initially unbounded: expects two leaders, because one has not heard from the other
     slow: violated(126, "one leader at a time", 5, one_at_a_time(in_ticks(group(2)).timing(Timing::PartialTicks { unit: DELAY })));
 }
 

@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "monarch",
         family: "election",
-        summary: "leader election on any failure detector: the highest process that is not suspected leads",
+        summary: "leader election over any failure detector: the highest unsuspected process leads",
         spec: "Election.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -24,13 +24,14 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two processes on a perfect detector, of which both may stop
+    /// two processes over a perfect failure detector; both may crash
     two: verified(85, succeeded(orderly(in_ticks(perfect(2)).crash_stop(2))));
-    /// four processes that the system tells of stops, of which any three may stop
+    /// four processes with crash notifications from the model; any three may crash
     four: verified(161, succeeded(orderly(system(told(4)).obituaries(Obituary).crash_stop(3))));
-    /// two processes on an eventually perfect detector
+    /// two processes over an eventually perfect failure detector
     erring: verified(11_030, succeeded(in_ticks(erring(2)).crash_stop(1)));
-    /// two processes on an eventually perfect detector: expects that two lead, since one suspects the other, which is up
+    /// two processes over an eventually perfect failure detector: expects two leaders, because one falsely suspects the
+    /// other
     two_reign: violated(58, "one leader at a time", 2, one_at_a_time(in_ticks(erring(2)).crash_stop(1)));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ring",
         family: "election",
-        summary: "leader election on a ring: a message goes around, and the highest process that it has met leads",
+        summary: "ring leader election: a message circulates, and the highest process that it visits leads",
         spec: "Election.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -26,13 +26,14 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two processes, of which both may stop
+    /// two processes, both of which may crash
     two: verified(445, succeeded(orderly(in_ticks(perfect(2)).crash_stop(2))));
-    /// three processes that the system tells of stops, of which any two may stop
+    /// three processes with crash notifications from the model; any two may crash
     three: verified(641, succeeded(orderly(told(3).crash_stop(2))));
-    /// four, of which one may stop
+    /// four processes, one of which may crash
     four: verified(1_515, succeeded(orderly(told(4).crash_stop(1))));
-    /// two processes on an eventually perfect detector: expects that two lead, since one suspects the other, which is up
+    /// two processes over an eventually perfect failure detector: expects two leaders, because one falsely suspects the
+    /// other
     two_reign: violated(272, "one leader at a time", 3, one_at_a_time(in_ticks(erring(2)).crash_stop(1)));
 }
 

@@ -14,7 +14,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "oral_messages",
         family: "generals",
-        summary: "Byzantine agreement in rounds without signatures, where less than a third are traitors",
+        summary: "Byzantine agreement without signatures, if fewer than a third of the processes are faulty",
         spec: "Generals.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -23,15 +23,15 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// among three generals nothing is passed on, so a lieutenant that turns traitor does no harm
+    /// three generals that relay nothing, so a traitorous lieutenant does no harm
     unheard: verified(134, betrayed(3, ROUND, 2));
-    /// four generals, of which a lieutenant may turn traitor
+    /// four generals; a lieutenant may be a traitor
     lieutenant: verified(21_512, betrayed(4, ROUND, 3));
-    /// four generals, whose commander has no order, and may turn traitor
+    /// four generals; the commander has no order and may be a traitor
     commander: verified(62_435, betrayed(4, ROUND, 0).replace_script(0, Script::silent()));
-    /// one of three is a traitor: expects that the two others obey different orders
+    /// one of three generals is a traitor: expects that the other two obey different orders
     three: violated(515, "agreement", 10, betrayed(3, ROUND, 0));
-    /// a round is no longer than a message may take: expects that the report of a loyal general comes too late
+    /// a round is no longer than the maximum delay: expects that a loyal general's report arrives too late
     short_rounds: violated(24_685, "validity", 13, betrayed(4, DELAY, 3));
 }
 

@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "signed_messages",
         family: "generals",
-        summary: "Byzantine agreement in rounds with signatures, for any number of traitors",
+        summary: "Byzantine agreement with signatures, for any number of faulty processes",
         spec: "Generals.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -24,13 +24,14 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three generals, of which a lieutenant may turn traitor, and tries to pass off another order
+    /// three generals; a lieutenant may be a traitor and try to pass off another order
     lieutenant: verified(376, betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2]));
-    /// three generals, of which any one may turn traitor, with three orders to choose from
+    /// three generals; any one may be a traitor, with three orders to choose from
     three: verified(45_037, betrayed(3, 1, Faults::at_most(1), &[0, 1, 2]));
-    /// four generals, of which the commander and a lieutenant may
+    /// four generals; the commander and a lieutenant may be traitors
     two_traitors: verified(116_397, betrayed(4, 2, Faults::at_most(2).among([0, 3]), &[1]));
-    /// the same with the rounds for one traitor: expects that one general alone hears an order at the last moment
+    /// as `two_traitors`, with only enough rounds for one: expects that a single general receives an order at the last
+    /// moment
     too_few_rounds: violated(64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]));
 }
 

@@ -13,7 +13,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "call",
         family: "link",
-        summary: "calls: a command is applied at another process, at most once, at least once or exactly once",
+        summary: "remote procedure calls (RPC) with at-most-once, at-least-once or exactly-once semantics",
         spec: "Call.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -30,19 +30,19 @@ const EXACTLY_ONCE: u64 = 4 * 4;
 const AGAIN_OR_LATE: u64 = 6 * 6;
 
 systems! {
-    /// exactly once: two processes call a third, which crashes and recovers
+    /// exactly-once: two clients call a server, which restarts
     server_recovers: verified(3 * EXACTLY_ONCE, answered(two_callers(once(system(exactly_once(3))), 1)));
-    /// exactly once: the caller crashes and recovers, and its calls are told apart
+    /// exactly-once: the client restarts, and its old and new calls are distinguished
     caller_recovers: verified(111, two_calls(once(system(exactly_once(2)))).crash_recovery(Faults::at_most(1).among([1])));
-    /// exactly once, of whole runs: every call is answered
+    /// liveness of exactly-once calls: every call gets a response
     eventually: verified(121, answered_eventually(two_callers(once(system(exactly_once(3))), 0)));
-    /// at most once: a call may be given up and applied all the same
+    /// at-most-once: a call may be abandoned and still be applied
     at_most_once: verified(3 * AGAIN_OR_LATE, given_up(two_callers(once(system(at_most_once(3))), 1)));
-    /// at least once: what is answered was applied
+    /// at-least-once: every call that got a response was applied
     at_least_once: verified(3 * AGAIN_OR_LATE, answered(two_callers(system(at_least_once(3)), 1)));
-    /// at least once: expects that a command is applied twice
+    /// at-least-once: expects that a command is applied twice
     twice: violated(19, "applied once", 3, two_callers(once(system(at_least_once(3))), 0));
-    /// at most once: expects that a command is never applied
+    /// at-most-once: expects that a command is never applied
     never: violated(6, "everything is answered", 2, answered(calling(system(at_most_once(2)), 1, &[0])));
 }
 

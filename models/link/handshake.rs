@@ -13,7 +13,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "handshake",
         family: "link",
-        summary: "a handshake of three messages: two processes open a connection, and no late request opens one",
+        summary: "three-way handshake: opens a connection, and never opens one for a stale request",
         spec: "Handshake.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -22,17 +22,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// one request, and any message may arrive twice: the second time when the connection is open
+    /// one request; any message may be duplicated, and the duplicate may arrive after the connection opens
     late_copy: verified(144, opened(asking(guarantees(network().duplication(1)), 0, 1), 1));
-    /// two requests, of which the first may arrive last, and one loss
+    /// two requests, which may be reordered, and one lost message
     two_requests: verified(17_972, opened(asking(guarantees(network().loss(1)), 0, 2), 2));
-    /// each asks the other: two connections
+    /// each process connects to the other, which opens two connections
     both_ask: verified(6_352, opened(asking(asking(guarantees(network()), 0, 1), 1, 1), 2));
-    /// two requests, and the process that asks crashes and recovers
+    /// two requests, and the initiator restarts
     asking_recovers: verified(62_166, opened(asking(recovering(0), 0, 2), 2));
-    /// one request, and the process that is asked crashes and recovers
+    /// one request, and the responder restarts
     asked_recovers: verified(245, opened(asking(recovering(1), 0, 1), 1));
-    /// the process that was asked crashes: expects that the other never hears of it
+    /// the responder crashes: expects that the initiator never finds out
     alone: violated(54, "nobody is alone", 5, not_alone(asking(recovering(1), 0, 1)));
 }
 

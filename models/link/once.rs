@@ -13,7 +13,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "once",
         family: "link",
-        summary: "each message once, on links that deliver it again and again",
+        summary: "message deduplication: delivers each message once over stubborn links",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -34,13 +34,13 @@ const TWO_MESSAGES: u64 = 1 + 2 + 4;
 const THREE_PROCESSES: u64 = 11 * 3 + (11 + 4) * 3 + 16 * 3 + 15 * 4;
 
 systems! {
-    /// two messages each way; links lose and duplicate without limit: counted by hand
+    /// two messages in each direction, with unlimited loss and duplication; the state count is derived by hand
     any_network: verified(TWO_MESSAGES * TWO_MESSAGES, both_send(guarantees(2)));
-    /// the same payload twice: it is delivered twice
+    /// the same payload is sent twice, and is delivered twice
     equal_messages: verified(TWO_MESSAGES, happens::everything_arrives(sending(guarantees(2), 0, [(1, 1), (1, 1)]), 2));
-    /// each link is numbered for itself, and a process stops
+    /// each link has its own sequence numbers, and a process crashes
     three_processes: verified(THREE_PROCESSES, happens::stops(three_processes(guarantees(3).crash_stop(1))));
-    /// the sender crashes and recovers: expects that the other takes its next message for the last one
+    /// the sender restarts: expects that the receiver mistakes its next message for a duplicate
     sender_recovers: violated(38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))));
 }
 

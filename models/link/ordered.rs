@@ -12,7 +12,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ordered",
         family: "link",
-        summary: "perfect links that keep the order in which messages were sent",
+        summary: "FIFO perfect links: messages are delivered in the order sent",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -21,17 +21,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two messages, and one loss: what comes early waits
+    /// two messages and one loss: a message that arrives early is buffered
     lossy: verified(167, waits(two_messages(guarantees(pair()).network(Network::unordered().loss(1).copies(1)))));
-    /// two messages each way; links lose and duplicate without limit
+    /// two messages in each direction, with unlimited loss and duplication
     any_network: verified(324, waits(both_send(guarantees(pair()).network(any_links()))));
-    /// three messages, of which two are on the way at a time
+    /// three messages, at most two in flight
     window_of_two: verified(1_233, waits(three_messages(guarantees([windowed(2), windowed(2)]))));
-    /// the receiver crashes and recovers: it does not wait for what it acknowledged before
+    /// the receiver restarts, and does not wait for messages that it already acknowledged
     receiver_recovers: verified(256, waits(recovering(Faults::at_most(1).among([1]))));
-    /// any two crashes and recoveries
+    /// any two restarts
     both_recover: verified(1_379, waits(recovering(Faults::at_most(2))));
-    /// links without an order: expects that a message overtakes another
+    /// unordered links: expects that a message overtakes another
     without: violated(27, "order", 3, two_messages(super::in_order(super::system([links(), links()]))));
 }
 

@@ -11,7 +11,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "plain",
         family: "link",
-        summary: "plain links: the network as it is, for what stands on links",
+        summary: "fair-loss links: the raw network as a module, for layers that need links",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -27,17 +27,17 @@ const RELIABLE: u64 = 1 + 2 + 4 + 4;
 const IN_ORDER: u64 = 1 + 2 + 3 + 3;
 
 systems! {
-    /// a network that neither loses nor duplicates: counted by hand
+    /// no loss and no duplication; the state count is derived by hand
     reliable: verified(RELIABLE, three_messages(guarantees()));
-    /// channels that keep the order: counted by hand
+    /// FIFO channels; the state count is derived by hand
     in_order: verified(IN_ORDER, three_messages(super::in_order(guarantees()).network(Network::fifo())));
-    /// any network, and a process restarts: no message is created
+    /// every network fault, and a restart: no message is created
     any_faults: verified(527, three_messages(any_faults()));
-    /// expects that a message which the network loses is not delivered
+    /// expects that a message lost by the network is not delivered
     loses: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
-    /// expects that a message which the network duplicates is delivered twice
+    /// expects that a message duplicated by the network is delivered twice
     duplicates: violated(5, "no duplication", 3, one_message(guarantees().network(Network::unordered().duplication(1))));
-    /// expects that a message overtakes another where the network lets it
+    /// expects that a message overtakes another on an unordered network
     reorders: violated(10, "order", 3, three_messages(super::in_order(guarantees())));
 }
 

@@ -18,7 +18,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "sealed",
         family: "link",
-        summary: "authenticated links: what others insert in the name of a process is not delivered",
+        summary: "authenticated links: messages with a forged sender are not delivered",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -27,13 +27,13 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// one process writes to another, and to Eve, who hears both and inserts what she likes
+    /// a process sends to another process and to Eve, who intercepts both messages and injects her own
     once: verified(520, inserted(happens::everything_arrives(two_messages(reliable_delivery(system(sealed()))), 2)));
-    /// without a number: expects that a copy is delivered, too
+    /// without sequence numbers: expects that a replayed message is delivered
     copied: violated(82, "no duplication", 5, two_messages(system(without_numbers())));
-    /// the number outside of what is authenticated: expects that a copy with another number is delivered, too
+    /// the sequence number is not authenticated: expects that a replay with another number is delivered
     number_outside: violated(186, "no duplication", 5, two_messages(system(numbered_below())));
-    /// without codes: expects that somebody is believed to have written what was written by another, or to another
+    /// without authentication codes: expects that a message with a forged sender or receiver is accepted
     without: violated(51, "no creation", 4, two_messages(system(without_codes())));
 }
 

@@ -12,7 +12,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "stubborn",
         family: "link",
-        summary: "stubborn links: a message is sent again and again, and delivered each time that it arrives",
+        summary: "stubborn links: a message is retransmitted forever, and every copy is delivered",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -29,13 +29,13 @@ const TWO_MESSAGES: u64 = 1 + 6 + 6 * 6;
 const RECEIVER_STOPPED: u64 = 1 + (3 + 1) + (3 * 3 + 3 + 1);
 
 systems! {
-    /// two messages; links lose and duplicate without limit: counted by hand
+    /// two messages, with unlimited loss and duplication; the state count is derived by hand
     any_network: verified(TWO_MESSAGES, two_messages(pair().network(any_links())));
-    /// the same, and either process may stop: when the sender has, the network goes on as before
+    /// as `any_network`, and either process may crash; the network keeps working after the sender crashes
     stops: verified(2 * TWO_MESSAGES + RECEIVER_STOPPED, two_messages(live::over_fair_links(pair()).crash_stop(1)));
-    /// two messages, and either process restarts: no message is created
+    /// two messages, and either process may restart: no message is created
     restarts: verified(85, happens::everything_arrives(sending(counting(1).network(any_links()).crash_recovery(1), 0, [(1, 1), (1, 2)]), 2));
-    /// links that may lose all of what is sent again and again: expects that a message never arrives
+    /// links may lose every retransmission: expects that a message never arrives
     unfair_loss: violated(TWO_MESSAGES, "1 arrives", 6, two_messages(live::over_unfair_links(pair())));
     /// expects that a message is delivered twice
     twice: violated(5, "no duplication", 3, sending(system([links(), links()]).network(any_links()), 0, [(1, 1)]));

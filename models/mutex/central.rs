@@ -13,7 +13,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "central",
         family: "mutex",
-        summary: "mutual exclusion by a server, which lets in one after the other",
+        summary: "centralized mutual exclusion: a server grants the lock to one process at a time",
         spec: "Mutex.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -22,21 +22,21 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes, the server among them, each of which enters once
+    /// three processes, including the server, enter the critical section once each
     three_enter: verified(113, runs::visits(entry(system(group(3))), [1, 1, 1]));
-    /// two processes enter twice: a request may overtake the release before it
+    /// two processes enter the critical section twice: a request may overtake the preceding release
     again: verified(141, runs::visits(entry(system(group(3))), [0, 2, 2]));
-    /// the same, of whole runs: whoever waits enters
+    /// liveness of `again`: every waiting process eventually enters the critical section
     eventually: verified(113, runs::visits(entry_eventually(system(group(3))), [1, 1, 1]));
-    /// over perfect links, on a network that loses a message and duplicates one
+    /// over perfect links, with one lost message and one duplicate
     linked: verified(7_833, over_lossy_links());
-    /// requests that make no sense do no harm
+    /// invalid requests do no harm
     nonsense: verified(46, runs::nonsense(system(group(2))));
-    /// any stop: at most one is inside all the same
+    /// any process may crash: mutual exclusion still holds
     stops: verified(525, runs::visits(system(group(3)), [1, 1, 1]).crash_stop(3));
-    /// a process stops that is inside: expects that nobody enters any more
+    /// a process crashes in the critical section: expects that no other process enters
     holder_stops: violated(50, "entry", 5, stopping(1, 1));
-    /// the server stops: expects the same
+    /// the server crashes: expects that no process enters the critical section afterward
     server_stops: violated(7, "entry", 2, stopping(0, 0));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "evicting_queue",
         family: "mutex",
-        summary: "mutual exclusion on total order and a failure detector: who is suspected loses its place in the queue",
+        summary: "mutual exclusion over total order and a failure detector: suspected processes are evicted",
         spec: "Mutex.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -31,19 +31,20 @@ pub fn algorithm() -> Algorithm {
 const EVICTED: u64 = 2 * 3 + 2 * 2 + 4 * 2;
 
 systems! {
-    /// two processes, each of which enters twice
+    /// two processes enter the critical section twice each
     again: verified(1_657, runs::visits(entry(told(group(2))), [2, 2]));
-    /// a process stops, wherever it is: the others enter
+    /// a process crashes at any point: the others still enter the critical section
     one_stops: verified(3_675, runs::visits(entry(told(group(3))), [1, 1, 0]).crash_stop(Faults::at_most(1).among([1])));
-    /// requests that make no sense do no harm
+    /// invalid requests do no harm
     nonsense: verified(166, runs::nonsense(told(group(2))));
-    /// a process that stays inside is suspected, though it is up: it hears that it has lost its place
+    /// a live process that stays in the critical section is suspected, and is notified of its eviction
     evicted: verified(EVICTED, stays(told(erring())));
-    /// a process is suspected that is up: expects that another is inside with it
+    /// a live process is suspected: expects two processes in the critical section
     suspected: violated(174, "mutual exclusion", 5, visiting(visiting(told(erring()), 0, 1), 1, 1));
-    /// the same: expects that who has lost its place writes after the next one, where a file takes all that is written
+    /// a live process is suspected, and storage accepts every write: expects that the evicted process overwrites its
+    /// successor's write
     overwritten: violated(174, "nobody writes after the next one", 5, writing(false));
-    /// the same, and the file refuses smaller numbers than it has seen
+    /// as `overwritten`, but storage rejects fencing tokens lower than one it has seen
     fenced: verified(986, writing(true).sometimes("a write is refused").history(|file| file.has_refused));
 }
 

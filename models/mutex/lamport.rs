@@ -11,7 +11,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "lamport",
         family: "mutex",
-        summary: "mutual exclusion by a queue that everybody keeps: the earliest request enters once all have acknowledged it",
+        summary: "Lamport's mutual exclusion: the earliest request enters once all processes acknowledge it",
         spec: "Mutex.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -20,21 +20,21 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// a process alone: it is outside, inside, and outside again
+    /// a single process enters and leaves the critical section
     alone: verified(3, runs::alone(system(group(1))));
-    /// two processes, each of which enters twice
+    /// two processes enter the critical section twice each
     again: verified(276, runs::visits(entry(system(group(2)).network(Network::fifo())), [2, 2]));
-    /// the same, of whole runs: whoever waits enters
+    /// liveness of `again`: every waiting process eventually enters the critical section
     eventually: verified(276, runs::visits(entry_eventually(system(group(2)).network(Network::fifo())), [2, 2]));
-    /// requests that make no sense do no harm
+    /// invalid requests do no harm
     nonsense: verified(148, runs::nonsense(system(group(2)).network(Network::fifo())));
-    /// any stop: at most one is inside all the same
+    /// any process may crash: mutual exclusion still holds
     stops: verified(636, runs::visits(system(group(2)).network(Network::fifo()), [2, 2]).crash_stop(2));
-    /// three processes, each of which enters
+    /// three processes each enter the critical section
     three_enter: verified(7_477, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 1]));
-    /// links that reorder: expects that an acknowledgement overtakes an earlier request, and two are inside
+    /// links reorder messages: expects that an acknowledgment overtakes an earlier request, and two processes enter
     any_links: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
-    /// a process stops that is outside: expects that nobody enters any more
+    /// a process crashes outside the critical section: expects that no other process enters
     one_stops: violated(19, "entry", 4, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])));
 }
 

@@ -14,7 +14,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "queue",
         family: "mutex",
-        summary: "mutual exclusion on any broadcast in total order: all keep the same queue, and who is first in it is inside",
+        summary: "mutual exclusion over total order broadcast: the head of a replicated queue holds the lock",
         spec: "Mutex.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -23,17 +23,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes, each of which enters once
+    /// three processes enter the critical section once each
     three_enter: verified(2_361, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 1]));
-    /// links that reorder: a request may come before the end of the last visit
+    /// links reorder messages: a request may arrive before the preceding release
     again: verified(1_657, runs::visits(entry(system(group(2))), [2, 2]));
-    /// the same, of whole runs: whoever waits enters
+    /// liveness of `again`: every waiting process eventually enters the critical section
     eventually: verified(1_657, runs::visits(entry_eventually(system(group(2))), [2, 2]));
-    /// requests that make no sense do no harm
+    /// invalid requests do no harm
     nonsense: verified(166, runs::nonsense(system(group(2))));
-    /// any stop: at most one is inside all the same
+    /// any process may crash: mutual exclusion still holds
     stops: verified(3_713, runs::visits(system(group(2)), [2, 2]).crash_stop(2));
-    /// a process stops that is inside: expects that nobody enters any more
+    /// a process crashes in the critical section: expects that no other process enters
     holder_stops: violated(135, "entry", 6, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 0]).crash_stop(Faults::at_most(1).among([1])));
 }
 

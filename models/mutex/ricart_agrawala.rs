@@ -11,7 +11,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ricart_agrawala",
         family: "mutex",
-        summary: "mutual exclusion by consent: who wants to enter asks all others",
+        summary: "Ricart-Agrawala mutual exclusion: a process enters with the permission of all others",
         spec: "Mutex.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -20,19 +20,19 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// a process alone: it is outside, inside, and outside again
+    /// a single process enters and leaves the critical section
     alone: verified(3, runs::alone(system(group(1))));
-    /// three processes, each of which enters once
+    /// three processes enter the critical section once each
     three_enter: verified(2_879, runs::visits(entry(system(group(3))), [1, 1, 1]));
-    /// two processes, each of which enters twice
+    /// two processes enter the critical section twice each
     again: verified(191, runs::visits(entry(system(group(2))), [2, 2]));
-    /// the same, of whole runs: whoever waits enters
+    /// liveness of `again`: every waiting process eventually enters the critical section
     eventually: verified(191, runs::visits(entry_eventually(system(group(2))), [2, 2]));
-    /// requests that make no sense do no harm
+    /// invalid requests do no harm
     nonsense: verified(110, runs::nonsense(system(group(2))));
-    /// any stop: at most one is inside all the same
+    /// any process may crash: mutual exclusion still holds
     stops: verified(424, runs::visits(system(group(2)), [2, 2]).crash_stop(2));
-    /// a process stops that is outside: expects that nobody enters any more
+    /// a process crashes outside the critical section: expects that no other process enters
     one_stops: violated(19, "entry", 4, runs::visits(entry(system(group(3))), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])));
 }
 

@@ -12,7 +12,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "token",
         family: "mutex",
-        summary: "mutual exclusion by a token that goes round a ring",
+        summary: "token ring mutual exclusion: the holder of a circulating token may enter",
         spec: "Mutex.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -28,19 +28,19 @@ pub fn algorithm() -> Algorithm {
 const THREE_ENTER: u64 = 3 * 27 + 3 * 2 * 9 + 3 * 9;
 
 systems! {
-    /// three processes, each of which enters once: counted by hand
+    /// three processes enter the critical section once each; the state count is derived by hand
     three_enter: verified(THREE_ENTER, runs::visits(system(group(3)), [1, 1, 1]));
-    /// the same, of whole runs: whoever waits enters, though the token never comes to rest
+    /// liveness of `three_enter`: every waiting process eventually enters, although the token never stops circulating
     eventually: verified(THREE_ENTER, runs::visits(entry_eventually(system(group(3))), [1, 1, 1]));
-    /// two processes enter twice
+    /// two processes enter the critical section twice each
     again: verified(150, runs::visits(entry_eventually(system(group(3))), [0, 2, 2]));
-    /// requests that make no sense do no harm
+    /// invalid requests do no harm
     nonsense: verified(96, runs::nonsense(system(group(2))));
-    /// any stop: at most one is inside all the same
+    /// any process may crash: mutual exclusion still holds
     stops: verified(517, runs::visits(system(group(3)), [1, 1, 1]).crash_stop(3));
-    /// a process stops that has the token: expects that nobody enters any more
+    /// the token holder crashes: expects that no other process enters the critical section
     token_lost: violated(33, "entry eventually", 2, runs::visits(entry_eventually(system(group(3))), [0, 1, 0]).crash_stop(Faults::at_most(1).among([0])));
-    /// there are two tokens, as when one was merely late and is replaced: expects that two processes are inside
+    /// two tokens, as when a delayed token is regenerated: expects two processes in the critical section
     two_tokens: violated(30, "mutual exclusion", 2, runs::visits(system(of_two_minds()), [1, 1, 0]));
 }
 

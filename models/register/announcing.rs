@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "announcing",
         family: "register",
-        summary: "ABD with announced writes: a read of a version that is known to be complete takes one round trip",
+        summary: "ABD with fast reads: reading a version announced as complete takes one round trip",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -24,17 +24,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// three processes: one writes, and both others read
+    /// three processes: one writes and the other two read
     two_readers: verified(67_220, doing(atomic(group(3)), TWO_READERS));
-    /// one writes twice, and another reads twice
+    /// one process writes twice, and another reads twice
     twice: verified(1_189_802, doing(atomic(group(3)), TWICE));
-    /// two processes, of which both write and read
+    /// two processes both write and read
     two_writers: verified(1_138, doing(atomic(vec![Announcing::many_writers(Majority::new(2)); 2]), TWO_WRITERS));
-    /// four processes, where a write-back takes a round trip, of which one writes and one reads
+    /// four processes, so that a write-back takes a round trip; one writes and one reads
     four: verified(30_242, doing(atomic(group(4)), PAIR));
-    /// the reader crashes, recovers and reads again, and messages are lost and duplicated
+    /// the reader restarts and reads again, with loss and duplication
     restarted_reader: verified(138_894, restarted_reader(atomic(group(3))));
-    /// two of three processes stop: expects that an operation does not end
+    /// two of three processes crash: expects that an operation never completes
     majority_stops: violated(139, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(2));
 }
 

@@ -14,7 +14,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "invalidation",
         family: "register",
-        summary: "a register with caches: readers keep copies, and a write first invalidates them",
+        summary: "write-invalidate register: readers cache the value, and a write first invalidates the caches",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -25,15 +25,15 @@ pub fn algorithm() -> Algorithm {
 const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];
 
 systems! {
-    /// three processes, all of which read, and two write
+    /// three processes all read, and two of them write
     three: verified(999, caching([2; 3], ALL));
-    /// any one of three processes stops: the operations that end are atomic
+    /// any one of three processes may crash: completed operations are atomic
     stops: verified(2_662, doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1));
-    /// links reorder: expects that an old copy comes after its invalidation
+    /// links reorder messages: expects that a stale copy arrives after its invalidation
     any_links: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
-    /// a process stops with a copy: expects that a write waits for ever
+    /// a process crashes while caching the value: expects that a write blocks forever
     holder_stops: violated(20, "operations end", 4, caching([0; 2], PAIR).crash_stop(Faults::at_most(1).among([1])));
-    /// a process has taken the place of a primary that is up: expects that a read misses a write
+    /// a process replaces a primary that is still up: expects that a read misses a write
     two_primaries: violated(5, "atomicity", 2, caching([0, 1], PAIR));
 }
 

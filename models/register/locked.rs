@@ -15,7 +15,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "locked",
         family: "register",
-        summary: "an atomic register by two-phase locking of quorums, which survives no crash",
+        summary: "atomic register by two-phase locking of quorums; a crash can block it",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -26,15 +26,15 @@ pub fn algorithm() -> Algorithm {
 const THREE: Scripts = &[&[Write(1), Read], &[Write(2)], &[Read, Read]];
 
 systems! {
-    /// majorities of three processes, of which two write and two read
+    /// majority quorums of three processes; two write and two read
     majorities: verified(2_329, doing(atomic(group(3, 2)), THREE));
-    /// the same, where a read locks one replica and a write all
+    /// as `majorities`, but a read locks one replica and a write locks all
     write_all: verified(822, doing(atomic(group(3, 1)), THREE));
-    /// two processes write and read, and any one stops: what is answered stays atomic
+    /// two processes write and read, and any one may crash: completed operations are atomic
     stops: verified(1_050, doing(atomic(group(3, 2)), TWO_WRITERS).crash_stop(1).without_property("operations end"));
-    /// a request comes before the one before it is answered
+    /// a request arrives while another is pending
     hurried: verified(11, hurried(atomic(group(2, 1))));
-    /// the writer stops with a lock: expects that a read does not end, though its quorum is up
+    /// the writer crashes while holding a lock: expects that a read never completes, although its quorum is up
     holder_stops: violated(42, "operations end", 4, doing(atomic(group(3, 2)), PAIR).crash_stop(Faults::at_most(1).among([0])));
 }
 

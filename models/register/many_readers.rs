@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "many_readers",
         family: "register",
-        summary: "an atomic register with many readers, from cells with one reader each",
+        summary: "multi-reader atomic register built from single-reader registers",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -26,13 +26,13 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// one process writes, two read, and a fourth owns the cells; the writer may stop
+    /// one process writes, two read, and a fourth hosts the base registers; the writer may crash
     two_readers: verified(8_983, doing(atomic(group(3)), TWO_READERS).crash_stop(Faults::at_most(1).among([0])));
-    /// one writes twice, and another reads twice
+    /// one process writes twice, and another reads twice
     twice: verified(1_905, doing(atomic(group(3)), TWICE));
-    /// a request comes before the one before it is answered
+    /// a request arrives while another is pending
     hurried: verified(36, hurried(atomic(group(3))));
-    /// the owner of the cells stops: expects that an operation does not end
+    /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(49, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])));
 }
 

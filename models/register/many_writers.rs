@@ -19,7 +19,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "many_writers",
         family: "register",
-        summary: "an atomic register with many writers, from cells with one writer each",
+        summary: "multi-writer atomic register built from single-writer registers",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -30,15 +30,15 @@ pub fn algorithm() -> Algorithm {
 const THREE: Scripts = &[&[Write(1)], &[Write(2)], &[Read, Read]];
 
 systems! {
-    /// two processes write and read, and another owns the cells; a writer may stop
+    /// two processes write and read, and another hosts the base registers; a writer may crash
     two_writers: verified(2_939, doing(atomic(group(3)), TWO_WRITERS).crash_stop(Faults::at_most(1).among([0])));
-    /// two write, and a third reads twice
+    /// two processes write, and a third reads twice
     three: verified(7_082, doing(atomic(group(3)), THREE));
-    /// the third is asked to write, and refuses
+    /// the third process is asked to write, and refuses
     no_writer: verified(2, operating(atomic(group(3)), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused));
-    /// a request comes before the one before it is answered
+    /// a request arrives while another is pending
     hurried: verified(32, hurried(atomic(group(3))));
-    /// the owner of the cells stops: expects that an operation does not end
+    /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(48, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "masking",
         family: "register",
-        summary: "a safe register on replicas of which less than a quarter lie, without signatures",
+        summary: "safe register without signatures, if fewer than a quarter of the replicas are Byzantine",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -29,15 +29,16 @@ pub fn algorithm() -> Algorithm {
 const ALONE: Scripts = &[&[Write(1), Read]];
 
 systems! {
-    /// five processes: one writes and then reads, and one lies
+    /// five processes: one writes and then reads, and one is Byzantine
     alone: verified(3_605, lying(doing(safe(group(5)), ALONE)));
-    /// another one reads, at any time
+    /// as `alone`, but a different process reads, at any time
     five: verified(132_227, lying(doing(safe(group(5)), PAIR)));
-    /// three processes and no liar: the reader crashes and recovers, and messages are lost and duplicated
+    /// three processes, none Byzantine; the reader restarts, with loss and duplication
     restarted_reader: verified(11_064, restarted_reader(safe(group(3))));
-    /// it is not regular: expects that a read during the second write finds no version twice, and returns nothing
+    /// the register is not regular: expects that a read during the second write sees no version twice and returns
+    /// nothing
     irregular: violated(278_917, "regularity", 15, lying(doing(regular(group(5)), &[&[Write(1), Write(2)], &[Read]])).network(Network::fifo()));
-    /// one of four lies: expects that a read believes it
+    /// one of four processes is Byzantine: expects that a read returns its forged value
     four: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
 }
 

@@ -18,7 +18,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "read_one",
         family: "register",
-        summary: "read one, write all: a regular register on a perfect detector, whose reads send no message",
+        summary: "read-one write-all (ROWA): a regular register with local reads, given a perfect detector",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -31,15 +31,15 @@ pub fn algorithm() -> Algorithm {
 const PAIR_STATES: u64 = 4 * 2 + 1;
 
 systems! {
-    /// two processes, of which one writes and one reads: counted by hand
+    /// one writer and one reader; the state count is derived by hand
     pair: verified(PAIR_STATES, doing(regular(group(2)), PAIR));
-    /// three processes: one writes twice, another reads twice, and any two stop
+    /// three processes: one writes twice, another reads twice, and any two may crash
     stops: verified(795, stopping(doing(regular(group(3)), TWICE), 2));
-    /// a request comes before the one before it is answered
+    /// a request arrives while another is pending
     hurried: verified(8, hurried(regular(group(2))));
-    /// it is not atomic: expects that a read returns an older value than the one before it
+    /// the register is not atomic: expects that a read returns an older value than the previous read
     inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
-    /// the writer suspects the reader wrongly: expects that a read misses a write that has ended
+    /// the writer falsely suspects the reader: expects that a read misses a completed write
     suspected: violated(24, "regularity", 3, doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR));
 }
 

@@ -19,7 +19,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "signed",
         family: "register",
-        summary: "a regular register on replicas of which less than a third lie: the writer signs each version",
+        summary: "regular register with signed versions, if fewer than a third of the replicas are Byzantine",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -28,17 +28,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// four processes: one writes, one reads, and one lies
+    /// four processes: one writes, one reads, and one is Byzantine
     four: verified(13_684, with_a_liar(regular(group(4)), PAIR));
-    /// two writes, on links that keep the order, so that the liar can quote an old version
+    /// two writes on FIFO links, so that the Byzantine process can replay an old version
     old_version: verified(90_207, with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo()));
-    /// only one process reads, and nobody writes
+    /// one process reads, and none writes
     unwritten: verified(62, with_a_liar(regular(group(4)), &[&[], &[Read]]));
-    /// three processes and no liar: the reader crashes and recovers, and messages are lost and duplicated
+    /// three processes, none Byzantine; the reader restarts, with loss and duplication
     restarted_reader: verified(13_738, restarted_reader(regular(group(3))));
-    /// it is not atomic: expects that a read returns an older value than the one before it
+    /// the register is not atomic: expects that a read returns an older value than the previous read
     inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
-    /// one of three lies: expects that it acknowledges a write, and hides it from the reader
+    /// one of three processes is Byzantine: expects that it acknowledges a write and hides it from the reader
     three: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
 }
 

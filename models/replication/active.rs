@@ -19,7 +19,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "active",
         family: "replication",
-        summary: "active replication: every process applies every command to its own copy of a machine",
+        summary: "state machine replication (SMR): every replica applies every command",
         spec: "Delivery.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -28,19 +28,20 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// lists, in total order
+    /// list appends over total order broadcast
     appends_in_total_order: verified(92, two_commands(copies(append, Sequencer::new(3))));
-    /// replies to what is known, in causal order
+    /// replies to earlier messages, over causal broadcast
     replies_in_causal_order: verified(84, conversation(copies(reply, Stack::new(Causal::new(), BestEffort::new(3)))));
-    /// sums over a broadcast with agreement, in any order
+    /// additions over an unordered reliable broadcast
     sums_in_agreement: verified(1_828, two_commands(copies(sum, Eager::new(3))));
-    /// lists over Raft, and a process restarts: its copy is rebuilt in the same order
+    /// list appends over Raft; a process restarts and rebuilds its replica in the same order
     restarts: verified(1_271, restarts());
-    /// lists in causal order, and so in any weaker one: expects that two have the same members in another order
+    /// list appends in causal (or any weaker) order: expects that two replicas have the same elements in different
+    /// orders
     appends_in_causal_order: violated(101, "copies are equal eventually", 9, conversation(copies(append, Stack::new(Causal::new(), BestEffort::new(3)))));
-    /// replies in no order: expects that one comes before what it replies to, and is dropped
+    /// replies over an unordered broadcast: expects that a reply arrives before the original message and is dropped
     replies_in_no_order: violated(73, "copies are equal eventually", 9, conversation(copies(reply, BestEffort::new(3))));
-    /// sums over best effort: expects that a command reaches some and not others
+    /// additions over best-effort broadcast: expects that a command reaches only some replicas
     sums_by_best_effort: violated(55, "copies are equal eventually", 4, two_commands(copies(sum, BestEffort::new(3))));
 }
 

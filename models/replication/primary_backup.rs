@@ -18,7 +18,8 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "primary_backup",
         family: "replication",
-        summary: "a primary orders commands, and answers when all backups have them; numbered views come from outside",
+        summary: "primary-backup replication: the primary responds once all backups have a command; views are \
+                  external",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -27,17 +28,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two members, either of which stops; two writes and two reads
+    /// two members, either of which may crash; two writes and two reads
     two: verified(4_438, stopping(process, copy, TWO));
-    /// three members, any two of which stop; a write and two reads
+    /// three members, any two of which may crash; one write and two reads
     three: verified(39_180, stopping(process, copy, THREE));
-    /// the two members change places while both are up, and the client becomes a third
+    /// two live members swap roles, and the client joins as a third
     regrouped: verified(93_531, changing(process, &[&[1, 0, 2]], TWO));
-    /// a member that answers no reads is left out while it is up, and comes back
+    /// a live member that serves no reads is removed from the view, and rejoins
     returns: verified(10_111, changing(process, &[&[0], &[0, 1]], READERS));
-    /// the next primary restarts and is left out, and joins an older view from a retransmission
+    /// the next primary restarts, is removed, and joins an older view through a retransmission
     restarts: verified(191_654, restarting(over_links(), &[&[0, 1], &[1, 0]]));
-    /// the primary is left out while it is up: expects that it answers with an old value
+    /// a live primary is removed from the view: expects that it serves a stale read
     live_primary: violated(446, "atomicity", 6, changing(process, &[&[1]], READERS));
 }
 

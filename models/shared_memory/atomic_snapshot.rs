@@ -22,7 +22,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "atomic_snapshot",
         family: "shared_memory",
-        summary: "a snapshot object on registers: a scan returns the values of all writers as they were at one moment",
+        summary: "atomic snapshot over registers: a scan returns all writers' values at a single instant",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -38,17 +38,17 @@ const ONCE: Scripts = &[&[Write(1)], &[Write(2)], &[Read]];
 const TWICE: Scripts = &[&[Write(1), Write(3)], &[Write(2)], &[Read]];
 
 systems! {
-    /// two processes update, a third scans, and a fourth owns the cells; a writer may stop
+    /// two processes update, a third scans, and a fourth hosts the base registers; a writer may crash
     once: verified(10_211, linearizable(asking(group(3), ONCE)).crash_stop(Faults::at_most(1).among([0])));
-    /// one of them updates twice, so that a scan may borrow its view
+    /// one writer updates twice, so that a scan may borrow its view
     borrowing: verified(57_409, linearizable(asking(group(3), TWICE)));
-    /// one writer updates again and again: a scan ends after three collects all the same
+    /// one writer updates repeatedly: a scan still completes within three collects
     wait_free: verified(504, wait_free());
-    /// a process that is no writer is asked to update, refuses, and scans twice
+    /// a process that is not a writer refuses an update, and scans twice
     no_writer: verified(20, linearizable(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
-    /// two processes on registers of ABD: one updates, and one scans
+    /// two processes over ABD registers: one updates and one scans
     on_abd: verified(203, linearizable(asking(vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2], PAIR)));
-    /// the owner of the cells stops: expects that an operation does not end
+    /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(25, "operations end", 3, linearizable(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])));
 }
 

@@ -19,7 +19,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ownership",
         family: "shared_memory",
-        summary: "a page of memory moves to its user: one writer or many readers, and only differences travel",
+        summary: "distributed shared memory: a page has one writer or many readers, and only diffs are sent",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -32,13 +32,13 @@ const ALL: Scripts = &[&[Write(1), Read], &[Write(2), Read], &[Read, Read]];
 systems! {
     /// three processes read one variable, and two write it
     three: verified(2_325, doing(atomic(group([0; 3])), ALL).firings(0));
-    /// one writes it and two read it, and each writes the other variable of the page at any time
+    /// one process writes a variable and two read it; each may write the page's other variable at any time
     false_sharing: verified(21_015, doing(atomic(group([2; 3])), TWO_READERS));
-    /// any one of three processes stops: the operations that end are atomic
+    /// any one of three processes may crash: completed operations are atomic
     stops: verified(5_833, doing(atomic(group([0; 3])), ALL).firings(0).without_property("operations end").crash_stop(1));
-    /// the writer stops with the page: expects that a read does not end
+    /// the writer crashes while it owns the page: expects that a read never completes
     owner_stops: violated(33, "operations end", 4, doing(atomic(group([1; 2])), PAIR).firings(0).crash_stop(Faults::at_most(1).among([0])));
-    /// a process has taken the place of a manager that is up: expects that a read misses a write
+    /// a process replaces a manager that is still up: expects that a read misses a write
     two_managers: violated(11, "atomicity", 4, doing(atomic(group([0, 1])), PAIR).firings(0));
 }
 

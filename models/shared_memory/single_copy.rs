@@ -14,7 +14,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "single_copy",
         family: "shared_memory",
-        summary: "any object in a single copy: one process owns it, and applies the requests of all",
+        summary: "single-copy object: one process hosts it and applies all requests",
         spec: "Histories.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -28,11 +28,11 @@ pub fn algorithm() -> Algorithm {
 const PAIR_STATES: u64 = 4 + 5 + (4 + 3) + 5;
 
 systems! {
-    /// one process writes, another reads, and a third owns the register: counted by hand
+    /// one process writes, another reads, and a third hosts the register; the state count is derived by hand
     pair: verified(PAIR_STATES, doing(atomic(group()), PAIR));
-    /// both write and read, and both may stop
+    /// two clients write and read, and both may crash
     two_writers: verified(424, doing(atomic(group()), TWO_WRITERS).crash_stop(Faults::at_most(2).among([0, 1])));
-    /// the owner stops: expects that an operation does not end
+    /// the owner crashes: expects that an operation never completes
     owner_stops: violated(25, "operations end", 3, doing(atomic(group()), PAIR).crash_stop(Faults::at_most(1).among([2])));
 }
 

@@ -1,8 +1,12 @@
 //! Compares the algorithms' sources with their checks: a guard names the mutants that alter it, and a header says what checks the
 //! algorithm.
 
+#[path = "sources/coverage.rs"]
+mod coverage;
 #[path = "sources/faults.rs"]
 mod faults;
+#[path = "sources/names.rs"]
+mod names;
 
 use diffy::{Hunk, Line, Patch};
 use std::fs;

@@ -19,7 +19,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "commit_wait",
         family: "transaction",
-        summary: "transactions are stamped by clocks with a known error, and wait until their stamp has passed",
+        summary: "commit wait: transactions take timestamps from bounded-error clocks and wait out the error",
         spec: "Transactions.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -28,17 +28,18 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two shards write their own keys, and send no message: who begins after the other's end has the larger stamp
+    /// two shards write their own keys without communicating: a transaction that starts after another ends has the
+    /// larger timestamp
     stamps: verified(1_963, stamps());
-    /// both write their own keys, and one reads both before that
+    /// both shards write their own keys, and one first reads both keys
     snapshot: verified(6_805, timed(0, vec![vec![write(0, 1)], vec![read(), write(1, 2)]]));
-    /// one writes one key after the other, and the other reads both
+    /// one shard writes the two keys in turn, and the other reads both
     two_writes: verified(14_619, timed(0, vec![vec![read()], vec![write(0, 1), write(1, 2)]]));
-    /// both write a key if it is empty, and one reads afterwards
+    /// both shards write a key if it is empty, and one then reads it
     lost_update: verified(8_683, timed(0, lost_update()));
-    /// as `two_writes`, and either shard stops: the transactions that end are strictly serializable
+    /// as `two_writes`, and either shard may crash: completed transactions are strictly serializable
     stops: verified(21_197, ticking(serializable(group(0), vec![vec![read()], vec![write(0, 1), write(1, 2)]])).crash_stop(1));
-    /// a clock is further behind than it says: expects that a read misses a write that has ended
+    /// a clock lags by more than its error bound: expects that a read misses a completed write
     wrong_clock: violated(2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]));
 }
 

@@ -21,7 +21,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "locking",
         family: "transaction",
-        summary: "transactions over shards by strict two-phase locking, in the order of the shards",
+        summary: "sharded transactions with strict two-phase locking (2PL), locking shards in order",
         spec: "Transactions.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -30,23 +30,23 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// each of two shards reads the other's key and writes its own: both commit, one after the other
+    /// each of two shards reads the other's key and writes its own: both commit, serially
     write_skew: verified(94, progressing(serializable(group(InOrder), write_skew())));
-    /// both write a key if it is empty, and one reads afterwards
+    /// both shards write a key if it is empty, and one then reads it
     lost_update: verified(108, progressing(serializable(group(InOrder), lost_update())));
-    /// one writes both keys and the other reads them; messages are lost and duplicated, and one crashes and recovers
+    /// one shard writes both keys and the other reads them, with loss, duplication and one restart
     recovers: verified(1_327, recovering(serializable(group(InOrder), torn_read())));
-    /// as `lost_update`, with the same faults: a shard may refuse, and forget that
+    /// as `lost_update`, with the faults of `recovers`: a shard may refuse a transaction and then forget the refusal
     refusals: verified(1_909, recovering(serializable(group(InOrder), lost_update())));
-    /// as `recovers`, with a lock table and the scalable commit: the number of states is the same
+    /// as `recovers`, with a lock table and the scalable commit: the state count is equal
     scalable: verified(1_327, recovering(serializable(scalable(InOrder), torn_read())));
-    /// a client submits two transactions, asks for their status and submits one again; a process crashes and recovers
+    /// a client submits two transactions, queries their status and resubmits one; a process restarts
     status: verified(12_320, asking(InOrder, 2));
-    /// the same with all shards locked at once, where the coordinator retains one outcome
+    /// as `status`, but all shards are locked in parallel, and the coordinator retains one outcome
     status_forgotten: verified(12_975, forgetting());
-    /// all shards are locked at once, and anybody may lose patience, which ends a deadlock
+    /// all shards are locked in parallel, and any process may time out, which breaks a deadlock
     impatient: verified(122_290, terminating(serializable(group(AtOnce), write_skew())).network(Network::fifo()).firings(1));
-    /// the same with endless patience: expects the deadlock
+    /// all shards are locked in parallel, without timeouts: expects a deadlock
     deadlock: violated(71, "termination", 8, progressing(serializable(group(AtOnce), write_skew())));
 }
 

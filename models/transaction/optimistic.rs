@@ -16,7 +16,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "optimistic",
         family: "transaction",
-        summary: "transactions over shards by optimistic control: a conflict aborts, and nobody waits",
+        summary: "sharded transactions with optimistic concurrency control (OCC): conflicts abort, never wait",
         spec: "Transactions.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -29,13 +29,13 @@ systems! {
     disjoint: verified(100, progressing(serializable(group(Optimistic::new()), disjoint())));
     /// each of two shards reads the other's key and writes its own
     write_skew: verified(208, patient(Optimistic::new(), write_skew()));
-    /// both write a key if it is empty, and one reads afterwards; in the order of stamps
+    /// both shards write a key if it is empty, and one then reads it; timestamp ordering
     lost_update: verified(152, patient(Optimistic::by_stamps(), lost_update()));
-    /// one writes both keys and the other reads them; messages are lost and duplicated, and one crashes and recovers
+    /// one shard writes both keys and the other reads them, with loss, duplication and one restart
     recovers: verified(2_655, recovering(serializable(group(Optimistic::new()), torn_read())));
-    /// as `write_skew`: expects that the two abort one another
+    /// as `write_skew`: expects that the two transactions abort each other
     both_abort: violated(207, "one commits", 14, patient(Optimistic::new(), write_skew()).finally("one commits").history(|seen| seen.committed > 0));
-    /// as `disjoint`, in the order of stamps: expects an abort without a conflict
+    /// as `disjoint`, with timestamp ordering: expects an abort without a conflict
     needless: violated(40, "progress", 5, progressing(serializable(group(Optimistic::by_stamps()), disjoint())));
 }
 

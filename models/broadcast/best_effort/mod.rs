@@ -16,7 +16,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "best_effort",
         family: "broadcast",
-        summary: "best-effort broadcast: the sender sends to everyone; all deliver what a correct process broadcasts",
+        summary: "best-effort broadcast: every correct process delivers what a correct process broadcasts",
         spec: "BestEffort.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -42,37 +42,37 @@ const FAULTLESS: u64 = (1 + 2 * 2) * (1 + 2 * 2);
 const FAIR_LINKS: u64 = 1 + 2 + 4 + 3;
 
 systems! {
-    /// two processes, one broadcast: small enough to be counted by hand
+    /// two processes and one broadcast; the state count is derived by hand
     pair: verified(PAIR, runs::pair(among(2)));
-    /// three processes, of which two broadcast and any two stop: what best effort guarantees
+    /// three processes; two broadcast and any two may crash: the guarantees of best-effort broadcast
     two_senders: verified(307, runs::two_senders(among(3), 2));
-    /// the same, where one process broadcasts twice: messages overtake one another
+    /// three processes; one broadcasts twice and any two may crash; messages are reordered
     two_messages: verified(207, happens::overtaking(runs::two_messages(among(3), 2)));
-    /// four processes, of which three broadcast and any three stop
+    /// four processes; three broadcast and any three may crash
     three_senders: verified(28_631, runs::three_senders(among(4)));
-    /// one process broadcasts the same payload twice: it is delivered twice
+    /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: verified(69, runs::equal_payloads(among(3)));
-    /// two messages on FIFO channels, which a stop cuts off: nothing overtakes
+    /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo: verified(137, runs::fifo(among(3), 2));
-    /// the network is cut and heals
+    /// the network partitions and heals
     partition: verified(3 * FAULTLESS, partition(among(3)));
-    /// nobody stops: then everyone agrees
+    /// no crashes: agreement holds
     faultless: verified(FAULTLESS, runs::faultless(super::agreement(among(3))));
-    /// over perfect links: a message is lost, one is duplicated, a process stops
+    /// over perfect links, with one lost message, one duplicate and one crash
     linked: verified(748, runs::over_links(guarantees(runs::linked(group(3)))));
-    /// two_senders, of whole runs: what correct processes broadcast is delivered eventually
+    /// liveness of `two_senders`: every broadcast of a correct process is eventually delivered
     eventually: verified(307, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
-    /// over perfect links that lose, but not all of what is sent again: a message arrives eventually
+    /// perfect links over fair-loss links: a message is eventually delivered
     fair_links: verified(FAIR_LINKS, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
-    /// a process restarts, and misses what was sent meanwhile: no message is created or duplicated
+    /// a process restarts and misses the messages sent meanwhile: no message is created or duplicated
     restarts: verified(69, restarts(super::system(group(2))));
-    /// the sender stops: expects that correct processes differ
+    /// the sender crashes: expects that correct processes deliver different messages
     agreement: violated(48, "agreement", 2, no_agreement(among(3)));
-    /// over links that may lose all of what is sent again: expects that it is sent for ever
+    /// links may lose every retransmission: expects that a message is retransmitted forever
     unfair_links: violated(FAIR_LINKS, "validity eventually", 3, lost_for_ever(runs::linked(group(2))));
-    /// a message is lost: expects that validity falls, for nothing is sent again
+    /// a message is lost: expects a violation of validity, because nothing is retransmitted
     lossy: violated(9, "validity", 3, lossy(among(3)));
-    /// a message arrives twice: expects that it is delivered twice, for nothing is remembered
+    /// a message arrives twice: expects that it is delivered twice, because nothing is deduplicated
     duplicating: violated(13, "no duplication", 3, duplicating(among(3)));
 }
 

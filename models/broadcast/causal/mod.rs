@@ -23,7 +23,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "causal",
         family: "broadcast",
-        summary: "causal order on any broadcast: what happened before a message is delivered before it",
+        summary: "causal order over any broadcast: a message is delivered after its causal predecessors",
         spec: "Causal.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -51,33 +51,33 @@ const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
-    /// two processes over eager broadcast, one message: small enough to be counted by hand
+    /// two processes and one message over eager broadcast; the state count is derived by hand
     pair: verified(PAIR, runs::pair(in_no_order(over(Eager::new(2), 2))));
-    /// two processes over best effort, two messages, of which one may overtake the other: counted by hand too
+    /// two processes and two reorderable messages over best-effort broadcast; the state count is derived by hand
     in_order: verified(IN_ORDER, happening::waits(in_order(best_effort(2))));
-    /// three processes over eager broadcast, of which two broadcast and any two stop: one message may follow another
+    /// three processes over eager broadcast; two broadcast and any two may crash; one message may depend on the other
     reply: verified(1_138, happening::releases(happening::waits(reply(eager(3), 2))));
-    /// the same, where one process broadcasts twice
+    /// as `reply`, but one process broadcasts twice
     two_messages: verified(533, happening::releases(happening::waits(runs::two_messages(super::fifo_order(eager(3)), 2))));
-    /// the same, where one process broadcasts twice and another once
+    /// as `reply`, but one process broadcasts twice and another once
     three_messages: verified(10_090, happening::waits(three_messages(eager(3), 2)));
-    /// the same, where all three broadcast
+    /// as `reply`, but all three processes broadcast
     three_senders: verified(22_576, happening::waits(stopping(three_senders(eager(3)))));
-    /// over uniform broadcast, two of three processes broadcast and one stops: uniform agreement
+    /// over uniform broadcast; two of three processes broadcast and one crashes: uniform agreement holds
     over_uniform: verified(2_091, happening::waits(happens::who_delivered_stops(reply(uniform(3), 1))));
-    /// the same, where a process broadcasts again before it has delivered its own message
+    /// as `over_uniform`, but a process broadcasts again before delivering its own message
     over_uniform_three_messages: verified(43_040, happening::waits(three_messages(uniform(3), 1)));
-    /// over best effort, where nobody stops
+    /// over best-effort broadcast, without crashes
     over_best_effort: verified(431, happening::waits(three_senders(best_effort(3))));
-    /// the same, where messages arrive twice: they are dropped
+    /// over best-effort broadcast, with duplicates, which are dropped
     duplicating: verified(509, happening::comes_again(duplicating(best_effort(3))));
-    /// over eager broadcast over perfect links, on a network that loses and duplicates
+    /// over eager broadcast and perfect links, with loss and duplication
     linked: verified(49_769, happening::waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
-    /// the textbook's run without the layer: expects that a reply overtakes what it replies to
+    /// the textbook run without the causal layer: expects that a reply overtakes the original message
     without: violated(579, "causal order", 4, reply(without(Eager::new(3), 3), 2));
-    /// the same over FIFO channels: that nothing overtakes on a channel is not enough
+    /// as `without`, on FIFO channels: FIFO channels do not provide causal order
     without_on_fifo: violated(34, "causal order", 4, on_fifo(without(BestEffort::new(3), 3)));
-    /// over best effort, the sender stops: expects that a message waits in vain, against validity
+    /// the sender crashes, over best-effort broadcast: expects that a message is held back forever, violating validity
     abandoned: violated(162, "validity", 4, abandoned(best_effort(3)));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "eager",
         family: "broadcast",
-        summary: "eager reliable broadcast: everyone relays what is new; all correct processes deliver the same messages",
+        summary: "eager reliable broadcast: processes relay new messages, so all correct ones deliver the same set",
         spec: "Eager.tla",
         systems: Systems::all().into_iter().chain(interchangeable::Systems::all()).collect(),
         mutants: Vec::new(),
@@ -40,43 +40,43 @@ const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 const FAULTLESS: u64 = (1 + 1 + 2 + 3) * (1 + 1 + 2 + 3);
 
 systems! {
-    /// two processes, one broadcast: small enough to be counted by hand
+    /// two processes and one broadcast; the state count is derived by hand
     pair: verified(PAIR, runs::pair(among(2)));
-    /// three processes, of which two broadcast and any two stop: what eager broadcast guarantees
+    /// three processes; two broadcast and any two may crash: the guarantees of eager broadcast
     two_senders: verified(774, happens::relays(runs::two_senders(among(3), 2), 1));
-    /// the same, where one process broadcasts twice: messages overtake one another
+    /// three processes; one broadcasts twice and any two may crash; messages are reordered
     two_messages: verified(584, happens::relays(happens::overtaking(runs::two_messages(among(3), 2)), 1));
-    /// four processes, of which three broadcast and any three stop
+    /// four processes; three broadcast and any three may crash
     three_senders: verified(550_032, happens::relays(runs::three_senders(among(4)), 2));
-    /// one process broadcasts the same payload twice: it is delivered twice
+    /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: verified(238, runs::equal_payloads(among(3)));
-    /// four processes, one broadcast, any three stop: a relay stands in for a relay
+    /// four processes and one broadcast; any three may crash: one relay makes up for another
     relays: verified(681, happens::relays(relays(among(4), 3), 2));
-    /// two messages on FIFO channels, which a stop cuts off: nothing overtakes
+    /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo: verified(1_137, happens::relays(runs::fifo(among(3), 2), 1));
-    /// any message may arrive again at any time: no process delivers it again
+    /// any message may be duplicated at any time: no process delivers it twice
     duplicating: verified(505, duplicating(among(3)));
-    /// a message is lost: a relay makes up for it
+    /// a message is lost, and a relay makes up for it
     one_loss: verified(277, runs::one_loss(among(3)));
-    /// the network is cut, a process stops, the network heals
+    /// the network partitions, a process crashes, and the network heals
     partition: verified(114, happens::relays(runs::partition(among(3)), 1));
-    /// nobody stops: then agreement is uniform
+    /// no crashes: agreement is uniform
     faultless: verified(FAULTLESS, runs::faultless(among(3)));
-    /// over perfect links: a message is lost, one is duplicated, a process stops
+    /// over perfect links, with one lost message, one duplicate and one crash
     linked: verified(750_025, runs::over_links(guarantees(runs::linked(group(3)))));
-    /// two_senders, of whole runs: what is broadcast is delivered eventually, by all or none of those that are correct
+    /// liveness of `two_senders`: a message is eventually delivered by all correct processes or by none
     eventually: verified(4_094, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
-    /// over perfect links that lose, but not all of what is sent again: all deliver eventually
+    /// perfect links over fair-loss links: every process eventually delivers
     fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
-    /// who has delivered stops: expects that the correct processes may never deliver the same
+    /// a process crashes after delivering: expects that the correct processes may never deliver that message
     uniform: violated(129, "uniform agreement", 2, not_uniform(among(4)));
-    /// over links that may lose all of what is sent again: expects that correct processes differ for ever
+    /// links may lose every retransmission: expects that correct processes disagree forever
     unfair_links: violated(66, "agreement eventually", 3, lost_for_ever(runs::linked(group(2))));
-    /// the sender's messages to both others are lost: expects that validity falls
+    /// the sender's messages to both other processes are lost: expects a violation of validity
     two_losses: violated(32, "validity", 3, runs::two_losses(among(3)));
-    /// the only relay of a sender that stopped is lost: expects that correct processes differ
+    /// the sender crashes and the only relayed copy is lost: expects that correct processes disagree
     loss_and_stop: violated(56, "agreement", 3, runs::loss_and_stop(among(3)));
-    /// the network is cut for ever: expects that validity falls
+    /// a permanent partition: expects a violation of validity
     lasting_partition: violated(18, "validity", 3, runs::lasting_partition(among(3)));
 }
 

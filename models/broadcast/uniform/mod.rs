@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "uniform",
         family: "broadcast",
-        summary: "uniform reliable broadcast by acknowledgements: what any process delivers, all correct ones deliver",
+        summary: "uniform reliable broadcast: if any process delivers a message, every correct process does",
         spec: "Uniform.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -41,51 +41,52 @@ const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 3 * 3) * (1 + 1 + 2 * 2 + 3 * 3);
 const UNANIMOUS: u64 = (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1)) * (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1));
 
 systems! {
-    /// two processes, one broadcast, no stop: small enough to be counted by hand
+    /// two processes, one broadcast and no crashes; the state count is derived by hand
     pair: verified(PAIR, nothing_waits(pair(among(2))));
-    /// three processes, of which two broadcast and any one stops: what uniform broadcast guarantees
+    /// three processes; two broadcast and any one may crash: the guarantees of uniform broadcast
     two_senders: verified(1_041, nothing_waits(happens::relays(two_senders(among(3)), 1)));
-    /// the same, where one process broadcasts twice: messages overtake one another
+    /// as `two_senders`, but one process broadcasts twice; messages are reordered
     two_messages: verified(978, happens::relays(two_messages(among(3)), 1));
-    /// one process broadcasts the same payload twice: it is delivered twice
+    /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: verified(825, equal_payloads(among(3)));
-    /// all three processes have to acknowledge, and none stops: several messages wait at one process
+    /// all three processes must acknowledge, and none crashes: several messages are pending at one process
     unanimous: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
-    /// four processes, of which two broadcast and any one stops
+    /// four processes; two broadcast and any one may crash
     four: verified(3_006_092, several_wait(four(among(4)))).slow();
-    /// five processes, one broadcast, any two stop: two acknowledgements are not enough
+    /// five processes and one broadcast; any two may crash: two acknowledgments are not enough
     five: verified(260_228, happens::relays(five(among(5)), 2));
-    /// the same, where a message may arrive twice: an acknowledgement counts once
+    /// as `five`, but a message may be duplicated: each acknowledgment counts once
     five_duplicating: verified(712_691, five_duplicating(among(5)));
-    /// four processes, any one stops: two acknowledgements are enough, because three are correct
+    /// four processes; any one may crash: two acknowledgments are enough, because three processes are correct
     read_write: verified(478, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
-    /// two messages on FIFO channels, which a stop cuts off: nothing overtakes
+    /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo: verified(924, happens::relays(runs::fifo(among(3), 1), 1));
-    /// any message may arrive again at any time: no process delivers it again
+    /// any message may be duplicated at any time: no process delivers it twice
     duplicating: verified(384, duplicating(among(3)));
-    /// a message is lost: a relay makes up for it
+    /// a message is lost, and a relay makes up for it
     one_loss: verified(1_168, runs::one_loss(among(3)));
-    /// the network is cut, a process stops, the network heals
+    /// the network partitions, a process crashes, and the network heals
     partition: verified(201, happens::relays(runs::partition(among(3)), 1));
-    /// two broadcasts, and nobody stops: counted by hand
+    /// two broadcasts and no crashes; the state count is derived by hand
     faultless: verified(FAULTLESS, faultless(among(3)));
-    /// over perfect links: a message is lost, one is duplicated, a process stops
+    /// over perfect links, with one lost message, one duplicate and one crash
     linked: verified(759_554, runs::over_links(guarantees(runs::linked(group(3)))));
-    /// two_senders, of whole runs: what anybody delivers, all correct processes deliver eventually
+    /// liveness of `two_senders`: if any process delivers a message, every correct process eventually does
     eventually: verified(3_600, guarantees_eventually(runs::eventually(super::system(group(3)), 1)));
-    /// over perfect links that lose, but not all of what is sent again: all deliver eventually
+    /// perfect links over fair-loss links: every process eventually delivers
     fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
-    /// two of three stop: expects that the one that is left may never deliver what they delivered
+    /// two of three processes crash: expects that the survivor may never deliver what they delivered
     two_stops: violated(114, "uniform agreement", 4, two_stops(group(3)));
-    /// two of four stop, who are a quorum: expects the same
+    /// two of four processes, which form a quorum, crash: expects that the survivors may never deliver what they
+    /// delivered
     half_stops: violated(654, "uniform agreement", 4, two_stops(acknowledged_by(two_of_four())));
-    /// over links that may lose all of what is sent again: expects that one delivers and another never does
+    /// links may lose every retransmission: expects that one process delivers and another never does
     unfair_links: violated(66, "uniform agreement eventually", 7, lost_for_ever(runs::linked(group(2))));
-    /// the sender's messages to both others are lost: expects that validity falls
+    /// the sender's messages to both other processes are lost: expects a violation of validity
     two_losses: violated(44, "validity", 3, runs::two_losses(among(3)));
-    /// the only relay of a sender that stopped is lost: expects that correct processes differ
+    /// the sender crashes and the only relayed copy is lost: expects that correct processes disagree
     loss_and_stop: violated(79, "agreement", 4, runs::loss_and_stop(among(3)));
-    /// the network is cut for ever: expects that validity falls
+    /// a permanent partition: expects a violation of validity
     lasting_partition: violated(39, "validity", 4, runs::lasting_partition(among(3)));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "three_phase",
         family: "commit",
-        summary: "three-phase commit: on a perfect detector, the participants decide without their coordinator",
+        summary: "three-phase commit (3PC): non-blocking atomic commit, given a perfect failure detector",
         spec: "ThreePhase.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -30,17 +30,18 @@ pub fn algorithm() -> Algorithm {
 const PAIR: u64 = 4 + 1 + 5;
 
 systems! {
-    /// a coordinator and one participant: counted by hand
+    /// a coordinator and one participant; the state count is derived by hand
     pair: verified(PAIR, faultless(voting(group(2), 0, &[1], YES)));
-    /// three participants that vote as they like, and nothing fails
+    /// three participants vote freely, without faults
     faultless: verified(675, faultless(voting(group(3), 1, &[0, 1, 2], ANY)));
-    /// requests are repeated, and a transaction has no participants
+    /// repeated requests, and a transaction without participants
     repeating: verified(59, repeating(group(2)));
-    /// a coordinator and two participants, of which any two stop
+    /// a coordinator and two participants; any two may crash
     stops: verified(6_200, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
-    /// a coordinator and three participants; it stops, and so does its successor
+    /// a coordinator and three participants; the coordinator and its successor crash
     succession: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
-    /// coordinator and participant suspect one another wrongly, as in a partition: expects that one commits and the other aborts
+    /// coordinator and participant falsely suspect each other, as in a partition: expects that one commits and the
+    /// other aborts
     partition: violated(121, "atomicity", 6, voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES));
 }
 

@@ -21,7 +21,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "two_phase",
         family: "commit",
-        summary: "two-phase commit: all parts of a transaction are committed or all aborted, across crashes and recoveries",
+        summary: "two-phase commit (2PC): all participants commit or all abort, across crashes and restarts",
         spec: "TwoPhase.tla",
         systems: Systems::all().into_iter().chain(interchangeable::Systems::all()).collect(),
         mutants: Vec::new(),
@@ -30,61 +30,61 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// a transaction without participants is committed at once; counted by hand
+    /// a transaction without participants commits immediately; the state count is derived by hand
     nobody: verified(NOBODY, nobody(group(1)));
-    /// nothing fails and nobody gives up waiting; counted by hand
+    /// no faults and no timeouts; the state count is derived by hand
     one_participant: verified(ONE_PARTICIPANT, one_participant(group(2)));
-    /// the same on a network that keeps the order of messages
+    /// as `one_participant`, on a FIFO network
     in_order: verified(IN_ORDER, in_order(group(2)));
-    /// free votes, time-outs without limit, two crash-recoveries, every network fault
+    /// arbitrary votes, unlimited timeouts, two restarts and every network fault
     commit: verified(25_295, commit(three()));
-    /// the same with three participants
+    /// as `commit`, with three participants
     four_processes: verified(1_167_995, four_processes(group(4)));
-    /// the same where the coordinator is a participant too
+    /// as `commit`, but the coordinator is also a participant
     itself: verified(154_658, itself(three()));
-    /// two transactions at the same time, in which the same processes have different roles
+    /// two concurrent transactions in which the same processes have different roles
     two_coordinators: verified(1_025_945, two_coordinators(three()));
-    /// two transactions of one coordinator at the same time
+    /// two concurrent transactions with one coordinator
     two_at_once: verified(555, two_at_once(group(2)));
-    /// a transaction after one that everybody has applied and forgotten, and whose messages still come
+    /// a transaction follows one that is applied and garbage-collected everywhere, but whose messages still arrive
     two_in_sequence: verified(89_471, two_in_sequence(group(2)));
-    /// a transaction waits for the vote of one participant: another participant forgets the later ones all the same
+    /// a transaction waits for one participant's vote: another participant still garbage-collects later transactions
     one_waits: verified(20, one_waits(three()));
-    /// as `commit`, on the scalable state: the number of states is the same
+    /// as `commit`, with the scalable state: the state count is equal
     scalable: verified(25_295, scalable_commit());
-    /// two transactions on fair-loss links, of which only the older is retransmitted: everyone decides both
+    /// two transactions on fair-loss links, and only the older is retransmitted: every process decides both
     window: verified(7_881, window());
-    /// the coordinator's application asks twice to commit the same transaction, another votes twice
+    /// the coordinator's application requests the same commit twice, and another application votes twice
     asked_again: verified(28_897, asked_again(three()));
-    /// an application that does not vote by itself is asked to: it is not yet, the question is under way, it has come
+    /// an application votes only when asked; the vote request may be unsent, in flight or delivered
     asked: verified(3, asked(group(2)));
-    /// non-triviality: all vote yes and nobody gives up waiting, so it is committed; counted by hand
+    /// non-triviality: all vote yes and none times out, so the transaction commits; the state count is derived by hand
     unanimous: verified(UNANIMOUS, unanimous(three(), &[1, 2]));
-    /// time-outs but no faults: everyone decides
+    /// timeouts but no faults: every process decides
     faultless: verified(15_998, faultless(three()));
-    /// the coordinator's application votes on a transaction in which it has no vote
+    /// the coordinator's application votes on a transaction in which it is not a participant
     no_vote: verified(296, no_vote(group(2)));
-    /// applications say that they have applied what is not decided yet: it is decided all the same
+    /// applications report an undecided transaction as applied: it is still decided
     applied_too_soon: verified(823, applied_too_soon(group(2)));
-    /// everyone has applied the decision: nobody remembers anything
+    /// every process has applied the decision: no state remains
     applied: verified(60, applied(group(2)));
-    /// losses and duplications that are steps, so that each can be seen: everyone decides
+    /// loss and duplication are explicit steps: every process decides
     lossy: verified(146_278, lossy(three()));
-    /// the network is cut and heals: everyone decides
+    /// the network partitions and heals: every process decides
     partition: verified(47_994, partition(three()));
-    /// in step, so many losses that only a question brings the decision
+    /// a synchronous system with enough losses that a participant learns the decision only by asking
     questions: verified(183, questions(group(2)));
-    /// a participant may stop for good: everyone else decides
+    /// a participant may crash permanently: every other process decides
     participant_stops: verified(34_460, participant_stops(three()));
-    /// whoever crashes recovers, and links are fair: everyone decides
+    /// every crashed process recovers, and links are fair: every process decides
     recovers: verified(105_776, recovers(three()));
-    /// the same without time-outs: a restarted coordinator aborts what it finds undecided
+    /// as `recovers`, without timeouts: a restarted coordinator aborts undecided transactions
     coordinator_recovers: verified(522, coordinator_recovers(three(), &[1, 2]));
-    /// recovers, of whole runs: eventually everyone has decided for good
+    /// liveness of `recovers`: every process eventually decides and stays decided
     recovers_eventually: verified(198_415, recovers_eventually(three()));
-    /// blocked, of whole runs: expects that a participant asks for ever
+    /// liveness of `blocked`: expects that a participant asks for the decision forever
     blocked_for_ever: violated(9_188, "everyone decides eventually", 8, blocked_for_ever(three()));
-    /// the coordinator may stop for good: expects that a participant in doubt waits for ever
+    /// the coordinator may crash permanently: expects that an in-doubt participant blocks forever
     blocked: violated(1_409, "everyone decides", 5, blocked(three()));
 }
 

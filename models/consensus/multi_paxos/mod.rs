@@ -24,7 +24,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "multi_paxos",
         family: "consensus",
-        summary: "a replicated state machine on any quorum system, with an instance of Paxos for each slot of a log",
+        summary: "Multi-Paxos: a replicated state machine over any quorum system, one Paxos instance per log slot",
         spec: "MultiPaxos.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -37,33 +37,33 @@ const RIVALS: Scripts = &[&[Write(1)], &[Write(2)]];
 const READS: Scripts = &[&[Write(1)], &[Read]];
 
 systems! {
-    /// three servers, one ballot, and two commands of a follower; messages are lost and duplicated
+    /// three servers, one ballot and two commands from a follower, with loss and duplication
     one_leader: verified(3_034, safe(servers(majorities(3), 1), &[&[], &[Write(1), Write(2)]]).network(any_network()));
-    /// two of three start a ballot, and each has a command, on links that keep the order
+    /// two of three servers each start a ballot and have a command, on FIFO links
     rivals: verified(391_891, safe(servers(majorities(3), 2), RIVALS));
-    /// two servers, each of which is a write quorum, start two ballots each
+    /// two servers, each a write quorum, start two ballots each
     small_writes: verified(16_679, safe(servers(quorums(2, &[0b11], &[0b01, 0b10]), 2), RIVALS).firings(2));
-    /// two servers, each of which is a read quorum; one writes, and the other reads
+    /// two servers, each a read quorum; one writes and the other reads
     reads: verified(32_509, safe(servers(quorums(2, &[0b01, 0b10], &[0b11]), 2), READS).network(Network::unordered()));
-    /// three servers, so that a leader can be replaced without knowing it; its rival writes, and it reads
+    /// three servers, so that a leader can be deposed without knowing it; it reads while its rival writes
     deposed: verified(342_264, safe(servers(majorities(3), 2), &[&[Read], &[Write(1)]]));
-    /// a message has one command, so that a log has the votes of two ballots
+    /// one command per message, so that a log holds votes from two ballots
     two_ballots: verified(7_597, two_ballots());
-    /// four servers: a leader needs a row, and a command a column
+    /// four servers in a grid: a leader needs a row, and a command needs a column
     grid: verified(913, safe(servers(quorums(4, &[0b0011, 0b1100], &[0b0101, 0b1010]), 1), ONE));
-    /// two rivals, of which one crashes and recovers; messages are lost and duplicated
+    /// two competing leaders, with one restart, loss and duplication
     recovers: verified(3_335, safe(servers(majorities(2), 2), ONE).network(any_network()).crash_recovery(1));
-    /// each command is replaced by a snapshot at once, so that a follower or a candidate needs that
+    /// each command is compacted into a snapshot immediately, so that a follower or candidate needs the snapshot
     snapshots: verified(6_105, snapshots());
-    /// messages are timely, and the first leader may stop at any time: a command is answered
+    /// messages are timely, and the first leader may crash at any time: a command gets a response
     succession: verified(3_165, timely(majorities(3)));
-    /// a command fills a message, so that only probes and backoff repeat it; two messages are lost
+    /// a command fills a message, so that only probes and backoff retransmit it; two messages are lost
     probed: verified(1_037, probed(None));
-    /// the same, where each command is replaced by a snapshot at once
+    /// as `probed`, but each command is compacted into a snapshot immediately
     probed_snapshots: verified(1_053, probed(Some(Compaction { after: 1, keep: 0, ahead: 0 })));
-    /// a server that is behind starts a ballot, and has to fetch a command; four messages are lost
+    /// a lagging server starts a ballot and must fetch a command; four messages are lost
     lost_fetch: verified(8_485, lost_fetch());
-    /// half of the servers stop: expects that a command is not answered
+    /// half of the servers crash: expects that a command gets no response
     no_quorum: violated(23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1));
 }
 

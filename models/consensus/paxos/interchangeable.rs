@@ -7,9 +7,9 @@ use synod::quorum::Majority;
 use synod::system::System;
 
 systems! {
-    /// leader among five, of which all but the proposer are interchangeable
+    /// `leader` with five processes, all symmetric except the proposer
     five: verified(2_607, led(5)).orbits(53_051);
-    /// leader among seven, of which all but the proposer are interchangeable
+    /// `leader` with seven processes, all symmetric except the proposer
     seven: verified(42_141, led(7)).orbits(18_516_794);
 }
 

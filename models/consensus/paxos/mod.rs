@@ -20,7 +20,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "paxos",
         family: "consensus",
-        summary: "the single-decree Synod: consensus that survives crashes, recoveries and any network",
+        summary: "single-decree Paxos: consensus that tolerates crashes, restarts and every network fault",
         spec: "Paxos.tla",
         systems: Systems::all().into_iter().chain(interchangeable::Systems::all()).collect(),
         mutants: Vec::new(),
@@ -33,47 +33,47 @@ pub fn algorithm() -> Algorithm {
 const SPENT_BY_ONE: u64 = 1 + 2 * 5 + 1;
 
 systems! {
-    /// a group of one decides by itself
+    /// a single process decides on its own
     one_process: verified(18, one_process());
-    /// two proposers with different values, crash-recovery, every network fault
+    /// two proposers with different values, crash-recovery and every network fault
     two_ballots: verified(68_856, two_ballots(three()));
-    /// the same, where one proposer starts two ballots
+    /// as `two_ballots`, but one proposer starts two ballots
     three_ballots: verified(2_572_237, three_ballots(three())).slow();
-    /// three ballots without crashes: votes for a ballot that was given up come to the next one of its proposer
+    /// three ballots without crashes: votes for an abandoned ballot arrive during the proposer's next ballot
     late_votes: verified(139_887, late_votes(three()));
-    /// two proposers start two each, without crashes
+    /// two proposers start two ballots each, without crashes
     four_ballots: verified(6_590_639, four_ballots(three())).slow();
-    /// the same, where three proposers start one each
+    /// three proposers start one ballot each, without crashes
     three_proposers: verified(7_992_724, three_proposers(three())).slow();
-    /// read quorums are rows and write quorums columns of a 2×2 grid; a process may stop for good
+    /// read quorums are rows and write quorums are columns of a 2×2 grid; a process may crash permanently
     grid: verified(393_573, grid(vec![Paxos::new(two_by_two()); 4]));
-    /// any one of three is a write quorum, so all three are a read quorum
+    /// any one of three processes is a write quorum, so a read quorum needs all three
     thresholds: verified(4_749, thresholds(vec![Paxos::new(read_all_write_one()); 3]));
-    /// losses and duplications that are steps, so that each can be seen
+    /// loss and duplication are explicit steps
     lossy: verified(546_824, lossy(three()));
-    /// the network is cut and heals
+    /// the network partitions and heals
     partition: verified(255, partition(three()));
-    /// one proposer alone, a minority stops: everyone correct decides
+    /// a single proposer, and a minority crashes: every correct process decides
     leader: verified(191, leader(three()));
-    /// two proposers on perfect links: the largest ballot is not superseded, so everyone decides
+    /// two proposers on perfect links: the highest ballot is not preempted, so every process decides
     rivals: verified(793_415, rivals(three()));
-    /// leader, of whole runs: eventually everyone correct decides
+    /// liveness of `leader`: every correct process eventually decides
     leader_eventually: verified(255, leader_eventually(three()));
-    /// two proposers with a ballot each on perfect links, of whole runs: eventually everyone decides
+    /// liveness with two proposers of one ballot each, on perfect links: every process eventually decides
     rivals_eventually: verified(50_645, rivals_eventually(three()));
-    /// two proposers that propose again and again on perfect links: expects that they may duel for ever
+    /// two proposers keep retrying on perfect links: expects a livelock (dueling proposers)
     duel: violated(3_025, "a decision eventually", 15, duel::duel());
-    /// the same with one ballot
+    /// dueling proposers, limited to one ballot
     spent_by_one: violated(SPENT_BY_ONE, "a decision eventually", 2, spent(two(), &[1], &[]));
-    /// the same with two ballots
+    /// dueling proposers, limited to two ballots
     spent_by_two: violated(255, "a decision eventually", 4, spent(two(), &[1], &[2]));
-    /// the same with three ballots
+    /// dueling proposers, limited to three ballots
     spent_by_three: violated(3_368, "a decision eventually", 6, spent(two(), &[1, 3], &[2]));
-    /// two proposers duel, and messages are lost: expects that four ballots are spent without a decision
+    /// dueling proposers with message loss: expects that four ballots end without a decision
     spent: violated(52_922, "a decision eventually", 8, spent(two(), &[1, 3], &[2, 4]));
-    /// over links that may lose all of what is sent again: expects that a ballot never ends
+    /// links may lose every retransmission: expects that a ballot never finishes
     lost_for_ever: violated(113_088, "a decision eventually", 3, lost_for_ever());
-    /// the only proposer may stop: expects that not everyone decides
+    /// the only proposer may crash: expects that some process never decides
     leader_stops: violated(119, "a decision reaches everyone", 6, leader_stops());
 }
 

@@ -18,7 +18,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "perfect",
         family: "link",
-        summary: "perfect links: sent again until acknowledged, delivered once, in bounded memory",
+        summary: "perfect links: retransmission until acknowledged, and deduplication, in bounded memory",
         spec: "Perfect.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -60,51 +60,51 @@ const TWO_MESSAGES: u64 = 1 + 3 + 3 + (3 * 3 + 3);
 const BUSY: u64 = (4 * 3 + 1) + 73;
 
 systems! {
-    /// one message, one loss, of it or of its acknowledgement: small enough to be counted by hand
+    /// one message; the message or its acknowledgment is lost once; the state count is derived by hand
     lossy: verified(LOSSY, lossy(pair(1)));
-    /// one message, one duplication: counted by hand
+    /// one message and one duplicate; the state count is derived by hand
     duplicating: verified(DUPLICATING, duplicating(pair(1)));
-    /// one message; links lose and duplicate without limit: counted by hand
+    /// one message, with unlimited loss and duplication; the state count is derived by hand
     fair_loss: verified(FAIR_LOSS, fair_loss(pair(1)));
-    /// two messages, two losses and a duplication
+    /// two messages, two losses and one duplicate
     lossy_and_duplicating: verified(661, lossy_and_duplicating(pair(2)));
-    /// two messages each way; links lose and duplicate without limit
+    /// two messages in each direction, with unlimited loss and duplication
     any_network: verified(TWO_MESSAGES * TWO_MESSAGES, any_network(pair(2)));
-    /// three messages, of which one is on the way at a time
+    /// three messages, at most one in flight
     window_of_one: verified(241, window_of_one(pair(1)));
-    /// three messages, of which two are on the way at a time and overtake one another
+    /// three messages, at most two in flight, with reordering
     window_of_two: verified(70, window_of_two(pair(2)));
-    /// the receiver's window is smaller than the sender's: what does not fit is sent again
+    /// the receiver's window is smaller than the sender's: messages outside it are retransmitted
     narrow_receiver: verified(1_201, narrow_receiver([links(2), links(1)]));
-    /// four messages and a window of bytes that holds three: a timeout holds back all but a probe
+    /// four messages and a byte window that holds three: after a timeout, only a probe is sent
     probing: verified(813, probing([narrow(), narrow()]));
-    /// the same payload twice: it is delivered twice
+    /// the same payload is sent twice, and is delivered twice
     equal_messages: verified(398, equal_messages(pair(2)));
-    /// each link is numbered for itself; what one sends to itself needs no link
+    /// each link has its own sequence numbers; a message to oneself needs no link
     three_processes: verified(1_867, three_processes(vec![links(2); 3]));
-    /// a process stops: the others go on, though some will send to it for ever
+    /// a process crashes: the others make progress, although some retransmit to it forever
     stops: verified(297, stops(vec![links(2); 3]));
-    /// the receiver crashes and recovers: it does not wait for what it acknowledged before
+    /// the receiver restarts, and does not wait for messages that it already acknowledged
     receiver_recovers: verified(95, receiver_recovers(pair(1)));
-    /// the sender crashes and recovers: its incarnations are told apart
+    /// the sender restarts, and its incarnations are distinguished
     sender_recovers: verified(323, sender_recovers(pair(2)));
-    /// any two crashes and recoveries
+    /// any two restarts
     both_recover: verified(17_888, both_recover(pair(2)));
-    /// the same, where each sends to the other
+    /// any two restarts, with messages in both directions
     both_send_and_recover: verified(34_826, both_send_and_recover(pair(1)));
-    /// channels keep their order; a loss all the same makes messages overtake
+    /// FIFO channels: a loss still reorders messages
     fifo: verified(149, fifo(pair(2)));
-    /// the network is cut and heals
+    /// the network partitions and heals
     partition: verified(147, partition(pair(2)));
-    /// a process that goes on sending, in step, and a loss: what is lost is sent again meanwhile
+    /// a process keeps sending in a synchronous system, and a lost message is retransmitted meanwhile
     busy: verified(BUSY, busy::busy());
-    /// links that may lose all of what is sent again and again: expects that delivery is not reliable
+    /// links may lose every retransmission: expects a violation of reliable delivery
     unfair_loss: violated(3, "reliable delivery", 1, unfair_loss(pair(1)));
-    /// the network is cut for ever: expects the same
+    /// a permanent partition: expects a violation of reliable delivery
     lasting_partition: violated(10, "reliable delivery", 2, lasting_partition(pair(1)));
-    /// expects that a message may be delivered in two incarnations of its receiver
+    /// expects that a message may be delivered by two incarnations of its receiver
     delivered_again: violated(24, "delivered once in all", 5, delivered_again(pair(1)));
-    /// a crash in the step of a delivery: expects that a message may be acknowledged and never delivered
+    /// a crash during a delivery: expects that a message may be acknowledged but never delivered
     untold: violated(23, "delivered once at least", 4, untold(pair(1)));
 }
 

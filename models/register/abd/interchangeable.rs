@@ -10,7 +10,7 @@ use synod::register::abd::Abd;
 use synod::system::System;
 
 systems! {
-    /// five processes: one writes, one reads, the others are interchangeable
+    /// five processes: one writes, one reads, and the others are symmetric
     five: verified(30_181, written_and_read().interchangeable(2..5)).orbits(166_972);
 }
 

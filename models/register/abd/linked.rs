@@ -15,11 +15,11 @@ use synod::stack::{self, Linked};
 use synod::system::{Limit, Network, System, history};
 
 systems! {
-    /// over perfect links that lose, but not all of what is sent again: operations end eventually
+    /// perfect links over fair-loss links: every operation eventually completes
     fair_links: verified(26_570, ending_eventually(written_and_read()));
-    /// the same with three processes, of which one writes
+    /// as `fair_links`, with three processes and one writer
     fair_links_of_three: verified(4_226, ending_eventually(written_by_one_of_three()));
-    /// the same over links that may lose all of what is sent again: expects that the write never ends
+    /// links may lose every retransmission: expects that the write never completes
     unfair_links: violated(4_226, EVENTUALLY, 4, ending_eventually(live::over_unfair_links(written(3))));
 }
 

@@ -23,7 +23,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "abd",
         family: "register",
-        summary: "registers of Attiya, Bar-Noy and Dolev, over quorums: atomic with one writer or many, and regular",
+        summary: "ABD (Attiya, Bar-Noy, Dolev) quorum registers: atomic with one or many writers, or regular",
         spec: "Abd.tla",
         systems: Systems::all()
             .into_iter()
@@ -63,72 +63,74 @@ const PAIR: u64 = 4 + (4 + 3) + (4 + 3 + 3) + (4 + 3 - 1);
 const ASKS_AGAIN: u64 = 6 + 2;
 
 systems! {
-    /// a group of one, which may crash and recover: small enough to be counted by hand
+    /// a single process, which may restart; the state count is derived by hand
     one_process: verified(ONE_PROCESS, one_process());
-    /// two processes, of which one writes and one reads: counted by hand too
+    /// one writer and one reader; the state count is derived by hand
     pair: verified(PAIR, pair());
-    /// three processes: one writes twice, one reads twice, and any one stops: what the (1,N) atomic register
-    /// guarantees
+    /// three processes; one writes twice, one reads twice, and any one may crash: the guarantees of the (1,N) atomic
+    /// register
     one_writer: verified(166_447, properties::writes_back(one_writer(super::atomic(owned(three())))));
-    /// one writes once, both others read, and any one stops: readers agree on what is older
+    /// one write and two readers; any one process may crash: the readers agree on the order of values
     two_readers: verified(32_420, two_readers(owned(three())));
-    /// two write, the third reads, and any one stops: what the (N,N) atomic register guarantees
+    /// two writers and one reader; any one may crash: the guarantees of the (N,N) atomic register
     many_writers: verified(2_573_572, many_writers(shared(three()))).slow();
-    /// the same without the read
+    /// as `many_writers`, without the read
     two_writers: verified(34_658, two_writers(shared(three())));
-    /// one writes, another writes and then reads
+    /// one process writes; another writes and then reads
     written_and_read: verified(307_398, written_and_read(shared(three())));
-    /// two write and read, each of them
+    /// two processes each write and read
     write_and_read: verified(6_415_713, write_and_read(shared(three()))).slow();
-    /// as one_writer, for the regular register
+    /// as `one_writer`, for the regular register
     regular: verified(40_126, one_writer(super::regular(regular())));
-    /// one writes twice, and another reads twice with read repair: the register stays regular
+    /// one process writes twice, and another reads twice with read repair: the register stays regular
     repairing: verified(70_904, super::runs::doing(super::regular(repairing()), super::runs::TWICE));
-    /// a write is lost on its way to a replica, and a read makes up for it
+    /// a write to one replica is lost, and a read repairs it
     repaired: verified(257, repaired());
-    /// read repair does not wait, so it does not make the register atomic: expects the new value, and then the old one
+    /// read repair is asynchronous, so the register is not atomic: expects the new value and then the old one
     repair_is_late: violated(13_597, "atomicity", 7, inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4]));
-    /// read quorums are rows and write quorums columns of a 2×2 grid
+    /// read quorums are rows and write quorums are columns of a 2×2 grid
     grid: verified(29_861, grid(owned(two_by_two())));
-    /// every read asks one process, every write all of them
+    /// a read contacts one process, and a write contacts all
     read_one: verified(28_238, read_one(owned(read_one_write_all())));
-    /// every write asks one process, every read all of them
+    /// a write contacts one process, and a read contacts all
     write_one: verified(5_237, write_one(owned(read_all_write_one())));
-    /// every read needs the answer of process 2, every write holds there and at process 1: to be heard of is not to be held
+    /// a read needs process 2, and a write needs processes 1 and 2: a value that a read sees may not be on a write
+    /// quorum yet
     read_at_one: verified(21_769, read_one(owned(one_of_two())));
-    /// any message may arrive again at any time
+    /// any message may be duplicated at any time
     duplicating: verified(8_762, duplicating(owned(three())));
-    /// the writer crashes, perhaps inside its write, recovers, and writes another value; one reads twice
+    /// the writer restarts, possibly during a write, and writes another value; another process reads twice
     restarted_writer: verified(2_770_761, restarted_writer(owned(three()), &[Read, Read])).slow();
-    /// the same with one read
+    /// as `restarted_writer`, with one read
     writes_again: verified(38_853, restarted_writer(owned(three()), &[Read]));
-    /// the same where everyone may write; nothing is duplicated
+    /// as `writes_again`, but any process may write, and nothing is duplicated
     restarted_owner: verified(1_189_101, restarted_owner(shared(three())));
-    /// the same without the read, and messages are duplicated
+    /// as `restarted_owner`, without the read and with duplication
     owner_writes_again: verified(56_729, restarted_writer(shared(three()), &[]));
-    /// a reader crashes, perhaps inside its read, recovers, and reads again
+    /// a reader restarts, possibly during a read, and reads again
     restarted_reader: verified(43_783, restarted_reader(owned(three())));
-    /// a process crashes and recovers that neither reads nor writes
+    /// a process that neither reads nor writes restarts
     restarted_replica: verified(1_551, restarted_replica(owned(three())));
-    /// as restarted_writer, but whoever likes crashes and recovers
+    /// as `restarted_writer`, but any process may restart
     restarts: verified(6_742_676, restarts(owned(three()))).slow();
-    /// a message is lost: there is a quorum without it
+    /// a message is lost, and a quorum is reached without it
     one_loss: verified(12_209, one_loss(owned(three())));
-    /// the network is cut, and heals
+    /// the network partitions and heals
     partition: verified(11_508, partition(owned(three())));
-    /// requests come before the one before is answered, and from those who may not write
+    /// requests arrive while another is pending, and from processes that may not write
     impatient: verified(5_009, impatience(owned(three())));
-    /// links that lose and duplicate, but not all of what is sent again: who is not answered asks again
+    /// fair-loss links with duplication: unanswered requests are retransmitted
     asks_again: verified(ASKS_AGAIN, linked::asks_again());
-    /// the same, where the other reads twice and any one crashes: whoever recovers is asked again
+    /// as `asks_again`, but the other process reads twice and any one may crash: requests are retransmitted to a
+    /// recovered process
     asks_whoever_recovers: verified(1_626, linked::asks_whoever_recovers());
-    /// an instance for each key, which is forgotten at rest: each operation starts another, as a process does that recovers
+    /// one instance per key, dropped when idle: each operation starts a new instance, as a restarted process does
     at_rest: verified(3_836, keyed::at_rest());
-    /// the regular register is not atomic: expects that a read returns an older value than the one before it
+    /// the regular register is not atomic: expects that a read returns an older value than the previous read
     inversion: violated(2_514, "atomicity", 7, inversion(regular()));
-    /// expects that an operation does not end
+    /// two messages are lost: expects that an operation never completes
     two_losses: violated(22, "operations end", 3, two_losses(owned(three())));
-    /// two of three processes stop: expects that an operation does not end
+    /// two of three processes crash: expects that an operation never completes
     majority_stops: violated(42, "operations end", 3, majority_stops(owned(three())));
 }
 

@@ -18,7 +18,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "chain",
         family: "replication",
-        summary: "a command goes through a chain of copies, whose tail answers; numbered views come from outside",
+        summary: "chain replication: commands flow from head to tail, which responds; views are external",
         spec: "Chain.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -27,17 +27,17 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// two members, either of which stops; two writes and two reads
+    /// two members, either of which may crash; two writes and two reads
     two: verified(5_483, stopping(process, copy, TWO));
-    /// three members, any two of which stop; a write and two reads
+    /// three members, any two of which may crash; one write and two reads
     three: verified(28_101, stopping(process, copy, THREE));
-    /// the two members change places while both are up, and the client becomes a third
+    /// two live members swap roles, and the client joins as a third
     regrouped: verified(18_682, changing(process, &[&[1, 0, 2]], TWO));
-    /// a member that answers no reads is left out while it is up, and comes back
+    /// a live member that serves no reads is removed from the view, and rejoins
     returns: verified(6_904, changing(process, &[&[1], &[1, 0]], READERS));
-    /// the tail restarts and is left out, and joins an older view from a retransmission
+    /// the tail restarts, is removed, and joins an older view through a retransmission
     restarts: verified(17_580, restarting(over_links(), &[&[0, 1]]));
-    /// the tail is left out while it is up: expects that it answers with an old value
+    /// a live tail is removed from the view: expects that it serves a stale read
     live_tail: violated(423, "atomicity", 6, changing(process, &[&[0]], READERS));
 }
 

@@ -17,7 +17,7 @@ pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "chandy_lamport",
         family: "snapshot",
-        summary: "a snapshot of all processes and channels, by markers, while they go on",
+        summary: "Chandy-Lamport snapshot: markers record a consistent global state without pausing the system",
         spec: "Snapshot.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
@@ -26,19 +26,19 @@ pub fn algorithm() -> Algorithm {
 }
 
 systems! {
-    /// a process alone: its snapshot is its state
+    /// a single process, whose snapshot is its own state
     alone: verified(2, system(group([1]), 1, [0]).network(Network::fifo()));
-    /// two processes, a coin each, and one snapshot
+    /// two processes with one coin each, and one snapshot
     two: verified(155, late(system(group([1, 1]), 2, [0]).network(Network::fifo())));
     /// three processes and two coins
     three: verified(7_324, late(system(group([1, 1, 0]), 2, [0]).network(Network::fifo())));
-    /// both processes begin a snapshot
+    /// both processes start a snapshot
     both: verified(304, late(system(group([1, 0]), 1, [0, 1]).network(Network::fifo())));
-    /// one process begins two
+    /// one process starts two snapshots
     twice: verified(172, late(system(group([1, 0]), 1, [0, 0]).network(Network::fifo())));
-    /// a process is asked to pay, and chooses whom
+    /// a process is asked to pay, and chooses the recipient
     asked: verified(2_602, paying(system(group([1, 0, 0]), 1, [1]).network(Network::fifo())));
-    /// links that reorder: expects that a coin overtakes a marker, or the marker a coin
+    /// links reorder messages: expects that a coin and a marker overtake each other
     any_links: violated(82, "consistency", 4, system(group([1, 1]), 2, [0]));
 }
 

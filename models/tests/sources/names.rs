@@ -1,4 +1,4 @@
-//! The registry of algorithms: their names.
+//! The usual names and aliases of the algorithms.
 
 use synod_models::{Algorithm, algorithms};
 
