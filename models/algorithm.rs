@@ -1,22 +1,22 @@
-//! An algorithm as data: all that is known of it, in one place.
+//! The registry's entry for an algorithm.
 
 use crate::conformance::Suite;
 use crate::{Case, Mutant};
 
-/// An algorithm, in all its places.
+/// An algorithm with its systems, mutants and specification.
 pub struct Algorithm {
-    /// Its name, the same in all places: "paxos".
+    /// The name of the algorithm's module, which also identifies it in the tool: "paxos".
     pub name: &'static str,
-    /// The family of the field that it belongs to: "consensus".
+    /// The algorithm's family: "consensus".
     pub family: &'static str,
-    /// What it is, in one line.
+    /// A one-line description.
     pub summary: &'static str,
-    /// Its TLA+ specification: "Paxos.tla".
+    /// The file name of its TLA+ specification: "Paxos.tla".
     pub spec: &'static str,
-    /// Its systems.
+    /// The systems in which it is model-checked.
     pub systems: Vec<Case>,
-    /// Known-wrong variants of it, each caught by a system.
+    /// Its mutants: deliberately broken variants, each caught by a system.
     pub mutants: Vec<Mutant>,
-    /// How it is held against its TLA+ specification.
+    /// Builds the suite that checks conformance to its TLA+ specification.
     pub conformance: fn() -> Suite,
 }

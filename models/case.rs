@@ -1,62 +1,62 @@
-//! Systems as data: with names, and with what is expected of them.
+//! Named systems and their expected results.
 
 use crate::{Explorable, Fallen};
 use synod::check::{self, Options, Refused, Report, Walks};
 use synod::event::{Data, Module};
 use synod::system::{AnySystem, System};
 
-/// A system of an algorithm, and what is expected of it.
+/// A system of an algorithm, and the expected result of checking it.
 pub struct Case {
-    /// Its name within the algorithm: "two_ballots".
+    /// The system's name, unique within the algorithm: "two_ballots".
     pub name: &'static str,
-    /// What it is for, in a line; empty where nothing is said.
+    /// A one-line description, which may be empty.
     pub about: &'static str,
-    /// Whether it takes five seconds or more on two cores; it is checked only when that is asked for.
+    /// Whether the check takes several seconds on two cores, and so runs only on request.
     pub slow: bool,
-    /// Whether nobody expects its search to end: it is checked only when it is named.
+    /// Whether the system is too large to explore completely, and so is checked only when named.
     pub endless: bool,
-    /// How many states it has. For a system that expects a violation, how many are found by the end of its level; of one
-    /// whose search does not end, more than anybody has found.
+    /// The expected number of unique states. For an expected violation, this counts the states up to the end of the
+    /// breadth-first level that contains it. For an endless system, it is `u64::MAX`.
     pub unique: u64,
-    /// Where some of its processes are interchangeable, how many states it has without that: `unique` counts classes.
+    /// The number of states without symmetry reduction, if the system uses it. `unique` then counts equivalence
+    /// classes.
     pub orbits: Option<u64>,
-    /// What is expected.
+    /// The expected verdict.
     pub expects: Expectation,
     /// The system.
     pub system: AnySystem,
 }
 
-/// What is expected of a system.
+/// The expected verdict of a system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expectation {
-    /// Everything holds.
+    /// Every property holds.
     Verified,
-    /// This property is violated, by a shortest run of so many steps, and no other is violated by a shorter one. What an
-    /// algorithm does not guarantee is part of its specification.
+    /// `property` is violated by a shortest counterexample of `steps` steps, and no other property has a shorter one.
+    /// Such systems document what an algorithm does not guarantee.
     Violated {
-        /// The property.
+        /// The name of the violated property.
         property: &'static str,
-        /// The length of the run.
+        /// The length of the counterexample.
         steps: usize,
     },
 }
 
 impl Case {
-    /// A system that is expected to be verified, and the number of its states. That every fault it allows does happen is
-    /// claimed besides.
+    /// Creates a case that must be verified with `unique` states. Also checks that every fault the system allows occurs
+    /// in some run.
     pub fn verified<A: Module, H: Data>(name: &'static str, unique: u64, system: System<A, H>) -> Self {
         let system = system.sometimes_each_fault();
         let (expects, system) = (Expectation::Verified, system.into());
         Case { name, about: "", slow: false, endless: false, unique, orbits: None, expects, system }
     }
 
-    /// A system that is too large to be verified, as far as anybody knows: its search ends at a limit, or at a violation, which
-    /// is not expected.
+    /// Creates a case that is too large to verify. Its search is expected to stop at a limit without a violation.
     pub fn endless<A: Module, H: Data>(name: &'static str, system: System<A, H>) -> Self {
         Case { slow: true, endless: true, ..Case::verified(name, u64::MAX, system) }
     }
 
-    /// A system in which `property` is expected to be violated by a run of so many steps.
+    /// Creates a case in which `property` must be violated by a counterexample of `steps` steps.
     pub fn violated(
         name: &'static str,
         unique: u64,
@@ -68,57 +68,57 @@ impl Case {
         Case { name, about: "", slow: false, endless: false, unique, orbits: None, expects, system: system.into() }
     }
 
-    /// What it is for, in a line.
+    /// Sets the one-line description.
     pub fn about(self, about: &'static str) -> Self {
         Case { about, ..self }
     }
 
-    /// Some of its processes are interchangeable, and its states stand for so many.
+    /// Sets the expected number of states without symmetry reduction.
     pub fn orbits(self, orbits: u64) -> Self {
         Case { orbits: Some(orbits), ..self }
     }
 
-    /// It takes three seconds or more on two cores.
+    /// Marks the case as [slow](Case#structfield.slow).
     pub fn slow(self) -> Self {
         Case { slow: true, ..self }
     }
 
-    /// How many states are expected, where that is known.
+    /// Returns the expected number of states, or `None` for an endless system.
     pub fn states(&self) -> Option<u64> {
         (!self.endless).then_some(self.unique)
     }
 
-    /// Whether a violation that a simulation has found is no surprise: where a property is expected to fall, others may fall
-    /// too, but by no shorter run.
+    /// Returns `true` if a violation found by simulation is consistent with the expectation. In a system that expects a
+    /// violation, other properties may be violated too, but not by a shorter run.
     pub fn foresees(&self, fallen: &Fallen) -> bool {
         let steps = fallen.shrunk.trace.as_ref().map(|trace| trace.steps.len());
         matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least))
     }
 
-    /// Checks the system. Of one that expects a violation, the run that violates it is given too.
+    /// Model-checks the system. If a violation is expected, the report includes its counterexample.
     ///
     /// # Panics
     ///
-    /// When it is refused.
+    /// Panics if the checker rejects the system or the options.
     pub fn check(&self, options: &Options) -> Report {
         self.try_check(options).unwrap_or_else(|refused| panic!("{refused}"))
     }
 
-    /// Checks the system, as [`Case::check`] does.
+    /// Model-checks the system, like [`Case::check`].
     ///
     /// # Errors
     ///
-    /// When it is refused.
+    /// Fails if the checker rejects the system or the options.
     pub fn try_check(&self, options: &Options) -> Result<Report, Refused> {
         self.system.try_check(&self.tracing(options))
     }
 
-    /// Explores the system at random. The share of its states that was seen is given where all of them were counted: a
-    /// search that ends at a violation leaves the rest uncounted.
+    /// Explores the system by random walks. The report includes the fraction of states visited if the total is known,
+    /// which it is not for a system that expects a violation.
     ///
     /// # Errors
     ///
-    /// When it is refused.
+    /// Fails if the checker rejects the system or the options.
     pub fn walk(&self, options: &Options, walks: Walks) -> Result<Report, Refused> {
         let mut report = self.system.check_at_random(&self.tracing(options), walks)?;
         if let Some(walked) = &mut report.walked
@@ -139,7 +139,7 @@ impl Case {
         Options { trace: options.trace.clone().or(expected), ..options.clone() }
     }
 
-    /// Whether a report is as expected, the number of states included.
+    /// Returns `true` if `report` has the expected verdict and number of states.
     pub fn is_met_by(&self, report: &Report) -> bool {
         self.states().is_none_or(|states| report.unique == states)
             && match self.expects {

@@ -1,4 +1,4 @@
-//! What is done with the systems of algorithms, whatever their actors and their histories.
+//! Operations on systems of any actor and history type.
 
 use stateright::Model;
 use std::net::SocketAddr;
@@ -8,43 +8,43 @@ use synod::runtime::simulation::{Shrunk, Summary, Unsimulated};
 use synod::system::AnySystem;
 pub use synod::system::StaterightChecker;
 
-/// What is asked of systems, whatever their actors and their histories.
+/// A system that can be checked, simulated and explored without knowing its types.
 pub trait Explorable {
-    /// Explores it with the engine.
+    /// Model-checks the system with Synod's checker.
     ///
     /// # Errors
     ///
-    /// When it is refused.
+    /// Fails if the checker rejects the system or the options.
     fn try_check(&self, options: &Options) -> Result<Report, Refused>;
-    /// Serves stateright's Explorer on it, until the process ends.
+    /// Serves stateright's Explorer for the system until the process exits.
     ///
     /// # Panics
     ///
-    /// When the address cannot be bound; see that it is free first.
+    /// Panics if `address` cannot be bound.
     fn explore(&self, address: SocketAddr);
-    /// Explores it with the engine, at random.
+    /// Explores the system by random walks.
     ///
     /// # Errors
     ///
-    /// When it is refused.
+    /// Fails if the checker rejects the system or the options.
     fn check_at_random(&self, options: &Options, walks: Walks) -> Result<Report, Refused>;
-    /// Explores it with the engine, without taking any states for one another.
+    /// Model-checks the system without state-space reduction.
     ///
     /// # Errors
     ///
-    /// When it is refused.
+    /// Fails if the checker rejects the system or the options.
     fn check_every_state(&self, options: &Options) -> Result<Report, Refused>;
-    /// The states that one of stateright's own checkers finds: how many are unique, how many were generated.
+    /// Returns the numbers of unique and of generated states that one of stateright's checkers finds.
     fn count_with_stateright(&self, checker: StaterightChecker) -> (u64, u64);
-    /// Runs it in the simulation, from this seed on, for so many events or until `interrupt` is set; ends with the first
-    /// violation.
+    /// Simulates the system, starting from `seed`, until `events` events have run, `interrupt` is set or a property is
+    /// violated.
     ///
     /// # Errors
     ///
-    /// When it has what the simulation leaves out.
+    /// Fails if the system uses a feature that the simulation does not support.
     fn simulate(&self, seed: u64, events: u64, interrupt: &AtomicBool) -> Result<Simulated, Unsimulated>;
-    /// Walks some way from the initial state, always taking the step that `choose` picks of so many, and shows each state
-    /// and step on the way as the Explorer does.
+    /// Takes up to `steps` steps from the initial state, and returns each state and step as the Explorer shows it.
+    /// `choose` receives the number of enabled steps and returns the index of the one to take.
     fn walk(&self, steps: usize, choose: &mut dyn FnMut(usize) -> usize) -> Vec<String>;
 }
 
@@ -106,29 +106,29 @@ impl Explorable for AnySystem {
     }
 }
 
-/// What a simulation has seen.
+/// The result of a simulation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Simulated {
-    /// How many runs, each from a seed of its own.
+    /// The number of runs, each with its own seed.
     pub runs: u64,
-    /// How many events in all.
+    /// The total number of events.
     pub events: u64,
-    /// How many runs came to rest.
+    /// The number of runs that became quiescent.
     pub rests: u64,
-    /// The `sometimes` that were reached.
+    /// The `sometimes` properties that were satisfied.
     pub reached: Vec<&'static str>,
-    /// The violation that ended it.
+    /// The violation that ended the simulation, if any.
     pub fallen: Option<Fallen>,
 }
 
-/// A violation that a simulation has found.
+/// A violation found by simulation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fallen {
-    /// The property.
+    /// The name of the violated property.
     pub property: &'static str,
     /// The seed of the run.
     pub seed: u64,
-    /// The run, made small.
+    /// The minimized counterexample.
     pub shrunk: Shrunk,
 }
 

@@ -1,8 +1,8 @@
-//! The systems in which the algorithms of [`synod`] are checked: what may go wrong in each, what must hold all the same,
-//! and how many states that makes.
+//! Models of the algorithms in [`synod`]. Each *system* states the faults that may occur, the properties that must hold
+//! and the expected number of states.
 //!
-//! [`algorithms`] is the table of all of them. Which errors would be caught is told by `synod_mutants::algorithms`: the same table,
-//! with the known-wrong variants. That is what the tool `synod` reads.
+//! [`algorithms`] returns the registry of all algorithms. `synod_mutants::algorithms` returns the same registry with
+//! each algorithm's mutants added.
 
 #[macro_use]
 mod systems;
@@ -35,7 +35,7 @@ pub use case::{Case, Expectation};
 pub use explorable::{Explorable, Fallen, Simulated, StaterightChecker};
 pub use mutant::{Mutant, Wrong};
 
-/// Every algorithm, family by family, in the order of the library's own table.
+/// Returns every algorithm, grouped by family, in the order of the library's documentation.
 pub fn algorithms() -> Vec<Algorithm> {
     let families = [
         link::algorithms(),

@@ -1,11 +1,11 @@
-//! What is too much for one machine, or for each change, is done in shares. Whoever has a share knows what belongs to it without
-//! asking the others, and all shares together are the whole.
+//! Splits work into shards, across machines or CI runs. Each shard is determined without coordination, and the shards
+//! together cover all the work.
 
 use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
 
-/// One of several shares: 2/4 is the second of four.
+/// One shard of the work: 2/4 is the second of four.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Share {
     number: u64,
@@ -13,23 +13,23 @@ pub struct Share {
 }
 
 impl Share {
-    /// Which of them it is, from 1 on.
+    /// Returns the shard's number, starting at 1.
     pub fn number(self) -> u64 {
         self.number
     }
 
-    /// How many there are.
+    /// Returns the total number of shards.
     pub fn of(self) -> u64 {
         self.of
     }
 
-    /// Whether the `place`-th of many things, counted from 0, is in this share. Neighbours are in different ones: they often
-    /// take as long as one another.
+    /// Returns `true` if the item at the zero-based index `place` belongs to this shard. Items are assigned
+    /// round-robin, because neighbors often take similar time.
     pub fn has(self, place: usize) -> bool {
         place as u64 % self.of == self.number - 1
     }
 
-    /// The share of so many things that follow one another, such as runs from a seed on: the first share has the first of them.
+    /// Returns this shard's contiguous range of `count` items, such as seeds. The first shard gets the first range.
     pub fn part(self, count: u64) -> Range<u64> {
         let (least, longer) = (count / self.of, count % self.of);
         let begin = |share: u64| share * least + share.min(longer);
@@ -58,11 +58,12 @@ impl FromStr for Share {
     }
 }
 
-/// Whether the `place`-th of many slow things is to be checked now: always, unless `SYNOD_SHARE=2/4` asks for the second of four shares.
+/// Returns `true` if the slow check at index `place` should run: always, unless `SYNOD_SHARE` selects a shard (such as
+/// `2/4`) that excludes it.
 ///
 /// # Panics
 ///
-/// When the variable does not read like that.
+/// Panics if `SYNOD_SHARE` is malformed.
 pub fn is_due(place: usize) -> bool {
     let Ok(share) = std::env::var("SYNOD_SHARE") else { return true };
     match share.parse::<Share>() {

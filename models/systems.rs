@@ -1,9 +1,9 @@
-//! How the systems of an algorithm are written down: a name, what the system is for, and what is expected of it.
+//! The macro that declares an algorithm's systems.
 
-/// Declares systems, each with what it is for, and `Systems::all`, which has them in this order.
+/// Declares systems, and `Systems::all`, which returns them in order. Each system's doc comment is its description.
 ///
-/// `name: kind(arguments…).more();` is [`Case::kind(name, arguments…).more()`](crate::Case). Each system is a function of its own:
-/// a known-wrong variant of an algorithm is checked in one of its systems, and nothing else is compiled for that.
+/// `name: kind(arguments…).more();` expands to [`Case::kind(name, arguments…).more()`](crate::Case). Each system is a
+/// separate function, so that a mutant compiles only the system that catches it.
 #[macro_export]
 macro_rules! systems {
     ($(

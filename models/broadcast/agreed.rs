@@ -42,7 +42,10 @@ systems! {
     /// a process restarts: expects that it delivers a message twice
     again: violated(186, "no duplication", 13, again(super::system(group(2))));
     /// one of two processes crashes, leaving no majority: expects that delivery stops
-    half_stops: violated(739, "validity eventually", 4, two_senders(in_step(in_total_order(group(2))).crash_stop(Faults::at_most(1).among([1]))));
+    half_stops: violated(
+        739, "validity eventually", 4,
+        two_senders(in_step(in_total_order(group(2))).crash_stop(Faults::at_most(1).among([1]))),
+    );
 }
 
 /// How it is held against the specification.
@@ -69,8 +72,8 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Agreed<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
-/// `stops` stop.
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
+/// and any `stops` stop.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }
@@ -140,7 +143,8 @@ fn on_any_network<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> 
     happens::everything_arrives(broadcasting(led_once(system), 1, [1, 2]), 2)
 }
 
-/// The line in which messages were delivered, whoever was first, and how far each process has come since it last started.
+/// The line in which messages were delivered, whoever was first, and how far each process has come since it last
+/// started.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Line {
     messages: BTreeMap<u64, (Id, Payload)>,

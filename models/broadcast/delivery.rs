@@ -1,7 +1,7 @@
 //! Any broadcast, held against what a broadcast promises whatever its protocol: `tla/broadcast/Delivery.tla`.
 //!
-//! An algorithm brings nothing but a system. In which order it has to deliver, a run of `Delivery` in the manifest says; how
-//! many processes there are, the system.
+//! An algorithm brings nothing but a system. In which order it has to deliver, a run of `Delivery` in the manifest
+//! says; how many processes there are, the system.
 //!
 //! ```
 //! use synod::broadcast::eager::Eager;
@@ -14,8 +14,8 @@
 //! assert!(delivery::conformance("MCDeliverySender", system).explore().is_refused("deliver", "Deliver"));
 //! ```
 //!
-//! A step of a process is one of the spec's, whatever it delivers in it. That it delivers this in order, the runs show in which
-//! the process dies in the middle of the step: so let somebody stop.
+//! A step of a process is one of the spec's, whatever it delivers in it. That it delivers this in order, the runs show
+//! in which the process dies in the middle of the step: so let somebody stop.
 
 use super::{Broadcasting, Deliveries, Payload};
 use crate::conformance::value::*;
@@ -30,8 +30,8 @@ use tla_eval::{State, Value};
 
 type Message = (Id, Payload);
 
-/// Holds a system against `Delivery`, with the order of this run: "none" or "sender". What a process broadcasts later has a
-/// larger payload, or the same.
+/// Holds a system against `Delivery`, with the order of this run: "none" or "sender". What a process broadcasts later
+/// has a larger payload, or the same.
 ///
 /// # Panics
 ///
@@ -42,8 +42,8 @@ pub fn conformance<A: Broadcasting>(run: &'static str, system: System<A, Deliver
     held(run, system, |deliveries| state(deliveries, &BTreeSet::new()))
 }
 
-/// Holds a system that keeps no history yet against `Delivery`, with the order of this run, whatever it is. What a process
-/// broadcasts later has a larger payload.
+/// Holds a system that keeps no history yet against `Delivery`, with the order of this run, whatever it is. What a
+/// process broadcasts later has a larger payload.
 pub fn ordered<A: Broadcasting>(run: &'static str, system: System<A>) -> Conformance {
     let order = order_of(run);
     let first = Ordered { deliveries: Deliveries::among(system.process_count()), before: BTreeSet::new() };
@@ -59,8 +59,8 @@ pub fn asking<A: Broadcasting>(actors: Vec<A>, network: Network, scripts: &[&[Pa
     })
 }
 
-/// Holds what processes do, whatever the network does, against `Delivery` with the order of this run: process p is asked for the
-/// broadcasts of `scripts[p]`, and any `stops` stop.
+/// Holds what processes do, whatever the network does, against `Delivery` with the order of this run: process p is
+/// asked for the broadcasts of `scripts[p]`, and any `stops` stop.
 pub fn broadcasting<A: Broadcasting>(
     run: &'static str,
     actors: Vec<A>,
@@ -144,7 +144,8 @@ impl Ordered {
     }
 }
 
-/// Which numbers the messages of each sender have, if it has sent them in the order of what they say. Equal ones have several.
+/// Which numbers the messages of each sender have, if it has sent them in the order of what they say. Equal ones have
+/// several.
 pub(crate) struct Numbers<'a, M>(BTreeMap<&'a (Id, M), Range<usize>>);
 
 impl<'a, M: Ord> Numbers<'a, M> {
@@ -221,8 +222,9 @@ mod tests {
         let best_effort = conformance("MCDelivery", three_messages(vec![BestEffort::new(3); 3])).explore();
         let eager = conformance("MCDelivery", three_messages(vec![Eager::new(3); 3])).explore();
         let uniform = conformance("MCDelivery", three_messages(vec![Uniform::new(Majority::new(3)); 3])).explore();
-        // Of k messages, those of others are delivered or not: 4^k, over all that may have been broadcast so far 105. Or somebody
-        // has stopped: the one who only listens, or a sender, perhaps before it delivered what it broadcast last.
+        // Of k messages, those of others are delivered or not: 4^k, over all that may have been broadcast so far 105.
+        // Or somebody has stopped: the one who only listens, or a sender, perhaps before it delivered what it broadcast
+        // last.
         let expected = 105 + 105 + (105 + 100) + (105 + 84);
         assert_eq!([best_effort, eager].map(counts), [(expected, 1_707); 2]);
         // Senders wait for others.
@@ -241,8 +243,8 @@ mod tests {
     fn one_sender_on_fifo_channels_is_in_total_order() {
         let script = Script::at_any_time([Broadcast(1), Broadcast(2)]);
         let system = System::new(vec![Eager::new(3); 3]).network(Network::fifo()).crash_stop(1).script(0, script);
-        // How many of a messages the two others have delivered: (a + 1)², which makes 14. The sender may have stopped before it
-        // delivered the last.
+        // How many of a messages the two others have delivered: (a + 1)², which makes 14. The sender may have stopped
+        // before it delivered the last.
         assert_eq!(counts(ordered("MCDeliveryTotal", system).explore()), (3 * 14 + 14 + 13, 126));
     }
 
@@ -268,7 +270,8 @@ mod tests {
     #[test]
     fn equal_payloads_are_told_apart_by_their_numbers() {
         let system = broadcasting(system(vec![Eager::new(2); 2]).crash_stop(1), 0, [1, 1]);
-        // The receiver has none, one or two: 1 + 2 + 3. Or one of them has stopped, the sender perhaps before it delivered the last.
+        // The receiver has none, one or two: 1 + 2 + 3. Or one of them has stopped, the sender perhaps before it
+        // delivered the last.
         assert_eq!(counts(conformance("MCDelivery", system).explore()), (6 + 6 + (6 + 5), 30));
     }
 
@@ -278,7 +281,8 @@ mod tests {
         conformance("MCDeliveryCausal", three_messages(causal()));
     }
 
-    /// Keeps what comes first from others, and delivers it with what comes next: the later message before the earlier one.
+    /// Keeps what comes first from others, and delivers it with what comes next: the later message before the earlier
+    /// one.
     #[derive(Clone)]
     struct Backwards;
 

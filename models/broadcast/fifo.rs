@@ -25,8 +25,8 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `in_order`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and p1 has received
-/// any of the two.
+/// The states of `in_order`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and p1
+/// has received any of the two.
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
@@ -71,8 +71,8 @@ pub fn over_links<P: Data>(processes: usize) -> Over<P, Linked<Eager<Numbered<P>
     Stack::new(Fifo::new(), linked(Eager::new(processes), PerfectLinks::new()))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
-/// `stops` stop.
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
+/// and any `stops` stop.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliverySender", actors, stops, scripts)
 }

@@ -21,13 +21,14 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `three`. Before the broadcast, and while its sender chooses whom to tell: 2. Then for either of the others: it is told; it
-/// chooses; its word to the sender is on the way, or was ignored; its word to the third is on the way; that one chooses, and its word
-/// to either is on the way: 8. And in the end everyone has delivered it: 1.
+/// The states of `three`. Before the broadcast, and while its sender chooses whom to tell: 2. Then for either of the
+/// others: it is told; it chooses; its word to the sender is on the way, or was ignored; its word to the third is on
+/// the way; that one chooses, and its word to either is on the way: 8. And in the end everyone has delivered it: 1.
 const THREE: u64 = 2 + 2 * 8 + 1;
 
-/// The states of `agreement` in the first five steps, one more than it takes to fail: nothing happened; the sender chooses; the message is on
-/// its way to either of the others, 2; that one chooses, 2; its word is on the way to the sender or to the third, 4; the third chooses, 2.
+/// The states of `agreement` in the first five steps, one more than it takes to fail: nothing happened; the sender
+/// chooses; the message is on its way to either of the others, 2; that one chooses, 2; its word is on the way to the
+/// sender or to the third, 4; the third chooses, 2.
 const UP_TO_THE_THIRD: u64 = 1 + 1 + 2 + 2 + 4 + 2;
 
 systems! {
@@ -36,13 +37,17 @@ systems! {
     /// four processes with a fanout of two
     four: verified(7_769, everyone_delivers(one_message(group(4, 2)), (8, 9)));
     /// as `four`, but a process other than the sender may crash at the worst moment
-    stops: verified(15_392, everyone_delivers(one_message(group(4, 2)).crash_stop(Faults::at_most(1).among(1..4)), (4, 9)));
+    stops: verified(
+        15_392, everyone_delivers(one_message(group(4, 2)).crash_stop(Faults::at_most(1).among(1..4)), (4, 9)),
+    );
     /// three processes with a fanout of five, which amounts to eager broadcast; one may crash
     everyone: verified(17_022, forgets(two_senders(guarantees(group(3, 5)).crash_stop(1))));
     /// as `everyone`, on a network that loses one message
     one_loss: verified(19_489, runs::one_loss(guarantees(group(3, 2))));
     /// a message is duplicated
-    duplicating: verified(8_740, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1));
+    duplicating: verified(
+        8_740, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1),
+    );
     /// no process picks the third one: expects that it never receives the message
     agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
     /// four processes with a fanout of two: expects that a process is missed with a probability above 1/10
@@ -71,8 +76,8 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Gossip<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
-/// `stops` stop.
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
+/// and any `stops` stop.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDelivery", actors, stops, scripts)
 }

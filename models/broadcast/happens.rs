@@ -31,8 +31,8 @@ pub fn senders_stop<A: Broadcasting>(system: System<A, Deliveries>, senders: u8)
     })
 }
 
-/// A process delivers a message while the copies that the sender and others, `stopped` in all, had sent to it before they
-/// stopped are still in flight: it has it from somebody else.
+/// A process delivers a message while the copies that the sender and others, `stopped` in all, had sent to it before
+/// they stopped are still in flight: it has it from somebody else.
 pub fn relays<A: Relaying>(system: System<A, Deliveries>, stopped: usize) -> System<A, Deliveries> {
     system.sometimes("a relay stands in for who has stopped").everything(move |view: View<'_, A, Deliveries>| {
         view.messages.iter().any(|awaited| {
@@ -67,7 +67,8 @@ pub fn sender_waits<A: Broadcasting>(system: System<A, Deliveries>) -> System<A,
     })
 }
 
-/// A process stops that has delivered a message, and a correct one has yet to deliver it: what uniform agreement is about.
+/// A process stops that has delivered a message, and a correct one has yet to deliver it: what uniform agreement is
+/// about.
 pub fn who_delivered_stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("who has delivered stops before all others have").history(|d: &Deliveries| {
         let of_the_stopped = d.crashed.iter().flat_map(|process| d.by(process).keys());

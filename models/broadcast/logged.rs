@@ -34,7 +34,9 @@ systems! {
     /// two of three processes broadcast, one of them twice, and messages are reordered
     replies: verified(33_744, sending(group(3, NEVER), &[&[1, 3], &[2]]).firings(0));
     /// one of three processes broadcasts and may crash, on lossy links: the others get the update from each other
-    relayed: verified(28_784, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])));
+    relayed: verified(
+        28_784, sending(group(3, NEVER), &[&[1]]).network(fair_links()).crash_stop(Faults::at_most(1).among([0])),
+    );
     /// one of two processes broadcasts twice, with loss and duplication; either may restart
     recovers: verified(27_494, agreeing(recovering(group(2, NEVER), &[&[1, 2]])));
     /// two of three processes broadcast, any one may restart, and no timer fires
@@ -45,7 +47,10 @@ systems! {
     /// answered with offers
     offers: verified(3_352, offers());
     /// the sender crashes permanently: expects that a message it delivered reaches no other process
-    sender_lost: violated(89, "uniform agreement", 3, uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1));
+    sender_lost: violated(
+        89, "uniform agreement", 3,
+        uniform_agreement(sending(group(2, NEVER), &[&[1]])).network(fair_links()).crash_stop(1),
+    );
 }
 
 /// How it is held against the specification.

@@ -29,8 +29,9 @@ pub mod uniform;
 
 pub use order::{Order, Sequence};
 
-/// Calls a macro with the names of all broadcasts that need no snapshots of an application, in the order of the library's table. That a name stands here is all that is needed
-/// for its systems to be listed, checked, simulated, explored and benched, and for records of it to be judged.
+/// Calls a macro with the names of all broadcasts that need no snapshots of an application, in the order of the
+/// library's table. That a name stands here is all that is needed for its systems to be listed, checked, simulated,
+/// explored and benched, and for records of it to be judged.
 #[macro_export]
 macro_rules! broadcasts {
     ($then:ident) => {
@@ -252,8 +253,8 @@ pub fn uniform_agreement<A: Broadcasting>(system: System<A, Deliveries>) -> Syst
     system.finally("uniform agreement").history(Deliveries::is_uniformly_agreed)
 }
 
-/// Claims validity of whole runs: from some moment on, whatever correct processes have broadcast, every correct process has
-/// delivered.
+/// Claims validity of whole runs: from some moment on, whatever correct processes have broadcast, every correct process
+/// has delivered.
 pub fn validity_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("validity eventually").history(Deliveries::is_valid)
 }
@@ -268,8 +269,8 @@ pub fn uniform_agreement_eventually<A: Broadcasting>(system: System<A, Deliverie
     system.eventually_always("uniform agreement eventually").history(Deliveries::is_uniformly_agreed)
 }
 
-/// Claims that in every run each of these processes stops, or broadcasts so many messages, which are delivered by all that
-/// are correct: that messages are delivered, and not merely that none is missing.
+/// Claims that in every run each of these processes stops, or broadcasts so many messages, which are delivered by all
+/// that are correct: that messages are delivered, and not merely that none is missing.
 pub fn everything_arrives_eventually<A: Broadcasting>(
     system: System<A, Deliveries>,
     senders: impl IntoIterator<Item = (usize, u8)>,

@@ -8,7 +8,8 @@ use synod::rename::Rename;
 
 type Message = (Id, Payload);
 
-/// What happened before what, as long as it matters, and whether somebody has delivered two messages the other way round.
+/// What happened before what, as long as it matters, and whether somebody has delivered two messages the other way
+/// round.
 ///
 /// Nobody broadcasts the same payload twice.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
@@ -16,8 +17,8 @@ pub struct Order {
     /// Pairs of messages, of which the first happened before the second, and of which some process that is up has
     /// delivered neither: for all others, the two can no longer come in the wrong order.
     ///
-    /// What happened before the first message of a pair need not be looked up: who broadcast the second had delivered that
-    /// too, unless the order was violated before.
+    /// What happened before the first message of a pair need not be looked up: who broadcast the second had delivered
+    /// that too, unless the order was violated before.
     before: BTreeSet<(Message, Message)>,
     is_violated: bool,
 }
@@ -34,7 +35,8 @@ impl Order {
         self.is_violated |= before.any(|(earlier, _)| !delivered.contains_key(earlier));
     }
 
-    /// Forgets the pairs that matter no longer to processes that have delivered these messages, and are all that are up.
+    /// Forgets the pairs that matter no longer to processes that have delivered these messages, and are all that are
+    /// up.
     pub(super) fn forget<'a>(&mut self, delivered: impl Iterator<Item = &'a Messages> + Clone) {
         self.before.retain(|(earlier, later)| {
             delivered.clone().any(|messages| !messages.contains_key(earlier) && !messages.contains_key(later))

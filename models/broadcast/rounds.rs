@@ -43,7 +43,9 @@ systems! {
     /// the underlying broadcast reorders: expects that a message is decided before an earlier one from the same sender
     not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(in_total_order(group(2)))));
     /// the arbiter crashes, so consensus does not terminate: expects that nothing is delivered
-    undecided: violated(42, "validity", 2, senders(in_total_order(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])));
+    undecided: violated(
+        42, "validity", 2, senders(in_total_order(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
+    );
 }
 
 /// How it is held against the specification.
@@ -78,8 +80,8 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<OnPaxos<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
-/// `stops` stop.
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
+/// and any `stops` stop.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

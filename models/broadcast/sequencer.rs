@@ -28,7 +28,9 @@ systems! {
     /// three processes broadcast once each, without crashes
     three_senders: verified(203, three_senders(super::in_total_order(group(3)).network(Network::fifo())));
     /// one process broadcasts twice, and any process except the sequencer may crash
-    stops: verified(405, happens::stops(three_messages(guarantees(group(3)).crash_stop(Faults::at_most(2).among([1, 2])))));
+    stops: verified(
+        405, happens::stops(three_messages(guarantees(group(3)).crash_stop(Faults::at_most(2).among([1, 2])))),
+    );
     /// links reorder messages: every property except FIFO order holds, including total order
     any_links: verified(521, happens::overtaking(three_messages(super::in_total_order(group(3)))));
     /// over FIFO perfect links, with one lost message and one duplicate
@@ -36,7 +38,9 @@ systems! {
     /// links reorder messages: expects that a message overtakes an earlier one from the same sender
     not_fifo: violated(40, "FIFO order", 3, three_messages(guarantees(group(3)).network(Network::unordered())));
     /// the sequencer crashes: expects that delivery stops
-    sequencer_stops: violated(74, "validity", 3, three_messages(guarantees(group(3)).crash_stop(Faults::at_most(1).among([0]))));
+    sequencer_stops: violated(
+        74, "validity", 3, three_messages(guarantees(group(3)).crash_stop(Faults::at_most(1).among([0]))),
+    );
     /// two processes disagree on which is the sequencer: expects that they deliver in different orders
     two_sequencers: violated(55, "total order", 3, three_senders(super::in_total_order(of_two_minds())));
 }
@@ -70,8 +74,8 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Sequencer<P>, OrderedLink
     linked(process(processes), PerfectLinks::new().in_order())
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
-/// `stops` stop.
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
+/// and any `stops` stop.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

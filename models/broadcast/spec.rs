@@ -1,5 +1,5 @@
-//! What the specs of broadcasts have in common: they know what the applications have asked for and seen, also of processes
-//! that have stopped since.
+//! What the specs of broadcasts have in common: they know what the applications have asked for and seen, also of
+//! processes that have stopped since.
 
 use super::{Broadcasting, Payload};
 use crate::conformance::value::*;
@@ -15,8 +15,9 @@ use tla_eval::Value;
 pub struct Applications {
     /// How many requests each has made.
     asked: Vec<u16>,
-    /// What each has seen delivered: the sender, and the payload. That something is delivered again is not known: the specs
-    /// assume links that deliver a message once, and a network that keeps all messages in flight delivers them at will.
+    /// What each has seen delivered: the sender, and the payload. That something is delivered again is not known: the
+    /// specs assume links that deliver a message once, and a network that keeps all messages in flight delivers them at
+    /// will.
     delivered: Vec<BTreeSet<(Id, Payload)>>,
 }
 

@@ -33,7 +33,9 @@ systems! {
     /// two processes over FIFO perfect links, with one lost message and one duplicate
     linked: verified(66_477, over_lossy_links(guarantees(vec![over_links(2); 2])));
     /// any one of three processes may crash: the delivered messages stay totally ordered
-    order_survives: verified(17_928, two_senders(super::totally_ordered_system(group(3)).network(Network::fifo()).crash_stop(1)));
+    order_survives: verified(
+        17_928, two_senders(super::totally_ordered_system(group(3)).network(Network::fifo()).crash_stop(1)),
+    );
     /// links reorder messages: expects that a message arrives after its place in the order has passed
     not_fifo: violated(132, "total order", 4, four_messages(guarantees(group(2)).network(Network::unordered())));
     /// a process crashes: expects that delivery stops
@@ -64,8 +66,8 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Stamped<P>, OrderedLinks<
     linked(process(processes), PerfectLinks::new().in_order())
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`, and any
-/// `stops` stop.
+/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
+/// and any `stops` stop.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

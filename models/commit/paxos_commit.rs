@@ -37,7 +37,9 @@ systems! {
     /// two participants may time out at any time, and one may crash
     impatient: verified(6_031, impatient(&[1, 2]));
     /// three processes over Paxos: the coordinator or the only participant crashes, and the other decides
-    one_stops: verified(9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])));
+    one_stops: verified(
+        9_454, timely(terminating(voting(on_paxos(3), 0, &[1], YES))).crash_stop(Faults::at_most(1).among([0, 1])),
+    );
     /// two processes over Paxos, with one restart, loss and duplication
     recovers: verified(34_822, recovers());
     /// both processes apply the decision and may time out at any time; messages are duplicated
@@ -45,7 +47,9 @@ systems! {
     /// as `impatient`, with the scalable state: the state count is equal
     scalable: verified(6_031, stopping(scalable(), &[1, 2]));
     /// half of the acceptors crash: expects that the remaining process does not decide
-    no_majority: violated(54, "termination", 3, terminating(voting(on_paxos(2), 0, &[1], YES)).firings(1).crash_stop(1));
+    no_majority: violated(
+        54, "termination", 3, terminating(voting(on_paxos(2), 0, &[1], YES)).firings(1).crash_stop(1),
+    );
 }
 
 /// How it is held against the specification.

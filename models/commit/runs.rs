@@ -53,7 +53,8 @@ pub fn faultless<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcom
     })
 }
 
-/// Process 1 asks twice for a commit, and process 0 takes its vote back. A second transaction has no participants. None of that does harm.
+/// Process 1 asks twice for a commit, and process 0 takes its vote back. A second transaction has no participants. None
+/// of that does harm.
 pub fn repeating<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     let transaction = Transaction { coordinator: Id::from(1), number: 1 };
     let commit = |number, participants| Request::Commit { number, participants: ProcessSet::all(participants) };

@@ -1,4 +1,4 @@
-//! Goes through the steps of a system, and has each judged.
+//! Checks conformance by exhaustive search or random walks.
 
 use super::judge::{Judge, Kept, Specification};
 use super::report::{Refusal, Report, changes, listed};
@@ -14,11 +14,11 @@ use synod::system::{AnyState, AnyStep};
 const BETWEEN_MAX: usize = 3;
 
 impl Conformance {
-    /// Holds every step of the system against the spec, breadth first, up to the first that it does not allow.
+    /// Checks every step of the system against the specification, breadth first, up to the first rejected step.
     ///
     /// # Panics
     ///
-    /// When the mapping does not give values to the variables of the spec, when the spec cannot be evaluated, and when a
+    /// Panics if the mapping's variables are not the specification's, if the specification cannot be evaluated, or if a
     /// handler or the observer panics.
     pub fn explore(&self) -> Report {
         let specification = Specification::read(self.spec);
@@ -27,11 +27,11 @@ impl Conformance {
         comparison.report()
     }
 
-    /// Holds the steps of random walks against the spec, up to the first that it does not allow.
+    /// Checks random walks against the specification, up to the first rejected step.
     ///
     /// # Panics
     ///
-    /// As [`Conformance::explore`].
+    /// Panics in the same cases as [`Conformance::explore`].
     pub fn sample(&self, walks: Walks) -> Report {
         let specification = Specification::read(self.spec);
         let mut comparison = Comparison::new(self, &specification);
@@ -154,7 +154,7 @@ impl<'c> Comparison<'c> {
             self.refusal = Some(Refusal {
                 kind: "start",
                 place: 0,
-                step: "Init does not allow the state in which they begin.".to_string(),
+                step: "The initial state does not satisfy Init.".to_string(),
                 run: format!("{state:?}"),
                 changes: listed(self.judge.state(kept)),
                 closest: Vec::new(),

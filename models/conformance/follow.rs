@@ -1,4 +1,4 @@
-//! Follows one run of a system, step by step, and has each step judged.
+//! Checks the conformance of a single run.
 
 use super::Conformance;
 use super::explore::Comparison;
@@ -7,26 +7,26 @@ use super::report::Report;
 use stateright::Model;
 use synod::system::AnyStep;
 
-/// A step of a run that its own system does not allow.
+/// A step that the system itself does not allow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotAStep {
-    /// The place of the step in the run, counted from 0.
+    /// The step's zero-based index in the run.
     pub place: usize,
-    /// The step.
+    /// A description of the step.
     pub step: String,
 }
 
 impl Conformance {
-    /// Holds the steps of this run of the system against the spec, up to the first that it does not allow. A delivery that
-    /// changes nothing is passed over, for it may not be a step of the system.
+    /// Checks `run` against the specification, up to the first rejected step. Deliveries that change nothing are
+    /// skipped, because the system may not offer them as steps.
     ///
     /// # Errors
     ///
-    /// [`NotAStep`] when the system itself does not allow a step.
+    /// Returns [`NotAStep`] if the system itself does not allow a step.
     ///
     /// # Panics
     ///
-    /// As [`Conformance::explore`].
+    /// Panics in the same cases as [`Conformance::explore`].
     pub fn follow(&self, run: &[AnyStep]) -> Result<Report, NotAStep> {
         let specification = Specification::read(self.spec);
         let mut comparison = Comparison::new(self, &specification).in_haste();

@@ -147,9 +147,9 @@ impl<'t> Judge<'t> {
         holds.unwrap_or_else(|error| panic!("Init of {} cannot be evaluated: {error}", self.specification.name))
     }
 
-    /// Whether `Next` allows a step; it is evaluated once for each pair of states. Of steps in which the same variables change,
-    /// all actions are tried on the first ones. After that it ends with the first action that allows the step, and begins with
-    /// those that have allowed most.
+    /// Whether `Next` allows a step; it is evaluated once for each pair of states. Of steps in which the same variables
+    /// change, all actions are tried on the first ones. After that it ends with the first action that allows the step,
+    /// and begins with those that have allowed most.
     ///
     /// # Panics
     ///

@@ -1,27 +1,27 @@
-//! What the manifests of the specifications say and pin: `tla/FAMILY/manifest.toml`.
+//! Reads the TLC runs and pinned counts in `tla/FAMILY/manifest.toml`.
 
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// The runs of TLC, as pinned.
+/// The TLC runs of all manifests.
 #[derive(Clone, Debug)]
 pub struct Manifest {
     pub(super) runs: Vec<Run>,
     actions: BTreeMap<String, Vec<String>>,
 }
 
-/// One run of TLC, as far as it concerns the conformance of the actors; the rest is `tla/check`'s.
+/// The parts of a TLC run that conformance checking needs. `tla/check` reads the rest.
 #[derive(Clone, Debug)]
 pub struct Run {
     /// The specification, without ".tla".
     pub spec: String,
     /// The name of the run.
     pub config: String,
-    /// The constants, in the words of TLA+.
+    /// The constants, as TLA+ expressions.
     pub constants: BTreeMap<String, String>,
-    /// The states that TLC finds, in a run that ends well.
+    /// The number of distinct states that TLC finds, if the run has no violation.
     pub distinct: Option<u64>,
-    /// The states that the actors reach in the instance with the same constants.
+    /// The number of specification states that the actors reach with the same constants.
     pub mapped_states: Option<u64>,
 }
 
@@ -75,26 +75,26 @@ impl Manifest {
         self.actions.extend(table.actions.map(|actions| (spec.to_string(), actions)));
     }
 
-    /// The run of a name.
+    /// Returns the run named `config`.
     ///
     /// # Panics
     ///
-    /// When there is none.
+    /// Panics if there is no such run.
     pub fn run(&self, config: &str) -> &Run {
         let run = self.runs.iter().find(|run| run.config == config);
         run.unwrap_or_else(|| panic!("no manifest has a run {config}"))
     }
 
-    /// The actions of a spec.
+    /// Returns the actions of `spec`.
     ///
     /// # Panics
     ///
-    /// When none are listed.
+    /// Panics if no manifest lists them.
     pub fn actions(&self, spec: &str) -> &[String] {
         self.actions.get(spec).unwrap_or_else(|| panic!("no manifest lists the actions of {spec}"))
     }
 
-    /// The runs with which actors are compared.
+    /// Returns the runs that have a conformance instance.
     pub fn mapped(&self) -> impl Iterator<Item = &Run> {
         self.runs.iter().filter(|run| run.mapped_states.is_some())
     }

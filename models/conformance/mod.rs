@@ -1,9 +1,9 @@
-//! Holds actors against their TLA+ specifications, step by step: whatever the code can do, the spec allows.
+//! Conformance checking: verifies that every step of the actors is allowed by their TLA+ specification.
 //!
-//! TLC checks the spec; this checks that the code does nothing that the spec does not know. Each algorithm has a
-//! *conformance instance*: a small [`System`] with the constants of a run in which TLC has checked the spec, and a function
-//! that maps its states to states of the spec. Every step of the system is mapped, and must either change nothing in the
-//! spec's eyes or be a step of `Next`; its first state must satisfy `Init`.
+//! TLC checks the specification; this module checks that the code refines it. Each algorithm has a *conformance
+//! instance*: a small [`System`] with the constants of a TLC run, and a refinement mapping from its states to states of
+//! the specification. The initial state must satisfy `Init`, and every step must be a stuttering step or satisfy
+//! `Next`.
 //!
 //! ```
 //! use std::collections::BTreeSet;
@@ -40,17 +40,18 @@
 //! assert_eq!((report.mapped, report.pairs), (1 + 4, 1 + 4));
 //! ```
 //!
-//! # How an algorithm gets its suite
+//! # Writing a suite
 //!
-//! - The network has unlimited duplication, so that the messages in flight are the spec's set `msgs`, which only grows.
-//! - What the spec remembers of a process that has stopped for good, the system's history remembers: a dead process is
-//!   erased.
-//! - Where one step of an actor is several of the spec, [`Conformance::between`] gives the states in between; they are never
-//!   searched for.
-//! - A mapping that hides everything would pass, so [`Report::conform`] wants each action of `Next` taken, and the manifest
-//!   holds the number of states that TLC finds beside the number of states that the actors reach. Where they are equal, the
-//!   actors reach all that the spec allows.
-//! - A [`RefusedMutant`] shows that the spec refuses something.
+//! - Give the network unlimited duplication, so that the messages in flight match the specification's growing set
+//!   `msgs`.
+//! - The state of a permanently crashed process is erased. If the specification retains it, keep it in the system's
+//!   history.
+//! - If one step of an actor is several steps of the specification, supply the intermediate states with
+//!   [`Conformance::between`]. The checker does not search for them.
+//! - A mapping that hides everything would pass, so [`Report::conform`] requires every action of `Next` to be taken.
+//!   The manifest also pins the number of states that TLC finds and the number that the actors reach. If they are
+//!   equal, the actors reach every state that the specification allows.
+//! - Add a [`RefusedMutant`] to show that the specification rejects something.
 
 mod config;
 mod explore;
@@ -80,7 +81,7 @@ use tla_eval::{Modules, State as SpecState, Value};
 type Map = Box<dyn Fn(&AnyState) -> SpecState + Send + Sync>;
 type Between = Box<dyn Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync>;
 
-/// A system, and how it is to be understood in terms of a spec.
+/// A system and its refinement mapping to a specification.
 pub struct Conformance {
     spec: &'static str,
     config: &'static str,
@@ -91,13 +92,12 @@ pub struct Conformance {
 }
 
 impl Conformance {
-    /// Holds `system` against `SPEC.tla` with the constants of the run `CONFIG` in the manifest beside it; `map` gives the state
-    /// of the spec for a state of the system. What the system claims is of no account here. Its cuts are: nothing is judged
-    /// beyond them.
+    /// Creates a check of `system` against `SPEC.tla`, with the constants of the manifest's run `config`. `map` is the
+    /// refinement mapping. The system's properties are ignored, but its cuts apply: states beyond them are not checked.
     ///
     /// # Panics
     ///
-    /// When there is no such run, or its constants cannot be evaluated.
+    /// Panics if there is no such run, or if its constants cannot be evaluated.
     pub fn new<A: Module, H: Data>(
         spec: &'static str,
         config: &'static str,
@@ -114,23 +114,24 @@ impl Conformance {
         }
     }
 
-    /// Another value for a constant than that of the run: for systems that are sampled.
+    /// Overrides one of the run's constants, for a larger system that is sampled.
     ///
     /// # Panics
     ///
-    /// When the run has no such constant.
+    /// Panics if the run has no such constant.
     pub fn constant(mut self, name: &str, value: Value) -> Self {
         let constant = self.constants.get_mut(name);
         *constant.unwrap_or_else(|| panic!("{} has no constant {name}", self.config)) = value;
         self
     }
 
-    /// The states of the spec that lie between the state before a step and the state after it, at most three.
+    /// Sets the function that returns a step's intermediate specification states, at most three.
     pub fn between(self, between: impl Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync + 'static) -> Self {
         Conformance { between: Box::new(between), ..self }
     }
 
-    /// A step of an actor is one of the spec for each of these variables that it changes, in this order, after one for all others.
+    /// Splits each step into specification steps: one for all other variables, then one for each changed variable in
+    /// `later`, in that order.
     pub fn one_after_another(self, later: &'static [&'static str]) -> Self {
         self.between(move |step| {
             let holding_back = |first: usize| {
@@ -146,7 +147,7 @@ impl Conformance {
     }
 }
 
-/// A step of a system, and what the spec sees of it.
+/// A step of a system, with its mapped states.
 pub struct Transition<'a> {
     conformance: &'a Conformance,
     state: &'a AnyState,
@@ -156,24 +157,23 @@ pub struct Transition<'a> {
 }
 
 impl Transition<'_> {
-    /// What the spec sees before it.
+    /// Returns the specification state before the step.
     pub fn before(&self) -> &SpecState {
         self.before
     }
 
-    /// What the spec sees after it.
+    /// Returns the specification state after the step.
     pub fn after(&self) -> &SpecState {
         self.after
     }
 
-    /// When a process dies in the step, after it was durable: what the spec would see if it had not died.
+    /// If a process crashes in this step after persisting its state, returns the specification state without the crash.
     pub fn survived(&self) -> Option<SpecState> {
         let is_durable = matches!(self.step.death(), Some(Death::AfterSave(..)));
         is_durable.then(|| self.survived_in(&self.conformance.system))
     }
 
-    /// What the spec would see after the step if it were one of `other`, a system of the same kind, and nobody died in the
-    /// middle of it.
+    /// Returns the specification state after `other`, a system of the same type, takes this step without crashing.
     pub fn survived_in(&self, other: &AnySystem) -> SpecState {
         let next = other.next_state(self.state, self.step.survived()).expect("every step leads somewhere");
         (self.conformance.map)(&next)
@@ -181,79 +181,78 @@ impl Transition<'_> {
 }
 
 impl Conformance {
-    /// The specification.
+    /// Returns the name of the specification.
     pub fn spec(&self) -> &'static str {
         self.spec
     }
 
-    /// The configuration from which the constants are.
+    /// Returns the name of the TLC run that supplies the constants.
     pub fn config(&self) -> &'static str {
         self.config
     }
 
-    /// The system takes so many distinct steps of the spec, those left out that change nothing.
+    /// Creates an instance that must take exactly `steps` distinct, non-stuttering steps of the specification.
     pub fn taking(self, steps: u64) -> Instance {
         Instance { conformance: self, steps, unseen: None }
     }
 }
 
-/// A system that is explored, and what is pinned of it.
+/// An exhaustively checked system and its pinned counts.
 ///
-/// The number of distinct steps is also the number of edges of the graph that TLC makes with the same constants (`-dump dot`), loops
-/// and parallel edges left out, where nothing else is said. As all steps of the actors are among these, the actors then do all that
-/// the spec allows, too.
+/// Unless noted otherwise, the number of distinct steps equals the number of edges in TLC's state graph for the same
+/// constants (`-dump dot`), without self-loops and parallel edges. Every step of the actors is one of those edges, so
+/// the actors also do everything that the specification allows.
 pub struct Instance {
-    /// The system, and how it is to be understood.
+    /// The system and its mapping.
     pub conformance: Conformance,
-    /// How many distinct steps of the spec it takes.
+    /// The expected number of distinct specification steps.
     pub steps: u64,
-    /// What it does besides that is no step of the spec, if there is something.
+    /// A description of the system's stuttering steps, if it has any.
     pub unseen: Option<&'static str>,
 }
 
 impl Instance {
-    /// It does this besides, which is no step of the spec.
+    /// Declares that the system has stuttering steps, and describes them.
     pub fn besides(self, unseen: &'static str) -> Self {
         Instance { unseen: Some(unseen), ..self }
     }
 }
 
-/// How an algorithm is held against its TLA+ specification.
+/// The checks of an algorithm's conformance to its TLA+ specification.
 pub struct Suite {
-    /// The systems that are explored: together they take every action of the spec.
+    /// The systems checked exhaustively. Together they must take every action of the specification.
     pub instances: Vec<Instance>,
-    /// Larger systems, which are sampled by this many random walks each.
+    /// Larger systems, sampled by random walks.
     pub sampled: Vec<Conformance>,
-    /// How many walks.
+    /// The number of walks for each sampled system.
     pub walks: u64,
-    /// Known-wrong variants, which the spec refuses.
+    /// Mutants that the specification must reject.
     pub mutants: Vec<RefusedMutant>,
 }
 
 impl Suite {
-    /// One system is explored and a larger one sampled, against the specification of a problem, which knows nothing of messages.
+    /// Creates a suite of one exhaustive and one sampled system, for a problem specification, which has no messages.
     pub fn of(explored: Instance, sampled: Conformance) -> Self {
         Suite::in_full_view(explored.besides("the messages"), sampled)
     }
 
-    /// The same, where each step of the explored system is one of the specification.
+    /// Like [`Suite::of`], for an exhaustive system without stuttering steps.
     pub fn in_full_view(explored: Instance, sampled: Conformance) -> Self {
         Suite { instances: vec![explored], walks: 100, sampled: vec![sampled], mutants: Vec::new() }
     }
 }
 
-/// A known-wrong variant of an algorithm, in an instance that the spec refuses.
+/// A mutant, in an instance that the specification must reject.
 pub struct RefusedMutant {
-    /// Its name among the algorithm's mutants: "votes_below_promise".
+    /// The mutant's name: "votes_below_promise".
     pub name: &'static str,
-    /// The first step that is refused, in one word ("deliver"), and the action of the spec that comes closest to it, or one
-    /// of those that come closest.
+    /// The kind of the first rejected step ("deliver"), and one of the actions that come closest to allowing it.
     pub refused: (&'static str, &'static str),
     /// The instance.
     pub instance: Conformance,
 }
 
-/// Whether the specs are there: a program may be used where it was not built.
+/// Returns `true` if the specifications can be found, which may not be so away from the source checkout.
 pub fn is_there() -> bool {
     directory().is_dir()
 }

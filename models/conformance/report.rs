@@ -1,4 +1,4 @@
-//! What came of holding actors against their spec.
+//! The results of conformance checking.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -8,59 +8,60 @@ use tla_eval::{Blocked, State, Value};
 /// How many of the actions that come close to a refused step are shown.
 const SHOWN_MAX: usize = 3;
 
-/// What came of holding a system against its spec.
+/// The result of checking a system against its specification.
 #[derive(Clone, Debug)]
 pub struct Report {
     /// The specification.
     pub spec: &'static str,
-    /// The configuration from which the constants are.
+    /// The TLC run that supplies the constants.
     pub config: &'static str,
-    /// How many states of the actors were visited; on walks, every visit counts.
+    /// The number of system states visited. Random walks count every visit.
     pub states: u64,
-    /// How many steps of the actors were held against the spec.
+    /// The number of system steps checked.
     pub transitions: u64,
-    /// How many of them change nothing that the spec knows of.
+    /// The number of stuttering steps, which leave the mapped state unchanged.
     pub unchanged: u64,
-    /// How many distinct states of the spec they were mapped to, those in between included.
+    /// The number of distinct specification states reached, including intermediate ones.
     pub mapped: u64,
-    /// How many distinct steps of the spec they were mapped to.
+    /// The number of distinct specification steps taken.
     pub pairs: u64,
-    /// The actions of which `Next` consists, in its order, and how many distinct steps each of them was found
-    /// to allow: not all of them, where others allow the same.
+    /// The actions of `Next`, in order, each with the number of distinct steps that it was found to allow. A step that
+    /// several actions allow may not be counted for all of them.
     pub actions: Vec<(String, u64)>,
-    /// How long all took.
+    /// The total duration.
     pub elapsed: Duration,
-    /// How much of it the evaluation of the spec took.
+    /// The time spent evaluating the specification.
     pub evaluating: Duration,
-    /// The first step that the spec does not allow. Nothing was visited after it.
+    /// The first rejected step, at which the check stopped.
     pub refusal: Option<Refusal>,
 }
 
 /// A step that the spec does not allow.
 #[derive(Clone, Debug)]
 pub struct Refusal {
-    /// The step of the actors, in one word ("deliver"); "start" for a first state that `Init` does not allow.
+    /// The kind of step ("deliver"), or "start" for an initial state that does not satisfy `Init`.
     pub kind: &'static str,
-    /// The place of the step in its run, counted from 0.
+    /// The step's zero-based index in its run.
     pub place: usize,
-    /// The step of the actors, as a sentence.
+    /// A description of the step.
     pub step: String,
-    /// The run that ends with it, as a numbered list.
+    /// The run that ends with the step, as a numbered list.
     pub run: String,
-    /// The variables that differ, with what they were and what they are; of a first state, all.
+    /// The changed variables with their old and new values, or all variables for an initial state.
     pub changes: Vec<String>,
     /// The actions that came closest to allowing it, the closest first.
     pub closest: Vec<Blocked>,
-    /// The seed that makes the first of the random walks this one.
+    /// The seed that reproduces this walk as the first walk.
     pub seed: Option<u64>,
 }
 
 impl Report {
-    /// Of the instances of one spec: every step is allowed, and every action is taken in one of them.
+    /// Asserts that no report has a rejected step, and that every action is taken in at least one. The reports must be
+    /// for the same specification.
     ///
     /// # Panics
     ///
-    /// Otherwise, with the report of what is refused, or the names of the actions.
+    /// Panics otherwise, with the failed report or the names of the untaken actions.
     pub fn conform(reports: &[Report]) {
         let actions = reports.iter().flat_map(|report| &report.is_not_refused().actions);
         let mut taken = BTreeMap::<&str, u64>::new();
@@ -69,25 +70,25 @@ impl Report {
         assert!(never.is_empty(), "these actions of the spec are never taken: {never:?}");
     }
 
-    /// Every step is allowed.
+    /// Asserts that no step was rejected.
     ///
     /// # Panics
     ///
-    /// Otherwise, with the whole report.
+    /// Panics otherwise, with the whole report.
     pub fn is_not_refused(&self) -> &Self {
         assert!(self.refusal.is_none(), "{self}");
         self
     }
 
-    /// Whether a step of this kind ("deliver") is refused, and no action of the spec comes closer to it than this one
-    /// ("Accept").
+    /// Returns `true` if a step of this `kind` ("deliver") was rejected, and `action` ("Accept") is among the closest
+    /// to allowing it.
     pub fn is_refused(&self, kind: &str, action: &str) -> bool {
         self.refusal.as_ref().is_some_and(|refusal| refusal.kind == kind && refusal.closest_actions().contains(&action))
     }
 }
 
 impl Refusal {
-    /// The names of the actions that came closest: of those of whose conjuncts the largest part holds.
+    /// Returns the names of the actions with the largest fraction of satisfied conjuncts.
     pub fn closest_actions(&self) -> Vec<&str> {
         let Some(closest) = self.closest.first() else { return Vec::new() };
         let as_close = |other: &&Blocked| other.satisfied * closest.total == closest.satisfied * other.total;
@@ -109,7 +110,7 @@ impl fmt::Display for Report {
         )?;
         writeln!(
             f,
-            "  {} states and {} distinct steps of the spec; {:.1} s, of it {:.1} s of evaluation",
+            "  {} states and {} distinct steps of the spec; {:.1} s, including {:.1} s of evaluation",
             self.mapped,
             self.pairs,
             self.elapsed.as_secs_f64(),
@@ -129,9 +130,9 @@ impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "the spec does not allow this step of the actors:\n{}", self.step)?;
         if let Some(seed) = self.seed {
-            writeln!(f, "it was found on the random walk of the seed {seed} (SYNOD_SEED={seed} repeats it)")?;
+            writeln!(f, "found by the random walk with seed {seed} (set SYNOD_SEED={seed} to reproduce it)")?;
         }
-        writeln!(f, "in the spec's words:")?;
+        writeln!(f, "changes to the spec's variables:")?;
         for change in &self.changes {
             writeln!(f, "  {change}")?;
         }
@@ -139,7 +140,7 @@ impl fmt::Display for Refusal {
             writeln!(f, "not {}, of which {} of {} conjuncts hold:", blocked.action, blocked.satisfied, blocked.total)?;
             match &blocked.error {
                 Some(error) => writeln!(f, "  {} cannot be evaluated: {error}", blocked.conjunct)?,
-                None => writeln!(f, "  {} does not", blocked.conjunct)?,
+                None => writeln!(f, "  {} is false", blocked.conjunct)?,
             }
         }
         write!(f, "the run:\n{}", self.run)
@@ -163,8 +164,8 @@ pub(super) fn listed(state: &State) -> Vec<String> {
     state.iter().map(|(name, value)| format!("{name} = {value}")).collect()
 }
 
-/// Follows functions and records with the same domain down to the place where they differ; of sets, the members that come
-/// and go.
+/// Follows functions and records with the same domain down to the place where they differ; of sets, the members that
+/// come and go.
 fn difference(place: &str, before: &Value, after: &Value, lines: &mut Vec<String>) {
     if let (Value::Set(old), Value::Set(new)) = (before, after) {
         lines.extend(new.difference(old).map(|member| format!("{place} gains {member}")));

@@ -1,7 +1,7 @@
 //! Rust values as values of TLA+.
 //!
-//! A map is always built from a `Vec`: the sort that builds a map is compiled for each kind of iterator, and there is one kind for each
-//! place that calls these functions.
+//! A map is always built from a `Vec`: the sort that builds a map is compiled for each kind of iterator, and there is
+//! one kind for each place that calls these functions.
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;

@@ -20,8 +20,9 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the arbiter has been asked or not,
-/// and process 1 knows or not: 4. The arbiter's has won; process 1 knows or not, and its proposal is not made, under way, or gone: 6.
+/// The states of `pair`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the arbiter
+/// has been asked or not, and process 1 knows or not: 4. The arbiter's has won; process 1 knows or not, and its
+/// proposal is not made, under way, or gone: 6.
 const PAIR: u64 = 2 + 4 + 6;
 
 systems! {
@@ -34,7 +35,9 @@ systems! {
     /// three proposals, with duplication and reordering
     any_order: verified(183, three_proposals(terminating(group(3))).network(Network::unordered().duplication(1)));
     /// the arbiter crashes: expects that no process decides
-    arbiter_stops: violated(22, "a decision", 2, two_proposals(deciding(system(group(2))).crash_stop(Faults::at_most(1).among([0]))));
+    arbiter_stops: violated(
+        22, "a decision", 2, two_proposals(deciding(system(group(2))).crash_stop(Faults::at_most(1).among([0]))),
+    );
 }
 
 /// How it is held against the specification.

@@ -33,7 +33,11 @@ systems! {
     /// within two rounds
     three: verified(174_755, likely(proposing(system(group(3, 2)), &[1, 2, 2]).network(Network::fifo()), (1, 8)));
     /// an application proposes twice, and the second proposal has no effect
-    again: verified(29, terminating(proposing(system(group(2, 1)), &[1, 1]).replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))));
+    again: verified(
+        29,
+        terminating(proposing(system(group(2, 1)), &[1, 1])
+            .replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))),
+    );
     /// unbounded rounds: expects that the coins may differ forever
     unlucky: violated(83, "a decision eventually", 12, unlucky());
 }
@@ -44,7 +48,8 @@ pub fn suite() -> Suite {
     Suite::of(held(2, 2, &[1, 2]).taking(44), held(3, 4, &[1, 2, 2]))
 }
 
-/// A process whose bits are the values 1 and 2, and whose votes and coins never come from some phase on. Its runs are beginnings of real ones.
+/// A process whose bits are the values 1 and 2, and whose votes and coins never come from some phase on. Its runs are
+/// beginnings of real ones.
 #[derive(Clone)]
 struct Until {
     process: BenOr,

@@ -35,7 +35,9 @@ systems! {
     /// over a broadcast without total order: expects that each process decides its own proposal
     without_order: violated(12, "agreement", 2, two_proposals(system(vec![over(Eager::new(2)); 2])));
     /// the sequencer crashes: expects that no process decides
-    sequencer_stops: violated(21, "a decision", 2, two_proposals(deciding(system(on_sequencer(2))).crash_stop(Faults::at_most(1).among([0]))));
+    sequencer_stops: violated(
+        21, "a decision", 2, two_proposals(deciding(system(on_sequencer(2))).crash_stop(Faults::at_most(1).among([0]))),
+    );
 }
 
 /// How it is held against the specification.

@@ -31,8 +31,8 @@ impl Outcomes {
     }
 }
 
-/// Two processes are explored, and three sampled, on such a network. Two propose, and all may stop. The two take so many steps of the
-/// specification. What the algorithm does `besides` is no step there.
+/// Two processes are explored, and three sampled, on such a network. Two propose, and all may stop. The two take so
+/// many steps of the specification. What the algorithm does `besides` is no step there.
 pub fn suite<A: Deciding>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
     let deciding = |processes: usize| {
         let system = System::new(group(processes)).network(network.clone()).crash_stop(processes as u8);

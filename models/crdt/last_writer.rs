@@ -21,7 +21,8 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`. The keys differ, so nothing depends on the order: each edit is not made, under way, or delivered.
+/// The states of `pair`. The keys differ, so nothing depends on the order: each edit is not made, under way, or
+/// delivered.
 const PAIR: u64 = 3 * 3;
 
 systems! {

@@ -32,7 +32,11 @@ systems! {
     /// the workload of `three` on two processes, one of which restarts
     recovers: verified(1_918, recovering(writing(Map::default(), &["a-", "b"])));
     /// two processes write, and send their state only after a probe; one restarts
-    probes: verified(103_340, recovering(map(vec![Merged::new(2, Map::default(), Duration::from_millis(10)).probing(); 2], putting(&["a", "b"]))));
+    probes: verified(
+        103_340,
+        recovering(map(vec![Merged::new(2, Map::default(), Duration::from_millis(10))
+            .probing(); 2], putting(&["a", "b"]))),
+    );
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
     wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
 }

@@ -1,6 +1,7 @@
 //! What replicated data promises, as properties over a history that every type shares.
 //!
-//! To an observer each value is a list of letters, none of which is added twice. A map has two keys: the capitals, and the small letters.
+//! To an observer each value is a list of letters, none of which is added twice. A map has two keys: the capitals, and
+//! the small letters.
 
 use std::collections::BTreeSet;
 use synod::crdt::{Indication, Put, Request, Splice};

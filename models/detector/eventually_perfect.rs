@@ -21,11 +21,16 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes; one may crash, and the initial timeout is too short
-    two: verified(10_672, accurate_in_the_end(system(group(2, 3)).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()));
+    two: verified(
+        10_672,
+        accurate_in_the_end(system(group(2, 3)).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()),
+    );
     /// as `two`, under partial synchrony: delays are unbounded until some point in time
     partially: verified(37_900, accurate_in_the_end(partially_synchronous(group(2, 3)).crash_stop(1)));
     /// a process may restart and any message may be lost: a process that stays down is suspected
-    restarts: verified(55_220, system(group(2, 2)).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1));
+    restarts: verified(
+        55_220, system(group(2, 2)).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1),
+    );
     /// the timeout cannot grow beyond one round trip: expects that false suspicions never end
     impatient: violated(3_721, "accuracy in the end", 14, accurate_in_the_end(system(group(2, 1))));
 }

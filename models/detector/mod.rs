@@ -73,8 +73,8 @@ impl Suspicions {
     }
 }
 
-/// Closes actors off, where a message takes at most one tick, and states what every detector promises: completeness, and that
-/// nothing is told twice.
+/// Closes actors off, where a message takes at most one tick, and states what every detector promises: completeness,
+/// and that nothing is told twice.
 pub fn system<A: Detecting>(actors: impl IntoIterator<Item = A>) -> System<A, Suspicions> {
     let actors: Vec<A> = actors.into_iter().collect();
     let suspected = vec![ProcessSet::new(); actors.len()];

@@ -26,7 +26,9 @@ systems! {
     /// three processes, all of which may crash
     three: verified(26, accurate(told(vec![Oracle::new(); 3]).crash_stop(3)));
     /// two processes; one falsely suspects the other, and either may crash
-    erring: verified(9, accurate_in_the_end(told(erring()).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()));
+    erring: verified(
+        9, accurate_in_the_end(told(erring()).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()),
+    );
     /// one process falsely suspects another: expects that a live process is suspected
     mistaken: violated(3, "accuracy", 1, accurate(told(erring())));
 }

@@ -25,7 +25,9 @@ systems! {
     /// three processes, one of which may crash
     three: verified(9_891, accurate(system(group(3)).crash_stop(1)));
     /// a message exceeds the delay bound, so a round trip takes a whole round: expects that a live process is suspected
-    slow: violated(82, "accuracy", 5, accurate(system(group(2)).timing(Timing::Ticks { unit: DELAY * 3 / 2 }).crash_stop(1)));
+    slow: violated(
+        82, "accuracy", 5, accurate(system(group(2)).timing(Timing::Ticks { unit: DELAY * 3 / 2 }).crash_stop(1)),
+    );
 }
 
 /// How it is held against the specification.

@@ -6,7 +6,8 @@ use crate::conformance::{Conformance, Suite};
 use synod::system::System;
 use tla_eval::State;
 
-/// Two processes are explored, and three sampled. All may stop. The two take so many steps of the specification, which are all of them.
+/// Two processes are explored, and three sampled. All may stop. The two take so many steps of the specification, which
+/// are all of them.
 pub fn suite<A: Detecting>(
     perfect: bool,
     two: System<A, Suspicions>,

@@ -26,7 +26,9 @@ systems! {
     /// three processes, any two of which may crash
     three: verified(3_192, succeeded(orderly(in_ticks(group(3)).crash_stop(2))));
     /// delays are initially unbounded: expects two leaders, because one has not heard from the other
-    slow: violated(126, "one leader at a time", 5, one_at_a_time(in_ticks(group(2)).timing(Timing::PartialTicks { unit: DELAY })));
+    slow: violated(
+        126, "one leader at a time", 5, one_at_a_time(in_ticks(group(2)).timing(Timing::PartialTicks { unit: DELAY })),
+    );
 }
 
 /// How it is held against the specification.

@@ -79,8 +79,8 @@ pub fn in_ticks<A: Electing>(actors: Vec<A>) -> System<A, Reigns> {
     system(actors).timing(Timing::Ticks { unit: DELAY })
 }
 
-/// Claims that leaders are followed by others: the highest process but one leads at some time, and one is named that has stopped, whom
-/// another replaces in the end.
+/// Claims that leaders are followed by others: the highest process but one leads at some time, and one is named that
+/// has stopped, whom another replaces in the end.
 pub fn succeeded<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     let next = system.process_count() - 2;
     system
@@ -90,7 +90,8 @@ pub fn succeeded<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
         .history(|reigns| reigns.leaders.iter().flatten().any(|leader| reigns.stopped.contains(*leader)))
 }
 
-/// Claims what only elections with a perfect detector promise: a leader is replaced when it has stopped, and nobody leads beside it.
+/// Claims what only elections with a perfect detector promise: a leader is replaced when it has stopped, and nobody
+/// leads beside it.
 pub fn orderly<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     one_at_a_time(system.always("succession").history(|reigns| !reigns.is_usurped))
 }

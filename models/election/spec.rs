@@ -7,8 +7,8 @@ use synod::stateright::actor::Id;
 use synod::system::System;
 use tla_eval::State;
 
-/// Two processes are explored that replace only a leader that has stopped, with the constants of this run, and three sampled that may err.
-/// All may stop. The two take so many steps of the specification.
+/// Two processes are explored that replace only a leader that has stopped, with the constants of this run, and three
+/// sampled that may err. All may stop. The two take so many steps of the specification.
 pub fn suite<A: Electing, B: Electing>(
     run: &'static str,
     two: System<A, Reigns>,

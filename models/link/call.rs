@@ -21,19 +21,21 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of two calls, each of which is not made, made, applied, or answered. Where the called process crashes once, there are three
-/// times as many: before, while it is down, and afterwards.
+/// The states of two calls, each of which is not made, made, applied, or answered. Where the called process crashes
+/// once, there are three times as many: before, while it is down, and afterwards.
 const EXACTLY_ONCE: u64 = 4 * 4;
 
-/// The same, where each call may also be applied again, before it is answered and afterwards. Or it may be given up, and applied before or
-/// afterwards, or not at all.
+/// The same, where each call may also be applied again, before it is answered and afterwards. Or it may be given up,
+/// and applied before or afterwards, or not at all.
 const AGAIN_OR_LATE: u64 = 6 * 6;
 
 systems! {
     /// exactly-once: two clients call a server, which restarts
     server_recovers: verified(3 * EXACTLY_ONCE, answered(two_callers(once(system(exactly_once(3))), 1)));
     /// exactly-once: the client restarts, and its old and new calls are distinguished
-    caller_recovers: verified(111, two_calls(once(system(exactly_once(2)))).crash_recovery(Faults::at_most(1).among([1])));
+    caller_recovers: verified(
+        111, two_calls(once(system(exactly_once(2)))).crash_recovery(Faults::at_most(1).among([1])),
+    );
     /// liveness of exactly-once calls: every call gets a response
     eventually: verified(121, answered_eventually(two_callers(once(system(exactly_once(3))), 0)));
     /// at-most-once: a call may be abandoned and still be applied

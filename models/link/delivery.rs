@@ -1,5 +1,5 @@
-//! Any links, held against what a link promises whatever its protocol: `tla/broadcast/Delivery.tla`, for which a link is a
-//! broadcast to one.
+//! Any links, held against what a link promises whatever its protocol: `tla/broadcast/Delivery.tla`, for which a link
+//! is a broadcast to one.
 //!
 //! ```
 //! use synod::link::perfect::PerfectLinks;
@@ -23,8 +23,8 @@ use synod::event::processes;
 use synod::system::System;
 use tla_eval::{State, Value};
 
-/// Holds a system against `Delivery`, with the order of this run, in which processes recover. What a process sends later has a
-/// larger payload, or the same.
+/// Holds a system against `Delivery`, with the order of this run, in which processes recover. What a process sends
+/// later has a larger payload, or the same.
 pub fn conformance<A: Linking>(run: &'static str, system: System<A, Traffic>) -> Conformance {
     let receivers: Vec<_> = processes(system.process_count()).map(only).collect();
     problem(run, system, receivers, |view| state(view.history))
@@ -65,7 +65,8 @@ mod tests {
     use synod::link::perfect::PerfectLinks;
     use synod::system::Network;
 
-    /// Each of two processes sends to the other, on links that lose without limit; one of them crashes once, and may recover.
+    /// Each of two processes sends to the other, on links that lose without limit; one of them crashes once, and may
+    /// recover.
     fn both_send() -> System<PerfectLinks<Payload>, Traffic> {
         let system =
             system([PerfectLinks::new(), PerfectLinks::new()]).network(Network::unordered().fair_loss().copies(1));

@@ -95,8 +95,8 @@ impl Seen {
         }
     }
 
-    /// Whether processes accept only what was opened by who asked. That may have crashed as it opened a connection, and its application was
-    /// not told.
+    /// Whether processes accept only what was opened by who asked. That may have crashed as it opened a connection, and
+    /// its application was not told.
     fn is_wanted(&self) -> bool {
         self.accepted.iter().filter(|end| !self.opened.contains(end)).count() <= self.crashes
     }

@@ -35,8 +35,8 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
 /// What is sent in the systems: small numbers.
 pub type Payload = u8;
 
-/// Messages, each given by its sender, its receiver and its payload, and how many there are of each: a payload may be sent
-/// twice, and then it is to be delivered twice.
+/// Messages, each given by its sender, its receiver and its payload, and how many there are of each: a payload may be
+/// sent twice, and then it is to be delivered twice.
 pub type Messages = BTreeMap<(Id, Id, Payload), u8>;
 
 /// An actor that is one end of links: the library's, or a mutant of it.
@@ -109,7 +109,8 @@ impl Traffic {
         due.into_iter().all(|(message, copies)| self.delivered.get(message) >= Some(copies))
     }
 
-    /// The messages that are owed to the receiver of this one and were sent to it earlier. The payloads of each script grow.
+    /// The messages that are owed to the receiver of this one and were sent to it earlier. The payloads of each script
+    /// grow.
     fn before(&self, (from, to, payload): (Id, Id, Payload)) -> impl Iterator<Item = &(Id, Id, Payload)> {
         let owed = self.owed.keys();
         owed.filter(move |(sender, receiver, other)| (*sender, *receiver) == (from, to) && *other < payload)

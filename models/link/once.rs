@@ -21,11 +21,12 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of one direction: of two messages none was sent, one, which was delivered or not, or both. What is sent stays in flight.
+/// The states of one direction: of two messages none was sent, one, which was delivered or not, or both. What is sent
+/// stays in flight.
 const TWO_MESSAGES: u64 = 1 + 2 + 4;
 
-/// The states of `three_processes`. Of the messages of process 0, each to another, the first two were delivered or not, and the third goes
-/// to itself; the one of process 1 was not sent, sent, or delivered.
+/// The states of `three_processes`. Of the messages of process 0, each to another, the first two were delivered or not,
+/// and the third goes to itself; the one of process 1 was not sent, sent, or delivered.
 ///
 /// - Nobody has stopped: 1 + 2 + 4 + 4 of process 0.
 /// - Process 0 has: these, and 4 where it stopped before it delivered its own.
@@ -41,7 +42,9 @@ systems! {
     /// each link has its own sequence numbers, and a process crashes
     three_processes: verified(THREE_PROCESSES, happens::stops(three_processes(guarantees(3).crash_stop(1))));
     /// the sender restarts: expects that the receiver mistakes its next message for a duplicate
-    sender_recovers: violated(38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))));
+    sender_recovers: violated(
+        38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))),
+    );
 }
 
 /// How they are held against the specification.

@@ -19,8 +19,9 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `reliable`: of the two messages to the other process none was sent, one, which has arrived or not, or both. What a
-/// process sends to itself arrives in the same step: that is one more, and both others have arrived or not.
+/// The states of `reliable`: of the two messages to the other process none was sent, one, which has arrived or not, or
+/// both. What a process sends to itself arrives in the same step: that is one more, and both others have arrived or
+/// not.
 const RELIABLE: u64 = 1 + 2 + 4 + 4;
 
 /// The states of `in_order`, likewise; but a message arrives only after those before it.
@@ -36,7 +37,9 @@ systems! {
     /// expects that a message lost by the network is not delivered
     loses: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
     /// expects that a message duplicated by the network is delivered twice
-    duplicates: violated(5, "no duplication", 3, one_message(guarantees().network(Network::unordered().duplication(1))));
+    duplicates: violated(
+        5, "no duplication", 3, one_message(guarantees().network(Network::unordered().duplication(1))),
+    );
     /// expects that a message overtakes another on an unordered network
     reorders: violated(10, "order", 3, three_messages(super::in_order(guarantees())));
 }

@@ -41,8 +41,8 @@ systems! {
 pub fn suite() -> Suite {
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
     Suite {
-        // Two messages are sent one after the other, 1 + 2. The first is delivered, 1, or either of them, 4. And a receiver that has
-        // delivered its message stops, which is as many steps back.
+        // Two messages are sent one after the other, 1 + 2. The first is delivered, 1, or either of them, 4. And a
+        // receiver that has delivered its message stops, which is as many steps back.
         instances: vec![
             conformance(two_messages(system(sealed()).crash_stop(1)))
                 .taking(3 + 5 + 5)
@@ -54,7 +54,8 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Ideal codes: nobody can make one without the key. So they say what they were made for, and Eve uses those that she hears.
+/// Ideal codes: nobody can make one without the key. So they say what they were made for, and Eve uses those that she
+/// hears.
 #[derive(Clone, Debug)]
 pub struct Ideal;
 

@@ -20,12 +20,12 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of two messages, of which the second is sent after the first. Each is in flight or not, and was delivered never, an odd number
-/// of times, or an even one.
+/// The states of two messages, of which the second is sent after the first. Each is in flight or not, and was delivered
+/// never, an odd number of times, or an even one.
 const TWO_MESSAGES: u64 = 1 + 6 + 6 * 6;
 
-/// The states in which the receiver has stopped. Each message was sent before, and delivered never, an odd number of times, or an even one;
-/// or it was sent afterwards, and after the first of these come no others.
+/// The states in which the receiver has stopped. Each message was sent before, and delivered never, an odd number of
+/// times, or an even one; or it was sent afterwards, and after the first of these come no others.
 const RECEIVER_STOPPED: u64 = 1 + (3 + 1) + (3 * 3 + 3 + 1);
 
 systems! {
@@ -34,7 +34,11 @@ systems! {
     /// as `any_network`, and either process may crash; the network keeps working after the sender crashes
     stops: verified(2 * TWO_MESSAGES + RECEIVER_STOPPED, two_messages(live::over_fair_links(pair()).crash_stop(1)));
     /// two messages, and either process may restart: no message is created
-    restarts: verified(85, happens::everything_arrives(sending(counting(1).network(any_links()).crash_recovery(1), 0, [(1, 1), (1, 2)]), 2));
+    restarts: verified(
+        85,
+        happens::everything_arrives(sending(counting(1).network(any_links())
+            .crash_recovery(1), 0, [(1, 1), (1, 2)]), 2),
+    );
     /// links may lose every retransmission: expects that a message never arrives
     unfair_loss: violated(TWO_MESSAGES, "1 arrives", 6, two_messages(live::over_unfair_links(pair())));
     /// expects that a message is delivered twice
@@ -85,8 +89,8 @@ fn two_messages(system: System<StubbornLinks<Payload>, Traffic>) -> System<Stubb
     happens::everything_arrives(sending(system, 0, [(1, 1), (1, 2)]), 2)
 }
 
-/// Claims: while both processes are up, whatever was delivered an even number of times is delivered once more, and so is what was
-/// delivered an odd number of times.
+/// Claims: while both processes are up, whatever was delivered an even number of times is delivered once more, and so
+/// is what was delivered an odd number of times.
 fn again_and_again(
     system: System<StubbornLinks<Payload>, Traffic>,
     payload: Payload,

@@ -25,16 +25,18 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `evicted`. Until the sequencer has the request: not asked or asked, and 0 has not suspected 1 yet, does, or has taken it back.
-/// If the request gets its place before the suspicion or after it: 1 is not inside yet, or is. And if its entry is over: each of the two
-/// messages has come to 1 or not, and 0 suspects it or does not any more.
+/// The states of `evicted`. Until the sequencer has the request: not asked or asked, and 0 has not suspected 1 yet,
+/// does, or has taken it back. If the request gets its place before the suspicion or after it: 1 is not inside yet, or
+/// is. And if its entry is over: each of the two messages has come to 1 or not, and 0 suspects it or does not any more.
 const EVICTED: u64 = 2 * 3 + 2 * 2 + 4 * 2;
 
 systems! {
     /// two processes enter the critical section twice each
     again: verified(1_657, runs::visits(entry(told(group(2))), [2, 2]));
     /// a process crashes at any point: the others still enter the critical section
-    one_stops: verified(3_675, runs::visits(entry(told(group(3))), [1, 1, 0]).crash_stop(Faults::at_most(1).among([1])));
+    one_stops: verified(
+        3_675, runs::visits(entry(told(group(3))), [1, 1, 0]).crash_stop(Faults::at_most(1).among([1])),
+    );
     /// invalid requests do no harm
     nonsense: verified(166, runs::nonsense(told(group(2))));
     /// a live process that stays in the critical section is suspected, and is notified of its eviction

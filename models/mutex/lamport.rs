@@ -35,7 +35,11 @@ systems! {
     /// links reorder messages: expects that an acknowledgment overtakes an earlier request, and two processes enter
     any_links: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
     /// a process crashes outside the critical section: expects that no other process enters
-    one_stops: violated(19, "entry", 4, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])));
+    one_stops: violated(
+        19, "entry", 4,
+        runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 0, 0])
+            .crash_stop(Faults::at_most(1).among([2])),
+    );
 }
 
 /// How it is held against the specification.

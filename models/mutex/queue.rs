@@ -34,7 +34,11 @@ systems! {
     /// any process may crash: mutual exclusion still holds
     stops: verified(3_713, runs::visits(system(group(2)), [2, 2]).crash_stop(2));
     /// a process crashes in the critical section: expects that no other process enters
-    holder_stops: violated(135, "entry", 6, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 0]).crash_stop(Faults::at_most(1).among([1])));
+    holder_stops: violated(
+        135, "entry", 6,
+        runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 0])
+            .crash_stop(Faults::at_most(1).among([1])),
+    );
 }
 
 /// How it is held against the specification.

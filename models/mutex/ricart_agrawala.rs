@@ -33,7 +33,9 @@ systems! {
     /// any process may crash: mutual exclusion still holds
     stops: verified(424, runs::visits(system(group(2)), [2, 2]).crash_stop(2));
     /// a process crashes outside the critical section: expects that no other process enters
-    one_stops: violated(19, "entry", 4, runs::visits(entry(system(group(3))), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])));
+    one_stops: violated(
+        19, "entry", 4, runs::visits(entry(system(group(3))), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])),
+    );
 }
 
 /// How it is held against the specification.

@@ -20,8 +20,8 @@ pub fn visits<A: Excluding, const N: usize>(system: System<A, Visits>, times: [u
         })
 }
 
-/// The first process asks for what makes no sense: to leave from outside, to enter when it waits or is inside, and to leave while it
-/// waits. The second enters.
+/// The first process asks for what makes no sense: to leave from outside, to enter when it waits or is inside, and to
+/// leave while it waits. The second enters.
 pub fn nonsense<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     let requests = [Request::Leave, Request::Enter, Request::Enter, Request::Leave, Request::Leave];
     visiting(system.script(0, Script::at_any_time(requests)), 1, 1)

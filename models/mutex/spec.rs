@@ -7,9 +7,9 @@ use synod::mutex::Place;
 use synod::system::{Network, System};
 use tla_eval::State;
 
-/// Two processes are explored, and three sampled, on such a network. Each enters twice, and all may stop. The two take so many steps of
-/// the specification: all 48, but for those by which a process is inside as soon as it asks, and is not with this algorithm. There are
-/// three for each process. What the algorithm does `besides` is no step there.
+/// Two processes are explored, and three sampled, on such a network. Each enters twice, and all may stop. The two take
+/// so many steps of the specification: all 48, but for those by which a process is inside as soon as it asks, and is
+/// not with this algorithm. There are three for each process. What the algorithm does `besides` is no step there.
 pub fn suite<A: Excluding>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
     suite_of(|processes| system(group(processes)).network(network.clone()), steps, besides)
 }

@@ -39,7 +39,10 @@ systems! {
     /// any process may crash: mutual exclusion still holds
     stops: verified(517, runs::visits(system(group(3)), [1, 1, 1]).crash_stop(3));
     /// the token holder crashes: expects that no other process enters the critical section
-    token_lost: violated(33, "entry eventually", 2, runs::visits(entry_eventually(system(group(3))), [0, 1, 0]).crash_stop(Faults::at_most(1).among([0])));
+    token_lost: violated(
+        33, "entry eventually", 2,
+        runs::visits(entry_eventually(system(group(3))), [0, 1, 0]).crash_stop(Faults::at_most(1).among([0])),
+    );
     /// two tokens, as when a delayed token is regenerated: expects two processes in the critical section
     two_tokens: violated(30, "mutual exclusion", 2, runs::visits(system(of_two_minds()), [1, 1, 0]));
 }

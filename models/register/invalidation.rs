@@ -28,7 +28,10 @@ systems! {
     /// three processes all read, and two of them write
     three: verified(999, caching([2; 3], ALL));
     /// any one of three processes may crash: completed operations are atomic
-    stops: verified(2_662, doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1));
+    stops: verified(
+        2_662,
+        doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1),
+    );
     /// links reorder messages: expects that a stale copy arrives after its invalidation
     any_links: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
     /// a process crashes while caching the value: expects that a write blocks forever

@@ -13,8 +13,9 @@ pub fn version(value: Value) -> Version<Value> {
     Version { timestamp: Timestamp { number: value.into(), writer: Id::from(0) }, value }
 }
 
-/// The lies of one of so many processes. To each other process it may send any of the versions to be stored, acknowledge any of them, and
-/// answer the first two queries with any, or with nothing. (To ask would change nobody's state.)
+/// The lies of one of so many processes. To each other process it may send any of the versions to be stored,
+/// acknowledge any of them, and answer the first two queries with any, or with nothing. (To ask would change nobody's
+/// state.)
 pub fn about<V: Clone>(versions: &[Version<V>], processes: usize, liar: Id) -> Vec<(Id, Message<V>)> {
     let mut lies = Vec::new();
     for version in versions {

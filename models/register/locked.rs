@@ -35,7 +35,9 @@ systems! {
     /// a request arrives while another is pending
     hurried: verified(11, hurried(atomic(group(2, 1))));
     /// the writer crashes while holding a lock: expects that a read never completes, although its quorum is up
-    holder_stops: violated(42, "operations end", 4, doing(atomic(group(3, 2)), PAIR).crash_stop(Faults::at_most(1).among([0])));
+    holder_stops: violated(
+        42, "operations end", 4, doing(atomic(group(3, 2)), PAIR).crash_stop(Faults::at_most(1).among([0])),
+    );
 }
 
 /// How it is held against the specification.

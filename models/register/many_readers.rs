@@ -33,7 +33,9 @@ systems! {
     /// a request arrives while another is pending
     hurried: verified(36, hurried(atomic(group(3))));
     /// the host of the base registers crashes: expects that an operation never completes
-    memory_stops: violated(49, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])));
+    memory_stops: violated(
+        49, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])),
+    );
 }
 
 /// How it is held against the specification.

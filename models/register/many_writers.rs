@@ -35,11 +35,15 @@ systems! {
     /// two processes write, and a third reads twice
     three: verified(7_082, doing(atomic(group(3)), THREE));
     /// the third process is asked to write, and refuses
-    no_writer: verified(2, operating(atomic(group(3)), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused));
+    no_writer: verified(
+        2, operating(atomic(group(3)), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused),
+    );
     /// a request arrives while another is pending
     hurried: verified(32, hurried(atomic(group(3))));
     /// the host of the base registers crashes: expects that an operation never completes
-    memory_stops: violated(48, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])));
+    memory_stops: violated(
+        48, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])),
+    );
 }
 
 /// How it is held against the specification.

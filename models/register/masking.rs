@@ -37,7 +37,10 @@ systems! {
     restarted_reader: verified(11_064, restarted_reader(safe(group(3))));
     /// the register is not regular: expects that a read during the second write sees no version twice and returns
     /// nothing
-    irregular: violated(278_917, "regularity", 15, lying(doing(regular(group(5)), &[&[Write(1), Write(2)], &[Read]])).network(Network::fifo()));
+    irregular: violated(
+        278_917, "regularity", 15,
+        lying(doing(regular(group(5)), &[&[Write(1), Write(2)], &[Read]])).network(Network::fifo()),
+    );
     /// one of four processes is Byzantine: expects that a read returns its forged value
     four: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
 }

@@ -26,8 +26,8 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`. The write is not asked for, under way, stored, or answered, and the read is made or not. One more, where the read
-/// has shown the value of the open write.
+/// The states of `pair`. The write is not asked for, under way, stored, or answered, and the read is made or not. One
+/// more, where the read has shown the value of the open write.
 const PAIR_STATES: u64 = 4 * 2 + 1;
 
 systems! {
@@ -40,7 +40,10 @@ systems! {
     /// the register is not atomic: expects that a read returns an older value than the previous read
     inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
     /// the writer falsely suspects the reader: expects that a read misses a completed write
-    suspected: violated(24, "regularity", 3, doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR));
+    suspected: violated(
+        24, "regularity", 3,
+        doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR),
+    );
 }
 
 /// How it is held against the specification.

@@ -31,7 +31,9 @@ systems! {
     /// four processes: one writes, one reads, and one is Byzantine
     four: verified(13_684, with_a_liar(regular(group(4)), PAIR));
     /// two writes on FIFO links, so that the Byzantine process can replay an old version
-    old_version: verified(90_207, with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo()));
+    old_version: verified(
+        90_207, with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo()),
+    );
     /// one process reads, and none writes
     unwritten: verified(62, with_a_liar(regular(group(4)), &[&[], &[Read]]));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
@@ -62,8 +64,8 @@ fn with_a_liar<J: JudgeOfRegisters>(
     lying(doing(system, scripts), |seen, value| seen.writes.contains(&value))
 }
 
-/// The last process lies. It has the writer's signature of each value that `is_written`, and forges in three ways: it signs a version itself,
-/// gives an old value a late timestamp, and gives a timestamp another value.
+/// The last process lies. It has the writer's signature of each value that `is_written`, and forges in three ways: it
+/// signs a version itself, gives an old value a late timestamp, and gives a timestamp another value.
 fn lying<H: Data>(system: System<Process, H>, is_written: fn(&H, Value) -> bool) -> System<Process, H> {
     let (n, writer) = (system.process_count(), Id::from(0));
     let version = |time, value, signer, signed| Version {

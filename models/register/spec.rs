@@ -102,8 +102,8 @@ mod tests {
     use synod::consistency::{Answer, Call, Linearizable, Operation, Register, Regular, Safe};
     use tla_eval::{Evaluator, Spec};
 
-    /// Compares a judge with a predicate on all histories of three processes that have up to so many further events. Returns how many
-    /// both refuse.
+    /// Compares a judge with a predicate on all histories of three processes that have up to so many further events.
+    /// Returns how many both refuse.
     fn compare(judge: &impl JudgeOfRegisters, holds: &dyn Fn(&History) -> bool, history: &History, events: u8) -> u64 {
         assert_eq!(judge.is_satisfied(), holds(history), "{history:?}");
         if events == 0 || !judge.is_satisfied() {

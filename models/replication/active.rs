@@ -38,14 +38,20 @@ systems! {
     restarts: verified(1_271, restarts());
     /// list appends in causal (or any weaker) order: expects that two replicas have the same elements in different
     /// orders
-    appends_in_causal_order: violated(101, "copies are equal eventually", 9, conversation(copies(append, Stack::new(Causal::new(), BestEffort::new(3)))));
+    appends_in_causal_order: violated(
+        101, "copies are equal eventually", 9,
+        conversation(copies(append, Stack::new(Causal::new(), BestEffort::new(3)))),
+    );
     /// replies over an unordered broadcast: expects that a reply arrives before the original message and is dropped
-    replies_in_no_order: violated(73, "copies are equal eventually", 9, conversation(copies(reply, BestEffort::new(3))));
+    replies_in_no_order: violated(
+        73, "copies are equal eventually", 9, conversation(copies(reply, BestEffort::new(3))),
+    );
     /// additions over best-effort broadcast: expects that a command reaches only some replicas
     sums_by_best_effort: violated(55, "copies are equal eventually", 4, two_commands(copies(sum, BestEffort::new(3))));
 }
 
-/// How it is held against the specification, in total order: a list whose output is what was appended has delivered that.
+/// How it is held against the specification, in total order: a list whose output is what was appended has delivered
+/// that.
 pub fn suite() -> Suite {
     sequencer::suite_of(|processes| {
         vec![Stack::new(Active::new(List::new(), append), Sequencer::new(processes)); processes]
@@ -72,7 +78,8 @@ fn sum(list: &mut List, command: &Payload) -> Payload {
 const QUESTION: Payload = 2;
 const REPLY: Payload = 3;
 
-/// Keeps what it takes in the order of the numbers, so that no other order matters; but takes no reply without its question.
+/// Keeps what it takes in the order of the numbers, so that no other order matters; but takes no reply without its
+/// question.
 fn reply(list: &mut List, command: &Payload) -> Payload {
     if *command != REPLY || list.contains(&QUESTION) {
         list.push(*command);
@@ -102,8 +109,8 @@ fn two_commands<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B
     system.script(1, command(QUESTION)).script(2, command(4))
 }
 
-/// One process asks a question. Another does something else, and replies once it has heard the question. Nobody stops, so every broadcast
-/// has agreement.
+/// One process asks a question. Another does something else, and replies once it has heard the question. Nobody stops,
+/// so every broadcast has agreement.
 fn conversation<B: Broadcasting>(system: System<Replica<B>>) -> System<Replica<B>> {
     let hears = |_: &Broadcast<Payload>, heard: &Deliver<Payload>| heard.payload == QUESTION;
     system
@@ -182,7 +189,8 @@ mod tests {
         converges
     }
 
-    /// Whether lists, replies, sums and merged sets converge on a broadcast, where a sender may stop. Each case has three broadcasts.
+    /// Whether lists, replies, sums and merged sets converge on a broadcast, where a sender may stop. Each case has
+    /// three broadcasts.
     fn column<B: Broadcasting + Clone>(below: B) -> [bool; 4] {
         let machines: [Machine; 3] = [append, reply, sum];
         let [lists, replies, sums] = machines.map(|machine| converges(conversation(copies(machine, below.clone()))));

@@ -33,7 +33,8 @@ pub type Used<A> = Stack<User, Both<Oracle, A>>;
 /// Makes one of so many processes, which begins in a view.
 pub type Make<A> = fn(usize, View) -> A;
 
-/// An application. That of the last process leaves out the members that have stopped, and gives the planned views at any time.
+/// An application. That of the last process leaves out the members that have stopped, and gives the planned views at
+/// any time.
 #[derive(Clone)]
 pub struct User {
     members: usize,

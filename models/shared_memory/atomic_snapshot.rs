@@ -47,9 +47,14 @@ systems! {
     /// a process that is not a writer refuses an update, and scans twice
     no_writer: verified(20, linearizable(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
     /// two processes over ABD registers: one updates and one scans
-    on_abd: verified(203, linearizable(asking(vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2], PAIR)));
+    on_abd: verified(
+        203,
+        linearizable(asking(vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2], PAIR)),
+    );
     /// the host of the base registers crashes: expects that an operation never completes
-    memory_stops: violated(25, "operations end", 3, linearizable(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])));
+    memory_stops: violated(
+        25, "operations end", 3, linearizable(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])),
+    );
 }
 
 /// How it is held against the specification.

@@ -35,9 +35,14 @@ systems! {
     /// one process writes a variable and two read it; each may write the page's other variable at any time
     false_sharing: verified(21_015, doing(atomic(group([2; 3])), TWO_READERS));
     /// any one of three processes may crash: completed operations are atomic
-    stops: verified(5_833, doing(atomic(group([0; 3])), ALL).firings(0).without_property("operations end").crash_stop(1));
+    stops: verified(
+        5_833, doing(atomic(group([0; 3])), ALL).firings(0).without_property("operations end").crash_stop(1),
+    );
     /// the writer crashes while it owns the page: expects that a read never completes
-    owner_stops: violated(33, "operations end", 4, doing(atomic(group([1; 2])), PAIR).firings(0).crash_stop(Faults::at_most(1).among([0])));
+    owner_stops: violated(
+        33, "operations end", 4,
+        doing(atomic(group([1; 2])), PAIR).firings(0).crash_stop(Faults::at_most(1).among([0])),
+    );
     /// a process replaces a manager that is still up: expects that a read misses a write
     two_managers: violated(11, "atomicity", 4, doing(atomic(group([0, 1])), PAIR).firings(0));
 }
@@ -50,7 +55,8 @@ pub fn suite() -> Suite {
     )
 }
 
-/// Uses the variable x as a register, and writes y when a timer runs out. Variables that are each atomic are so together.
+/// Uses the variable x as a register, and writes y when a timer runs out. Variables that are each atomic are so
+/// together.
 #[derive(Clone)]
 struct Program;
 

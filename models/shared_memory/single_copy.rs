@@ -22,9 +22,9 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`. The write is not asked for, under way, applied, or answered. The read is not asked for: 4. It is under way: 4, and
-/// 1 more, as it began before the write was answered or after. Its answer is under way with nothing: 4, or with the value: 2 + 1. It has
-/// ended: 4, and 1 more where it has shown the value of the open write.
+/// The states of `pair`. The write is not asked for, under way, applied, or answered. The read is not asked for: 4. It
+/// is under way: 4, and 1 more, as it began before the write was answered or after. Its answer is under way with
+/// nothing: 4, or with the value: 2 + 1. It has ended: 4, and 1 more where it has shown the value of the open write.
 const PAIR_STATES: u64 = 4 + 5 + (4 + 3) + 5;
 
 systems! {
@@ -33,7 +33,9 @@ systems! {
     /// two clients write and read, and both may crash
     two_writers: verified(424, doing(atomic(group()), TWO_WRITERS).crash_stop(Faults::at_most(2).among([0, 1])));
     /// the owner crashes: expects that an operation never completes
-    owner_stops: violated(25, "operations end", 3, doing(atomic(group()), PAIR).crash_stop(Faults::at_most(1).among([2])));
+    owner_stops: violated(
+        25, "operations end", 3, doing(atomic(group()), PAIR).crash_stop(Faults::at_most(1).among([2])),
+    );
 }
 
 /// How it is held against the specification.

@@ -56,8 +56,8 @@ impl Snapshots {
     }
 }
 
-/// Closes actors off, whose purses have so many coins together, and states what every snapshot promises. These processes are asked for
-/// one each time that they are named.
+/// Closes actors off, whose purses have so many coins together, and states what every snapshot promises. These
+/// processes are asked for one each time that they are named.
 pub fn system<A: Recording, const N: usize>(
     actors: impl IntoIterator<Item = A>,
     coins: u8,

@@ -1,5 +1,5 @@
-//! A process with coins, which it gives to the next one, one after the other, whenever it likes. When it is asked to, it gives one to
-//! whom it chooses.
+//! A process with coins, which it gives to the next one, one after the other, whenever it likes. When it is asked to,
+//! it gives one to whom it chooses.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;

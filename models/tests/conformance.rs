@@ -1,7 +1,8 @@
 //! The actors do nothing that their TLA+ specifications do not allow.
 //!
-//! Each algorithm has two tests: its instances are explored, and larger systems sampled by random walks, others in each run. The report
-//! of a failure names the seed that repeats its walk: `SYNOD_SEED=17 cargo test -p synod-models --test conformance uniform`.
+//! Each algorithm has two tests: its instances are explored, and larger systems sampled by random walks, others in each
+//! run. The report of a failure names the seed that repeats its walk: `SYNOD_SEED=17 cargo test -p synod-models --test
+//! conformance uniform`.
 
 use libtest_mimic::{Arguments, Trial};
 use std::collections::BTreeSet;
@@ -9,7 +10,8 @@ use std::hash::{BuildHasher, RandomState};
 use synod_models::conformance::{Instance, Manifest, Report, Walks};
 use synod_models::{Algorithm, algorithms};
 
-/// The specifications that many algorithms share: with constants of their own, so that no run of TLC is about one of them.
+/// The specifications that many algorithms share: with constants of their own, so that no run of TLC is about one of
+/// them.
 const PROBLEMS: &[&str] = &["Delivery", "Histories", "Commit", "Generals", "Consensus", "Convergence", "Transactions"];
 
 /// How long a walk is.

@@ -1,6 +1,8 @@
-//! Two generals: over links that lose messages, no number of acknowledgements makes two processes certain of one another.
+//! Two generals: over links that lose messages, no number of acknowledgements makes two processes certain of one
+//! another.
 //!
-//! Whatever the number of messages, the last of them decides for its receiver, and its sender does not know whether it arrives.
+//! Whatever the number of messages, the last of them decides for its receiver, and its sender does not know whether it
+//! arrives.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.1, slides 22 to 24.
 

@@ -1,5 +1,5 @@
-//! The orders of broadcasts imply one another, as the properties here judge them: in all histories of three processes and three
-//! messages.
+//! The orders of broadcasts imply one another, as the properties here judge them: in all histories of three processes
+//! and three messages.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.2, slides 76 to 80 and exercise 15.
 

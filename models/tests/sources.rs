@@ -1,5 +1,5 @@
-//! Compares the algorithms' sources with their checks: a guard names the mutants that alter it, and a header says what checks the
-//! algorithm.
+//! Compares the algorithms' sources with their checks: a guard names the mutants that alter it, and a header says what
+//! checks the algorithm.
 
 #[path = "sources/coverage.rs"]
 mod coverage;

@@ -1,7 +1,8 @@
 //! The engine, and the closed system, held against stateright.
 //!
 //! Over [`System`], stateright's own checkers have to find what the engine finds: that checks how states are kept. And
-//! stateright's own `ActorModel` has to find what `System` finds, where it can say the same: that checks what states mean.
+//! stateright's own `ActorModel` has to find what `System` finds, where it can say the same: that checks what states
+//! mean.
 
 use stateright::actor::{Actor, ActorModel, ActorModelState, Envelope, Id, Network as Carrier, Out};
 use stateright::{Checker, Expectation as Claim, Model};
@@ -42,8 +43,8 @@ fn systems() -> Vec<(String, Case)> {
     systems
 }
 
-/// Whether a search finds all states: those of systems that are verified, and of those in which a property of whole runs is
-/// violated, which is known when all states are found. But stateright takes no states for one another.
+/// Whether a search finds all states: those of systems that are verified, and of those in which a property of whole
+/// runs is violated, which is known when all states are found. But stateright takes no states for one another.
 fn is_explored_wholly(case: &Case) -> bool {
     let in_normal_form = case.system.assumptions().iter().any(|line| line.contains("normal form"));
     let in_classes = case.orbits.is_some();
@@ -88,14 +89,14 @@ fn the_engine_counts_as_stateright_does_depth_first() {
 /// - `ActorModel` sends what a process sends to itself over the network, so here it is handled within the step.
 /// - It has no applications. A request is a message to oneself that is in flight from the beginning: it can come at any
 ///   time, as in a script, provided that the process makes no other (which might come first). And an indication is kept
-///   in the state, in no order: as many states as with a history that is a multiset of all of them, since each belongs to
-///   one process.
+///   in the state, in no order: as many states as with a history that is a multiset of all of them, since each belongs
+///   to one process.
 /// - It takes a delivery for ignored when the handler left the state borrowed and put nothing out; `System` compares
 ///   values, and an indication is something that was put out. So the state is written back only where it, with the
 ///   indications in it, has changed.
 ///
-/// Then the steps of the two correspond: a request or a delivery that changes something, of any copy of a message. Neither
-/// counts which of several equal messages it was.
+/// Then the steps of the two correspond: a request or a delivery that changes something, of any copy of a message.
+/// Neither counts which of several equal messages it was.
 #[derive(Clone)]
 struct Adapted<A> {
     actor: A,
@@ -206,8 +207,8 @@ fn both_count<A: Module + Clone>(
 
 #[test]
 fn actor_model_counts_best_effort_broadcasts_alike() {
-    // A broadcast is not made, or each of its two messages is in flight or delivered: 1 + 2x2 states, and 1 + 4 steps. Two
-    // broadcasts do not touch one another: 5x5 states, and 5x5 + 5x5 steps. No channel carries two messages.
+    // A broadcast is not made, or each of its two messages is in flight or delivered: 1 + 2x2 states, and 1 + 4 steps.
+    // Two broadcasts do not touch one another: 5x5 states, and 5x5 + 5x5 steps. No channel carries two messages.
     let requests = [(0, Broadcast(1_u8)), (1, Broadcast(2))];
     both_count(&vec![BestEffort::new(3); 3], &requests, (25, 51), (25, 51));
 }
@@ -215,16 +216,16 @@ fn actor_model_counts_best_effort_broadcasts_alike() {
 #[test]
 fn actor_model_counts_eager_broadcasts_alike() {
     let requests = [(0, Broadcast(1_u8)), (1, Broadcast(2))];
-    // Two processes. A broadcast is not made; in flight; received, and its relay in flight back to the sender, who ignores
-    // it. Unordered, that is the end, and the two are independent: 3x3 states, 2x3 + 3x2 steps. FIFO, the relay is consumed:
-    // 4x4 states, and the message of the one and the relay of the other have two orders where they share a channel: 2 more.
-    // In 3 of its 4 places a broadcast takes a step in each of the other's 4 places, and where they share a channel in one of
-    // the two orders: 12 steps for each.
+    // Two processes. A broadcast is not made; in flight; received, and its relay in flight back to the sender, who
+    // ignores it. Unordered, that is the end, and the two are independent: 3x3 states, 2x3 + 3x2 steps. FIFO, the relay
+    // is consumed: 4x4 states, and the message of the one and the relay of the other have two orders where they share a
+    // channel: 2 more. In 3 of its 4 places a broadcast takes a step in each of the other's 4 places, and where they
+    // share a channel in one of the two orders: 12 steps for each.
     both_count(&vec![Eager::new(2); 2], &requests, (9, 13), (18, 25));
-    // Three processes, unordered. A broadcast is not made (1 step); made (2: either of the others receives it); received by
-    // the one or by the other from the sender (2 each: the last one receives it from the sender or from the relay);
-    // received by all: both from the sender, or the one or the other from the relay, with different messages left, which
-    // are ignored. Of two that is 7x7 states, and 7x7 + 7x7 steps.
+    // Three processes, unordered. A broadcast is not made (1 step); made (2: either of the others receives it);
+    // received by the one or by the other from the sender (2 each: the last one receives it from the sender or from the
+    // relay); received by all: both from the sender, or the one or the other from the relay, with different messages
+    // left, which are ignored. Of two that is 7x7 states, and 7x7 + 7x7 steps.
     both_count(&vec![Eager::new(3); 3], &requests, (49, 99), (1_124, 3_765));
 }
 
@@ -232,24 +233,25 @@ fn actor_model_counts_eager_broadcasts_alike() {
 fn actor_model_counts_uniform_broadcasts_alike() {
     let requests = [(0, Broadcast(1_u8)), (1, Broadcast(2))];
     // Two processes. A broadcast is not made; made; delivered by the receiver; delivered by the sender. The two are
-    // independent: 4x4 states, 3x4 + 4x3 steps. FIFO, the message of the one and the relay of the other have two orders where
-    // they share a channel: 2 more states. There either broadcast goes on in one of the two orders, so there are as many steps.
+    // independent: 4x4 states, 3x4 + 4x3 steps. FIFO, the message of the one and the relay of the other have two orders
+    // where they share a channel: 2 more states. There either broadcast goes on in one of the two orders, so there are
+    // as many steps.
     both_count(&vec![Uniform::new(Majority::new(2)); 2], &requests, (16, 25), (18, 25));
-    // Three processes, unordered: each of the two broadcasts has 15 states, as in the system `faultless`. FIFO, nothing that
-    // arrives stays, so that a state tells what has arrived and no more: as many states as of eager broadcasts, which relay
-    // at the same time.
+    // Three processes, unordered: each of the two broadcasts has 15 states, as in the system `faultless`. FIFO, nothing
+    // that arrives stays, so that a state tells what has arrived and no more: as many states as of eager broadcasts,
+    // which relay at the same time.
     both_count(&vec![Uniform::new(Majority::new(3)); 3], &requests, (225, 571), (1_124, 3_765));
 }
 
 #[test]
 fn actor_model_counts_stacks_alike() {
     let requests = [(0, Broadcast(1_u8)), (1, Broadcast(2))];
-    // Two processes, causal order over eager broadcast. As with eager broadcast alone, a broadcast is not made; in flight;
-    // received, its relay in flight and ignored. But a message tells what happened before it. One made and the other not: 2+2
-    // states, 3+3 steps. None: 1 state, 2 steps. Both, neither before the other: 2x2 states, 4 steps; the one before the
-    // other, so that it has been received: 2 states, 1 step, twice.
-    // FIFO, there are 2 states more than of eager broadcast alone, from which 2 steps lead on: the first message has arrived
-    // everywhere, the second at the other process, and the relay of the second tells whether the first came before it.
+    // Two processes, causal order over eager broadcast. As with eager broadcast alone, a broadcast is not made; in
+    // flight; received, its relay in flight and ignored. But a message tells what happened before it. One made and the
+    // other not: 2+2 states, 3+3 steps. None: 1 state, 2 steps. Both, neither before the other: 2x2 states, 4 steps;
+    // the one before the other, so that it has been received: 2 states, 1 step, twice. FIFO, there are 2 states more
+    // than of eager broadcast alone, from which 2 steps lead on: the first message has arrived everywhere, the second
+    // at the other process, and the relay of the second tells whether the first came before it.
     let stack = Stack::new(Causal::new(), Eager::new(2));
     both_count(&vec![stack; 2], &requests, (13, 15), (18 + 2, 25 + 2));
 }
@@ -327,8 +329,9 @@ fn digest(value: &impl Hash) -> u64 {
 
 #[test]
 fn actor_model_takes_one_process_s_timer_for_another_s() {
-    // The alarm was given to process 0, or to process 1, and has been received. The states differ in whose timer is armed,
-    // and in nothing else; but the timers of all processes are hashed one after the other, without a mark in between.
+    // The alarm was given to process 0, or to process 1, and has been received. The states differ in whose timer is
+    // armed, and in nothing else; but the timers of all processes are hashed one after the other, without a mark in
+    // between.
     let model = alarms();
     let (first, second) = (after(&model, &[0, 0]), after(&model, &[1, 0]));
     assert!(first != second);

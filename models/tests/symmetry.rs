@@ -1,4 +1,5 @@
-//! Where processes are interchangeable: the classes of states that the engine explores are all the states that there are.
+//! Where processes are interchangeable: the classes of states that the engine explores are all the states that there
+//! are.
 
 use std::collections::BTreeSet;
 use synod::check::{Options, Verdict};
@@ -24,8 +25,8 @@ fn several_algorithms_have_interchangeable_processes() {
     assert!(algorithms.len() >= 3, "{algorithms:?}");
 }
 
-/// Pinned are the classes and the states that they stand for: that these are as many as there are is counted here, one by
-/// one.
+/// Pinned are the classes and the states that they stand for: that these are as many as there are is counted here, one
+/// by one.
 #[test]
 fn the_orbits_are_all_the_states() {
     let mut counted = 0;

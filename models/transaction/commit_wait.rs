@@ -38,7 +38,9 @@ systems! {
     /// both shards write a key if it is empty, and one then reads it
     lost_update: verified(8_683, timed(0, lost_update()));
     /// as `two_writes`, and either shard may crash: completed transactions are strictly serializable
-    stops: verified(21_197, ticking(serializable(group(0), vec![vec![read()], vec![write(0, 1), write(1, 2)]])).crash_stop(1));
+    stops: verified(
+        21_197, ticking(serializable(group(0), vec![vec![read()], vec![write(0, 1), write(1, 2)]])).crash_stop(1),
+    );
     /// a clock lags by more than its error bound: expects that a read misses a completed write
     wrong_clock: violated(2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]));
 }

@@ -45,7 +45,9 @@ systems! {
     /// as `status`, but all shards are locked in parallel, and the coordinator retains one outcome
     status_forgotten: verified(12_975, forgetting());
     /// all shards are locked in parallel, and any process may time out, which breaks a deadlock
-    impatient: verified(122_290, terminating(serializable(group(AtOnce), write_skew())).network(Network::fifo()).firings(1));
+    impatient: verified(
+        122_290, terminating(serializable(group(AtOnce), write_skew())).network(Network::fifo()).firings(1),
+    );
     /// all shards are locked in parallel, without timeouts: expects a deadlock
     deadlock: violated(71, "termination", 8, progressing(serializable(group(AtOnce), write_skew())));
 }

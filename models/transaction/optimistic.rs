@@ -34,7 +34,10 @@ systems! {
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart
     recovers: verified(2_655, recovering(serializable(group(Optimistic::new()), torn_read())));
     /// as `write_skew`: expects that the two transactions abort each other
-    both_abort: violated(207, "one commits", 14, patient(Optimistic::new(), write_skew()).finally("one commits").history(|seen| seen.committed > 0));
+    both_abort: violated(
+        207, "one commits", 14,
+        patient(Optimistic::new(), write_skew()).finally("one commits").history(|seen| seen.committed > 0),
+    );
     /// as `disjoint`, with timestamp ordering: expects an abort without a conflict
     needless: violated(40, "progress", 5, progressing(serializable(group(Optimistic::by_stamps()), disjoint())));
 }

@@ -32,12 +32,13 @@ pub fn algorithm() -> Algorithm {
 /// the message is the same as one before): 4.
 const PAIR: u64 = 2 * 2 + 3 * 4;
 
-/// The states of [`runs::faultless`]: of each of the two broadcasts, independently, that it has not begun, or that each of
-/// the two other processes has delivered its message or not.
+/// The states of [`runs::faultless`]: of each of the two broadcasts, independently, that it has not begun, or that each
+/// of the two other processes has delivered its message or not.
 const FAULTLESS: u64 = (1 + 2 * 2) * (1 + 2 * 2);
 
-/// The states of [`runs::over_fair_links`], whether the links are fair or not. Not broadcast: 1. Not delivered, the message
-/// in flight or lost: 2. Delivered and not acknowledged, with the message, the acknowledgement, both or neither in flight:
+/// The states of [`runs::over_fair_links`], whether the links are fair or not. Not broadcast: 1. Not delivered, the
+/// message in flight or lost: 2. Delivered and not acknowledged, with the message, the acknowledgement, both or neither
+/// in flight:
 /// 4. Acknowledged, with one of the two still in flight, or neither: 3.
 const FAIR_LINKS: u64 = 1 + 2 + 4 + 3;
 
@@ -99,8 +100,8 @@ pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::validity(super::system(actors))
 }
 
-/// One sender on each side of the cut. Whatever [`runs::faultless`] can do can be done before the cut, up to it, or up to
-/// some time after the heal: there are three times as many states.
+/// One sender on each side of the cut. Whatever [`runs::faultless`] can do can be done before the cut, up to it, or up
+/// to some time after the heal: there are three times as many states.
 fn partition<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().partition([0], [1, 2]);
     happens::cuts(broadcasting(broadcasting(system.network(network), 0, [1]), 1, [2]), 2)

@@ -41,13 +41,13 @@ type Over<B> = Stack<Causal<Payload>, B>;
 
 /// The states of [`runs::pair`]: those of eager broadcast alone, for where there is one message none waits.
 ///
-/// While p0 has not broadcast, each of the two may have stopped: 2·2. Then p0 has stopped, having delivered its message or
-/// not, and p1 is up without the message or with it, or stopped without or with it: 2·4. Or p0 is up, and p1 as before,
-/// where having stopped without it has two forms, for it may have relayed it: 5.
+/// While p0 has not broadcast, each of the two may have stopped: 2·2. Then p0 has stopped, having delivered its message
+/// or not, and p1 is up without the message or with it, or stopped without or with it: 2·4. Or p0 is up, and p1 as
+/// before, where having stopped without it has two forms, for it may have relayed it: 5.
 const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 
-/// The states of [`in_order`]: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and p1
-/// has received any of the two.
+/// The states of [`in_order`]: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and
+/// p1 has received any of the two.
 const IN_ORDER: u64 = 1 + 2 + 4;
 
 systems! {
@@ -58,7 +58,9 @@ systems! {
     /// three processes over eager broadcast; two broadcast and any two may crash; one message may depend on the other
     reply: verified(1_138, happening::releases(happening::waits(reply(eager(3), 2))));
     /// as `reply`, but one process broadcasts twice
-    two_messages: verified(533, happening::releases(happening::waits(runs::two_messages(super::fifo_order(eager(3)), 2))));
+    two_messages: verified(
+        533, happening::releases(happening::waits(runs::two_messages(super::fifo_order(eager(3)), 2))),
+    );
     /// as `reply`, but one process broadcasts twice and another once
     three_messages: verified(10_090, happening::waits(three_messages(eager(3), 2)));
     /// as `reply`, but all three processes broadcast

@@ -15,11 +15,11 @@ use synod::system::View;
 use synod::time::vector::VectorClock;
 use tla_eval::{State, Value};
 
-/// Causal order over eager broadcast, held against its spec: a step of the stack, layer and broadcast together, is a step
-/// of the spec.
+/// Causal order over eager broadcast, held against its spec: a step of the stack, layer and broadcast together, is a
+/// step of the spec.
 pub fn suite() -> Suite {
-    // The spec allows 20 steps more. A message may release two that do not depend on one another; of a process that dies then, the
-    // application may have seen either alone. The actors deliver that of the smaller sender first.
+    // The spec allows 20 steps more. A message may release two that do not depend on one another; of a process that
+    // dies then, the application may have seen either alone. The actors deliver that of the smaller sender first.
     Suite {
         instances: vec![three_messages(Causal::new()).taking(12_950)],
         walks: 300,

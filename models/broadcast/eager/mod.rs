@@ -34,9 +34,9 @@ pub fn algorithm() -> Algorithm {
 /// relaying the message and delivering it (p0 ignores the relay, which stays in flight): 5.
 const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 
-/// The states of [`runs::faultless`]: of each of the two broadcasts, independently, that it has not begun; that neither of
-/// the others has received its message; that one has; or that both have, each from the sender, or either from the other
-/// (what they ignored is still in flight, and tells which).
+/// The states of [`runs::faultless`]: of each of the two broadcasts, independently, that it has not begun; that neither
+/// of the others has received its message; that one has; or that both have, each from the sender, or either from the
+/// other (what they ignored is still in flight, and tells which).
 const FAULTLESS: u64 = (1 + 1 + 2 + 3) * (1 + 1 + 2 + 3);
 
 systems! {

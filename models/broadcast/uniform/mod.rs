@@ -28,16 +28,16 @@ pub fn algorithm() -> Algorithm {
 /// The states of [`pair`], one after the other: before the broadcast; p0 waits; p1 has delivered; so has p0.
 const PAIR: u64 = 4;
 
-/// The states of [`faultless`]: of each of the two broadcasts, independently, that it has not begun; that neither of the
-/// others has received its message; that one has, and its relay has reached the sender or not; or that both have, each
-/// from the sender, or either from the other, and the sender has delivered upon the relay of neither, the one or the other
-/// (what they ignored is still in flight, and tells which).
+/// The states of [`faultless`]: of each of the two broadcasts, independently, that it has not begun; that neither of
+/// the others has received its message; that one has, and its relay has reached the sender or not; or that both have,
+/// each from the sender, or either from the other, and the sender has delivered upon the relay of neither, the one or
+/// the other (what they ignored is still in flight, and tells which).
 const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 3 * 3) * (1 + 1 + 2 * 2 + 3 * 3);
 
-/// The states of the system `unanimous`: of each of the two broadcasts, independently, that it has not begun; that neither
-/// of the others has received its message; that one has, and its relay has reached the sender or not; or that both have,
-/// the relay of each has reached the sender or not, and each has the copy of the sender, of the other, or both; but they
-/// cannot both have it from one another alone.
+/// The states of the system `unanimous`: of each of the two broadcasts, independently, that it has not begun; that
+/// neither of the others has received its message; that one has, and its relay has reached the sender or not; or that
+/// both have, the relay of each has reached the sender or not, and each has the copy of the sender, of the other, or
+/// both; but they cannot both have it from one another alone.
 const UNANIMOUS: u64 = (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1)) * (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1));
 
 systems! {
@@ -211,8 +211,8 @@ fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
     two_senders(system).network(Network::unordered().duplication(Limit::Unlimited))
 }
 
-/// Outside the model: two stop, who may have delivered on one another's word. Those that are left need not have heard of
-/// the message, or may wait for them.
+/// Outside the model: two stop, who may have delivered on one another's word. Those that are left need not have heard
+/// of the message, or may wait for them.
 fn two_stops<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     broadcasting(super::uniform_agreement(super::system(actors)).crash_stop(2), 0, [1])
 }

@@ -26,7 +26,8 @@ pub fn three_processes<A: Worded>(actors: Vec<A>) -> Conformance {
     Conformance::new("Uniform", "MCUniformThree", system(actors, 1, &[&[1, 3], &[2], &[]]), state)
 }
 
-/// Process p broadcasts the payloads of `scripts[p]`, which is delivered when a majority has acknowledged it; any `stops` stop.
+/// Process p broadcasts the payloads of `scripts[p]`, which is delivered when a majority has acknowledged it; any
+/// `stops` stop.
 pub fn broadcasting<A: Worded>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = actors.len();
     Conformance::new("Uniform", "MCUniformThree", system(actors, stops, scripts), state)

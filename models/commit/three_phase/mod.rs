@@ -25,8 +25,8 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`. The coordinator is not asked, or its request is under way, and the participant has voted or not: 4. It is asked for
-/// its vote: 1. Each of the four further messages is under way, or all is over: 5.
+/// The states of `pair`. The coordinator is not asked, or its request is under way, and the participant has voted or
+/// not: 4. It is asked for its vote: 1. Each of the four further messages is under way, or all is over: 5.
 const PAIR: u64 = 4 + 1 + 5;
 
 systems! {
@@ -42,7 +42,10 @@ systems! {
     succession: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
     /// coordinator and participant falsely suspect each other, as in a partition: expects that one commits and the
     /// other aborts
-    partition: violated(121, "atomicity", 6, voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES));
+    partition: violated(
+        121, "atomicity", 6,
+        voting([1, 0].map(|other| process(Oracle::erring([Id::from(other)]))).to_vec(), 0, &[1], YES),
+    );
 }
 
 type Process = Stack<ThreePhase, Both<Oracle, PlainLinks<Message>>>;

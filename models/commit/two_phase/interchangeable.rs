@@ -13,8 +13,9 @@ systems! {
 
 const PARTICIPANTS: [usize; 7] = [1, 2, 3, 4, 5, 6, 7];
 
-/// The states of `seven_participants`, told apart: as those of [`unanimous`] with two. Before the request, each is ready or
-/// not. While the coordinator waits, each is at one of five places, but not all at the last; afterwards at one of three.
+/// The states of `seven_participants`, told apart: as those of [`unanimous`] with two. Before the request, each is
+/// ready or not. While the coordinator waits, each is at one of five places, but not all at the last; afterwards at one
+/// of three.
 const SEVEN_TOLD_APART: u64 = 2_u64.pow(7) + (5_u64.pow(7) - 1) + 3_u64.pow(7);
 
 /// Where participants are interchangeable, what matters is how many are at each place.

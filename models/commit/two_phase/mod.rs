@@ -88,32 +88,35 @@ systems! {
     blocked: violated(1_409, "everyone decides", 5, blocked(three()));
 }
 
-/// The states of [`nobody`]: before the request and after it; down, having crashed before the request, in it before or after
-/// the save, or after it; up again, before the request, after it, or with the request lost. (Whoever was told and whoever was
-/// not are told again, and nothing tells them apart.)
+/// The states of [`nobody`]: before the request and after it; down, having crashed before the request, in it before or
+/// after the save, or after it; up again, before the request, after it, or with the request lost. (Whoever was told and
+/// whoever was not are told again, and nothing tells them apart.)
 const NOBODY: u64 = 2 + 4 + 3;
 
 /// The states of [`one_participant`].
 ///
-/// - Before the request to commit, the participant has not voted, is ready, or has aborted, its no ignored in flight: 3.
-/// - While the coordinator waits, the question may be in flight in each of these three cases: 3. It has arrived, and the
-///   participant has not voted, has voted yes, or no (4 with the no that it had said before and says again): 4.
-/// - After a yes, the decision is in flight, its acknowledgement is, or nothing: 3. After a no the same, with the question
-///   still in flight, with a no that is not needed any more, or with neither: 3·3.
+/// - Before the request to commit, the participant has not voted, is ready, or has aborted, its no ignored in flight:
+///   3.
+/// - While the coordinator waits, the question may be in flight in each of these three cases: 3. It has arrived, and
+///   the participant has not voted, has voted yes, or no (4 with the no that it had said before and says again): 4.
+/// - After a yes, the decision is in flight, its acknowledgement is, or nothing: 3. After a no the same, with the
+///   question still in flight, with a no that is not needed any more, or with neither: 3·3.
 const ONE_PARTICIPANT: u64 = 3 + 3 + 4 + 3 + 3 * 3;
 
 /// The states of [`in_order`], where what is ignored is gone.
 ///
-/// - Before the request to commit, the participant has not voted, is ready, or has aborted, its no in flight or gone: 4.
+/// - Before the request to commit, the participant has not voted, is ready, or has aborted, its no in flight or gone:
+///   4.
 /// - While the coordinator waits, the question may be in flight in each of these four cases: 4. It has arrived, and the
 ///   participant has not voted, has voted yes, or no, once or, with one that is not needed, twice: 4.
-/// - After a yes, the decision is in flight, its acknowledgement is, or nothing: 3. After a no the same: 3; with the no that
-///   is not needed before the decision has come, and when it has: 2; and with the question before the decision: 1.
+/// - After a yes, the decision is in flight, its acknowledgement is, or nothing: 3. After a no the same: 3; with the no
+///   that is not needed before the decision has come, and when it has: 2; and with the question before the decision: 1.
 const IN_ORDER: u64 = 4 + 4 + 4 + 3 + 3 + 2 + 1;
 
-/// The states of [`unanimous`] with two participants. Before the request, each of them is ready or not: 2·2. While the coordinator
-/// waits, the question to each is in flight, in both cases; or it has come; or the yes is in flight; or it has come; but not
-/// both yeses: 5·5 - 1. Afterwards, of each the decision is in flight, or the acknowledgement, or neither: 3·3.
+/// The states of [`unanimous`] with two participants. Before the request, each of them is ready or not: 2·2. While the
+/// coordinator waits, the question to each is in flight, in both cases; or it has come; or the yes is in flight; or it
+/// has come; but not both yeses: 5·5 - 1. Afterwards, of each the decision is in flight, or the acknowledgement, or
+/// neither: 3·3.
 const UNANIMOUS: u64 = 2 * 2 + (5 * 5 - 1) + 3 * 3;
 
 fn group(n: usize) -> Vec<TwoPhase> {
@@ -230,8 +233,8 @@ pub fn itself<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::what_is_believed_is_saved(contested(actors, &[0, 1, 2]))
 }
 
-/// Two transactions at the same time, of which each process coordinates one and takes part in the other, or takes part in
-/// both.
+/// Two transactions at the same time, of which each process coordinates one and takes part in the other, or takes part
+/// in both.
 fn two_coordinators<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let (one, other) = (transaction(0, 0), transaction(1, 0));
     let system = closed(actors)
@@ -380,8 +383,8 @@ pub fn unanimous<A: Protocol>(actors: Vec<A>, participants: &[usize]) -> System<
     properties::everyone_commits(properties::commits(willing(system, participants)))
 }
 
-/// A network that loses what it likes, but not all of what is said again and again; whoever is woken by a timer says again
-/// what is not in flight any more.
+/// A network that loses what it likes, but not all of what is said again and again; whoever is woken by a timer says
+/// again what is not in flight any more.
 pub fn recovers<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let system = properties::everyone_decides(on_fair_links(actors));
     properties::recoveries(properties::everyone_acknowledges(system))

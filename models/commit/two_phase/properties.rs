@@ -1,5 +1,5 @@
-//! What is claimed of two-phase commit beyond atomic commitment: what is written down never contradicts itself, everyone
-//! decides where nobody stops, and that interesting things do happen.
+//! What is claimed of two-phase commit beyond atomic commitment: what is written down never contradicts itself,
+//! everyone decides where nobody stops, and that interesting things do happen.
 
 use crate::commit::{Committing, Outcomes};
 use stateright::actor::Id;

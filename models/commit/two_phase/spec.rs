@@ -49,7 +49,8 @@ fn the_first() -> Instance {
     Instance { transactions: BTreeMap::from([(first(), "T".to_string())]), has_one_request: true }
 }
 
-/// Actors of which so many crash at most, and that lose no request: with these transactions, each with its participants.
+/// Actors of which so many crash at most, and that lose no request: with these transactions, each with its
+/// participants.
 pub fn committing<A: Worded>(
     system: System<A, Outcomes>,
     crashes: usize,

@@ -64,7 +64,9 @@ systems! {
     /// a lagging server starts a ballot and must fetch a command; four messages are lost
     lost_fetch: verified(8_485, lost_fetch());
     /// half of the servers crash: expects that a command gets no response
-    no_quorum: violated(23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1));
+    no_quorum: violated(
+        23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1),
+    );
 }
 
 type Paxos = MultiPaxos<Journal, Configuration>;
@@ -182,7 +184,8 @@ fn safe(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic> {
     guarantees(servers, scripts).firings(1)
 }
 
-/// Whether the highest saved vote of each read quorum has the value of each decided slot, so that any further ballot would keep it.
+/// Whether the highest saved vote of each read quorum has the value of each decided slot, so that any further ballot
+/// would keep it.
 fn is_recoverable(processes: Processes<'_, Server>, quorums: &Configuration) -> bool {
     let there: ProcessSet = processes.stored().map(|(id, _)| id).collect();
     let sets = (0..=there.bits()).map(ProcessSet::from_bits);

@@ -1,8 +1,8 @@
 //! Two proposers that duel for ever: the run that no consensus in an asynchronous system can exclude.
 //!
-//! Each proposes again whenever it has waited for a while, and each time just too early for the other. Ballots grow for ever,
-//! so the states of this run never repeat; but nothing depends on how large ballots are, only on the distances between them.
-//! In their normal form the least round is the first, and in these the duel is a circle.
+//! Each proposes again whenever it has waited for a while, and each time just too early for the other. Ballots grow for
+//! ever, so the states of this run never repeat; but nothing depends on how large ballots are, only on the distances
+//! between them. In their normal form the least round is the first, and in these the duel is a circle.
 
 use crate::consensus::{Decisions, Value};
 use std::sync::Arc;
@@ -19,8 +19,8 @@ const PATIENCE: Duration = Duration::from_secs(1);
 /// A proposer that does not wait.
 pub type Duellist = Stack<Impatient<Value>, Paxos<Value, Majority>>;
 
-/// Two of them on perfect links, as long as their ballots and messages are not too many: that a duel is found among these
-/// states shows that there is one.
+/// Two of them on perfect links, as long as their ballots and messages are not too many: that a duel is found among
+/// these states shows that there is one.
 pub fn duel() -> System<Duellist, Decisions> {
     let duellists = vec![Stack::new(Impatient::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
     crate::consensus::system(duellists)

@@ -28,8 +28,8 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of [`spent`] with one ballot: not asked for; with each of its five messages, one after the other, in flight, or
-/// lost; and decided by both.
+/// The states of [`spent`] with one ballot: not asked for; with each of its five messages, one after the other, in
+/// flight, or lost; and decided by both.
 const SPENT_BY_ONE: u64 = 1 + 2 * 5 + 1;
 
 systems! {
@@ -222,8 +222,8 @@ fn rivals_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 }
 
 /// No termination without a leader, however many ballots there are: fairness makes the proposers spend them all, but of
-/// each a message is lost, or comes after the other's next ballot. (What is sent once may be lost on fair links. On perfect
-/// ones a duel of finitely many ballots ends: nobody supersedes the largest.)
+/// each a message is lost, or comes after the other's next ballot. (What is sent once may be lost on fair links. On
+/// perfect ones a duel of finitely many ballots ends: nobody supersedes the largest.)
 fn spent<A: Synod>(actors: Vec<A>, ones: &[Value], others: &[Value]) -> System<A, Decisions> {
     let system = super::system(actors).network(Network::unordered().fair_loss());
     let system = proposing(proposing(system, 0, ones.iter().copied()), 1, others.iter().copied());

@@ -38,8 +38,8 @@ fn proposing<I>(values: impl IntoIterator<Item = Value>) -> Script<Propose<Value
     Script::at_any_time(values.into_iter().map(Propose))
 }
 
-/// A process that dies in a step, once that is durable, takes the step and crashes then. A recovery is no step of the spec:
-/// there a process that is down may simply go on.
+/// A process that dies in a step, once that is durable, takes the step and crashes then. A recovery is no step of the
+/// spec: there a process that is down may simply go on.
 pub fn in_the_words_of<A: Worded>(config: &'static str, system: System<A>) -> Conformance {
     Conformance::new("Paxos", config, system, state).between(|transition| transition.survived().into_iter().collect())
 }

@@ -1,4 +1,5 @@
-//! A process that sends more often than it would send anything again: what is lost must not have to wait until it falls silent.
+//! A process that sends more often than it would send anything again: what is lost must not have to wait until it falls
+//! silent.
 //!
 //! That takes time that passes, so processes and links are in step here.
 
@@ -64,8 +65,8 @@ impl Layer for Talker {
 
 type Busy = Stack<Talker, PerfectLinks<Payload>>;
 
-/// Process 0 sends four messages, of which the first would be sent again in the second after the next; one message is lost, or
-/// one acknowledgement.
+/// Process 0 sends four messages, of which the first would be sent again in the second after the next; one message is
+/// lost, or one acknowledgement.
 pub fn busy() -> System<Busy, ()> {
     let links = || PerfectLinks::new().interval(SECOND * PATIENCE.into()..SECOND * PATIENCE.into());
     let process = |messages| Stack::new(Talker { messages }, links());

@@ -45,7 +45,8 @@ pub fn in_vain<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     })
 }
 
-/// The receiver recovers: it delivers once more what it had delivered, or learns from the base that it need not wait for it.
+/// The receiver recovers: it delivers once more what it had delivered, or learns from the base that it need not wait
+/// for it.
 pub fn receiver_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system
         .sometimes("a message is delivered again, in the next incarnation of its receiver")
@@ -59,8 +60,8 @@ pub fn receiver_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Tr
         })
 }
 
-/// The sender, process 0, recovers: what its first incarnation has sent arrives before its second is heard of, or too late;
-/// and so do acknowledgements.
+/// The sender, process 0, recovers: what its first incarnation has sent arrives before its second is heard of, or too
+/// late; and so do acknowledgements.
 pub fn sender_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system
         .sometimes("messages of both incarnations are delivered")

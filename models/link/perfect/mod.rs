@@ -26,7 +26,8 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of [`lossy`]: D and A are copies of the message and of its acknowledgement in flight, one of each at most.
+/// The states of [`lossy`]: D and A are copies of the message and of its acknowledgement in flight, one of each at
+/// most.
 ///
 /// - Not sent: 1.
 /// - Not delivered: {D}; after the loss {} and {D}: 3.
@@ -49,13 +50,14 @@ const FAIR_LOSS: u64 = 1 + 3;
 ///
 /// - Neither message is sent: 1. One is, and is undelivered, delivered or acknowledged: 3.
 /// - The second is sent after the first was acknowledged, which it says: 3.
-/// - Or before: 3·3. And when the first has been acknowledged, the second may have been sent again meanwhile, saying so: 3.
+/// - Or before: 3·3. And when the first has been acknowledged, the second may have been sent again meanwhile, saying
+///   so: 3.
 const TWO_MESSAGES: u64 = 1 + 3 + 3 + (3 * 3 + 3);
 
 /// The states of the system `busy`.
 ///
-/// - Nothing was lost: each of four messages is in flight, then its acknowledgement, then neither; and the timer of the last has run
-///   out: 13.
+/// - Nothing was lost: each of four messages is in flight, then its acknowledgement, then neither; and the timer of the
+///   last has run out: 13.
 /// - One of these eight was lost, and others are sent while it is made up for: 73, which is nine for each.
 const BUSY: u64 = (4 * 3 + 1) + 73;
 

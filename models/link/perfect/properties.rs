@@ -1,4 +1,5 @@
-//! What is claimed of perfect links beyond what every link promises: that they come to rest, and what bounds their memory.
+//! What is claimed of perfect links beyond what every link promises: that they come to rest, and what bounds their
+//! memory.
 
 use super::super::{Linking, Payload, Traffic};
 use stateright::actor::{Actor, Id};
@@ -85,8 +86,8 @@ const _: () = {
     }
 };
 
-/// What always holds, besides: timers run while they are needed, the numbers of incarnations, and that a window of so many
-/// messages bounds what is in flight and what is remembered.
+/// What always holds, besides: timers run while they are needed, the numbers of incarnations, and that a window of so
+/// many messages bounds what is in flight and what is remembered.
 pub fn invariants<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A, Traffic> {
     system
         .always("the timer runs while something is not acknowledged, and only then")

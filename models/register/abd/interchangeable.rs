@@ -1,4 +1,5 @@
-//! ABD with replicas that are interchangeable, because they neither write nor read: more of them than could be told apart.
+//! ABD with replicas that are interchangeable, because they neither write nor read: more of them than could be told
+//! apart.
 //!
 //! Writers are not interchangeable: of two timestamps of one number, that of the larger writer is the larger.
 

@@ -1,5 +1,5 @@
-//! A register of which there is an instance for each key. One that is at rest is forgotten, but for its version, and starts anew when
-//! somebody next speaks of it.
+//! A register of which there is an instance for each key. One that is at rest is forgotten, but for its version, and
+//! starts anew when somebody next speaks of it.
 
 use super::owned;
 use crate::register::{Atomic, Operations, Value, numbered};

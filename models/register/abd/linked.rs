@@ -1,8 +1,8 @@
-//! ABD over links that lose messages. Its operations end, as long as the links are fair: carried by perfect links, and by itself where
-//! it asks again.
+//! ABD over links that lose messages. Its operations end, as long as the links are fair: carried by perfect links, and
+//! by itself where it asks again.
 //!
-//! Over perfect links that is claimed of whole runs: whoever waits for an acknowledgement says again what he has said, and comes to
-//! no rest.
+//! Over perfect links that is claimed of whole runs: whoever waits for an acknowledgement says again what he has said,
+//! and comes to no rest.
 
 use super::{owned, properties};
 use crate::live;

@@ -38,28 +38,30 @@ pub fn algorithm() -> Algorithm {
 /// The states of [`one_process`], which ends each operation in the step of its request.
 ///
 /// - Nothing crashes: before, between and after the two requests: 3.
-/// - It is down: it crashed before the write; in it, before the save (the request is gone) or after it (the answer is untold,
-///   and the write may still happen or not); after it; or in the read or after it, which makes no difference: 5.
-/// - It is up again: before, between and after the requests, if it crashed before the write: 3, and it makes no difference
-///   whether it crashed after it. If the write is gone, before and after a read of nothing: 2. If the write was untold, before
-///   the read, which settles that it happened: 1. If nothing is left to ask for, it has made no query since: 1.
+/// - It is down: it crashed before the write; in it, before the save (the request is gone) or after it (the answer is
+///   untold, and the write may still happen or not); after it; or in the read or after it, which makes no difference:
+///   5.
+/// - It is up again: before, between and after the requests, if it crashed before the write: 3, and it makes no
+///   difference whether it crashed after it. If the write is gone, before and after a read of nothing: 2. If the write
+///   was untold, before the read, which settles that it happened: 1. If nothing is left to ask for, it has made no
+///   query since: 1.
 const ONE_PROCESS: u64 = 3 + 5 + (3 + 2 + 1 + 1);
 
-/// The states of [`pair`], by how far the read has got. The write has four places: not asked for, under way to p1, stored there
-/// and acknowledged, answered.
+/// The states of [`pair`], by how far the read has got. The write has four places: not asked for, under way to p1,
+/// stored there and acknowledged, answered.
 ///
 /// - The read is not asked for: 4.
-/// - Its query is under way, and p1's own answer is nothing, which it can be in each place of the write: 4; or is the value: 3,
-///   for where the write is answered, it was answered before the read was asked for, or after.
-/// - The answer of p0 is under way. It is nothing, and so was p1's: 4. It is the value, and p1's was nothing: 3, as the write has
-///   begun. Both are the value: 3 as above.
-/// - The read has ended, with nothing: 4; or with the value, when the write has begun: 3. But when the write is answered too,
-///   nothing tells the two apart: one less.
+/// - Its query is under way, and p1's own answer is nothing, which it can be in each place of the write: 4; or is the
+///   value: 3, for where the write is answered, it was answered before the read was asked for, or after.
+/// - The answer of p0 is under way. It is nothing, and so was p1's: 4. It is the value, and p1's was nothing: 3, as the
+///   write has begun. Both are the value: 3 as above.
+/// - The read has ended, with nothing: 4; or with the value, when the write has begun: 3. But when the write is
+///   answered too, nothing tells the two apart: one less.
 const PAIR: u64 = 4 + (4 + 3) + (4 + 3 + 3) + (4 + 3 - 1);
 
-/// The states of the system `asks_again`, where whatever was sent stays in flight: the write is not asked for; its query is sent, and
-/// answered; the version is sent, acknowledged, and the write has ended. Once the other process has the version, it may have
-/// answered the query again, saying so: 2 more.
+/// The states of the system `asks_again`, where whatever was sent stays in flight: the write is not asked for; its
+/// query is sent, and answered; the version is sent, acknowledged, and the write has ended. Once the other process has
+/// the version, it may have answered the query again, saying so: 2 more.
 const ASKS_AGAIN: u64 = 6 + 2;
 
 systems! {
@@ -87,7 +89,10 @@ systems! {
     /// a write to one replica is lost, and a read repairs it
     repaired: verified(257, repaired());
     /// read repair is asynchronous, so the register is not atomic: expects the new value and then the old one
-    repair_is_late: violated(13_597, "atomicity", 7, inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4]));
+    repair_is_late: violated(
+        13_597, "atomicity", 7,
+        inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4]),
+    );
     /// read quorums are rows and write quorums are columns of a 2×2 grid
     grid: verified(29_861, grid(owned(two_by_two())));
     /// a read contacts one process, and a write contacts all
@@ -182,8 +187,8 @@ pub fn read_all_write_one() -> ReadWrite {
     ReadWrite::read_all_write_one(3).expect("three processes")
 }
 
-/// Three processes, of which process 2 is the read quorum, and 1 and 2 are the write quorum. Process 0 and process 1 hold a version
-/// that process 2 has not heard of, and are none.
+/// Three processes, of which process 2 is the read quorum, and 1 and 2 are the write quorum. Process 0 and process 1
+/// hold a version that process 2 has not heard of, and are none.
 fn one_of_two() -> Configuration {
     let quorum = |members: &[usize]| members.iter().copied().map(Id::from).collect::<ProcessSet>();
     Configuration::new(3, [quorum(&[2])], [quorum(&[1, 2])]).expect("both have process 2")
@@ -334,7 +339,8 @@ pub fn impatience<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     properties::refusals(impatient(system, 1, &[Write(2), Read]))
 }
 
-/// What the regular register does not guarantee: while a value is being written, a read returns it, and a later one does not.
+/// What the regular register does not guarantee: while a value is being written, a read returns it, and a later one
+/// does not.
 fn inversion<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     operating(operating(operating(super::atomic(actors), 0, &[Write(1)]), 1, &[Read]), 2, &[Read])
 }

@@ -189,8 +189,8 @@ pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
     })
 }
 
-/// The writer of a value that was cut off has written another since, and somebody has the one of the two, and somebody the
-/// other.
+/// The writer of a value that was cut off has written another since, and somebody has the one of the two, and somebody
+/// the other.
 pub fn writes_again<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a restarted writer writes again").everything(|view: View<'_, A, _>| {
         let stored = |value| view.processes.stored().any(|(_, s)| A::stored(s).is_some_and(|(_, v)| v == value));

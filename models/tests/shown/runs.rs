@@ -19,13 +19,14 @@ pub fn are_shown(algorithm: &Algorithm, reports: &[(&Case, Report)]) {
         }
     }
     let shown = fs::read_to_string(&file).ok().map(|text| text.replace("\r\n", "\n"));
-    assert_eq!(shown, page, "{} shows other runs: SYNOD_WRITE=1 writes them anew", file.display());
+    assert_eq!(shown, page, "{} is out of date: set SYNOD_WRITE=1 to rewrite it", file.display());
 }
 
 fn page(name: &str, reports: &[(&Case, Report)]) -> Option<String> {
     let mut page = format!(
-        "# What `{name}` does not guarantee\n\nEach of these systems allows something that the algorithm is not made for, and a property falls. The run \
-         is a shortest one.\n"
+        "# What `{name}` does not guarantee\n\n\
+         Each of these systems either breaks an assumption of the algorithm or checks a property that it does not\n\
+         promise. Each trace is a shortest counterexample.\n"
     );
     let before = page.len();
     for (case, report) in reports {
