@@ -1,4 +1,4 @@
-//! Any broadcast, held against what a broadcast promises whatever its protocol: `tla/broadcast/Delivery.tla`.
+//! Conformance of any broadcast to the problem specification `tla/broadcast/Delivery.tla`.
 //!
 //! An algorithm brings nothing but a system. In which order it has to deliver, a run of `Delivery` in the manifest
 //! says; how many processes there are, the system.

@@ -1,4 +1,4 @@
-//! What is to happen in the systems of broadcasts, so that their properties are about something.
+//! Reachability properties that keep the systems of broadcasts from holding vacuously.
 
 use super::{Broadcasting, Deliveries, Order, Relaying};
 use synod::quorum::ProcessSet;

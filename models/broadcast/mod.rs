@@ -1,4 +1,4 @@
-//! What broadcast promises, as properties over a history that every algorithm of the family shares.
+//! The properties of broadcast, over a history that all algorithms of the family share.
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;

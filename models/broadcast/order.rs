@@ -1,4 +1,4 @@
-//! Causal and total order, as an observer watches over them.
+//! Observers that check causal order and total order.
 
 use super::{Messages, Payload};
 use stateright::actor::Id;

@@ -1,4 +1,4 @@
-//! What happens in the systems of every broadcast: who broadcasts what, and how many stop.
+//! Workloads shared by the systems of broadcast.
 //!
 //! Each takes a system of which the algorithm's guarantees are claimed, and adds what must be seen to happen.
 

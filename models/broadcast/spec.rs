@@ -1,5 +1,5 @@
-//! What the specs of broadcasts have in common: they know what the applications have asked for and seen, also of
-//! processes that have stopped since.
+//! The history shared by the refinement mappings of broadcasts: the requests and deliveries of every process, including
+//! crashed ones.
 
 use super::{Broadcasting, Payload};
 use crate::conformance::value::*;

@@ -1,4 +1,4 @@
-//! What atomic commitment promises, as properties over a history that every algorithm of the family shares.
+//! The properties of atomic commit, over a history that all algorithms of the family share.
 
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};

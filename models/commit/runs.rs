@@ -1,4 +1,4 @@
-//! The runs of any atomic commitment: who coordinates, who votes, and who has to decide.
+//! Workloads shared by the systems of atomic commit.
 
 use super::{Committing, Outcomes, system};
 use stateright::actor::Id;

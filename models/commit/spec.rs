@@ -1,4 +1,4 @@
-//! Any atomic commitment, held against what it promises whatever its protocol: `tla/commit/Commit.tla`.
+//! Conformance of atomic commit to the problem specification `tla/commit/Commit.tla`.
 
 use super::{Committing, Outcomes};
 use crate::conformance::Conformance;

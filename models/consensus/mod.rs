@@ -1,4 +1,4 @@
-//! What consensus promises, as properties over a history that every algorithm of the family shares.
+//! The properties of consensus, over a history that all algorithms of the family share.
 
 use std::collections::BTreeSet;
 use synod::consensus::{Decide, Propose};

@@ -1,4 +1,4 @@
-//! The runs of any consensus: who proposes, and who has to decide.
+//! Workloads shared by the systems of consensus.
 
 use super::{Deciding, Decisions, system};
 use synod::consensus::Propose;

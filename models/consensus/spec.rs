@@ -1,4 +1,4 @@
-//! Any consensus, held against what it promises whatever its protocol: `tla/consensus/Consensus.tla`.
+//! Conformance of consensus to the problem specification `tla/consensus/Consensus.tla`.
 
 use super::{Deciding, Value, Word};
 use crate::conformance::value::*;

@@ -1,4 +1,4 @@
-//! What replicated data promises, as properties over a history that every type shares.
+//! The properties of CRDTs, over a history that all algorithms of the family share.
 //!
 //! To an observer each value is a list of letters, none of which is added twice. A map has two keys: the capitals, and
 //! the small letters.

@@ -1,4 +1,4 @@
-//! The runs of any type: how its edits travel, and which are made.
+//! Workloads shared by the systems of CRDTs.
 
 use super::{Copies, Edits};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Any replicated data, held against what it promises whatever its type: `tla/crdt/Convergence.tla`.
+//! Conformance of CRDTs to the problem specification `tla/crdt/Convergence.tla`.
 
 use super::Copies;
 use crate::conformance::Conformance;

@@ -1,4 +1,4 @@
-//! What failure detectors promise, as properties over a history that every algorithm of the family shares.
+//! The properties of failure detectors, over a history that all algorithms of the family share.
 
 use std::time::Duration;
 use synod::detector::{Indication, Request};

@@ -1,4 +1,4 @@
-//! Any failure detector, held against what it promises whatever its protocol: `tla/detector/Detector.tla`.
+//! Conformance of failure detectors to the problem specification `tla/detector/Detector.tla`.
 
 use super::{Detecting, Suspicions};
 use crate::conformance::value::*;

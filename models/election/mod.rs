@@ -1,4 +1,4 @@
-//! What leader election promises, as properties over a history that every algorithm of the family shares.
+//! The properties of leader election, over a history that all algorithms of the family share.
 
 use crate::detector::DELAY;
 use synod::election::Leads;

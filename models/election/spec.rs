@@ -1,4 +1,4 @@
-//! Any leader election, held against what it promises whatever its protocol: `tla/election/Election.tla`.
+//! Conformance of leader election to the problem specification `tla/election/Election.tla`.
 
 use super::{Electing, Reigns};
 use crate::conformance::value::*;

@@ -1,5 +1,4 @@
-//! What the Byzantine generals have to achieve, as properties over a history that both algorithms share, and its
-//! mapping to `tla/generals/Generals.tla`.
+//! The properties of Byzantine agreement that both algorithms share, and their mapping to `tla/generals/Generals.tla`.
 
 use crate::conformance::Conformance;
 use crate::conformance::value::*;

@@ -1,5 +1,4 @@
-//! Any links, held against what a link promises whatever its protocol: `tla/broadcast/Delivery.tla`, for which a link
-//! is a broadcast to one.
+//! Conformance of any link, seen as a broadcast to one process, to `tla/broadcast/Delivery.tla`.
 //!
 //! ```
 //! use synod::link::perfect::PerfectLinks;

@@ -1,4 +1,4 @@
-//! What is to happen in the systems of links, so that their properties are about something.
+//! Reachability properties that keep the systems of links from holding vacuously.
 
 use super::{Linking, Traffic};
 use synod::system::{System, View};

@@ -1,4 +1,4 @@
-//! What links promise, as properties over a history that every algorithm of the family shares.
+//! The properties of links, over a history that all algorithms of the family share.
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! What mutual exclusion promises, as properties over a history that every algorithm of the family shares.
+//! The properties of mutual exclusion, over a history that all algorithms of the family share.
 
 use synod::event::Module;
 use synod::mutex::{Indication, Place, Request};

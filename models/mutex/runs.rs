@@ -1,4 +1,4 @@
-//! What happens in the systems of every algorithm for mutual exclusion: who enters, and who stops.
+//! Workloads shared by the systems of mutual exclusion.
 //!
 //! Each takes a system of which the algorithm's guarantees are claimed, and adds what must be seen to happen.
 

@@ -1,4 +1,4 @@
-//! Any algorithm for mutual exclusion, held against what it promises whatever its protocol: `tla/mutex/Mutex.tla`.
+//! Conformance of mutual exclusion to the problem specification `tla/mutex/Mutex.tla`.
 
 use super::{Excluding, Visits, system, visiting};
 use crate::conformance::value::*;

@@ -1,4 +1,4 @@
-//! All that a Byzantine replica can say to the processes of a register that speaks the messages of ABD.
+//! The messages that a Byzantine replica may send in a register based on ABD.
 
 use super::Value;
 use stateright::actor::Id;

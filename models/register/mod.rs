@@ -1,4 +1,4 @@
-//! What registers promise, as properties over a history that every algorithm of the family shares.
+//! The properties of registers, over a history that all algorithms of the family share.
 
 use std::collections::BTreeSet;
 use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register, Regular, Safe};

@@ -1,4 +1,4 @@
-//! The runs of any register: who writes, and who reads.
+//! Workloads shared by the systems of registers.
 
 use super::{JudgeOfRegisters, Keeping, Operations, Value, impatient, operating, termination};
 use synod::consistency::Operation::{self, Read, Write};

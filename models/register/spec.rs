@@ -1,4 +1,4 @@
-//! Any register or snapshot object, held against what it promises whatever its protocol: `tla/register/Histories.tla`.
+//! Conformance of registers and snapshot objects to the problem specification `tla/register/Histories.tla`.
 
 use super::runs::Scripts;
 use super::{Keeping, Value, numbered};

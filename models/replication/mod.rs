@@ -1,4 +1,4 @@
-//! What copies of a machine promise: to be equal in the end.
+//! Models of replication, whose replicas must eventually be equal.
 
 pub mod active;
 pub mod chain;

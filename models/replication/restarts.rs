@@ -1,4 +1,4 @@
-//! The run of any replication in views in which a member restarts, and is left out because it has stopped.
+//! A workload for view-based replication in which a member restarts and is removed from the view because it crashed.
 
 use super::views::{Replicating, as_command};
 use crate::register::runs::{Scripts, doing};

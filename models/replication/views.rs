@@ -1,4 +1,5 @@
-//! The runs of any replication in views. The machine is a register; the last process is a client, and gives the views.
+//! Workloads for view-based replication. The state machine is a register; the last process is a client and issues the
+//! views.
 
 use crate::register::journal::Journal;
 use crate::register::runs::{Scripts, doing};

@@ -49,7 +49,10 @@ systems! {
     /// two processes over ABD registers: one updates and one scans
     on_abd: verified(
         203,
-        linearizable(asking(vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2], PAIR)),
+        linearizable(asking(
+            vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2],
+            PAIR,
+        )),
     );
     /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(

@@ -1,4 +1,4 @@
-//! What snapshots promise, as properties of processes that pay one another: no coin is missing, and none counts twice.
+//! Properties of snapshots, for processes that pay each other: no coin is lost or counted twice.
 
 use std::collections::BTreeMap;
 use synod::event::Module;

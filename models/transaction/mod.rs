@@ -1,4 +1,4 @@
-//! What transactions promise, as properties over a history that every algorithm of the family shares.
+//! The properties of transactions, over a history that all algorithms of the family share.
 
 use std::collections::BTreeSet;
 use synod::consistency::{Call, Judge, Linearizable};

@@ -1,4 +1,4 @@
-//! The runs of any transactions: the anomalies of the textbooks, on two keys.
+//! Workloads shared by the systems of transactions.
 
 use super::{Outcomes, Scripts, Transaction};
 use std::time::Duration;

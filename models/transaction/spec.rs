@@ -1,4 +1,4 @@
-//! Any transactions, held against what they promise whatever their protocol: `tla/transaction/Transactions.tla`.
+//! Conformance of transactions to the problem specification `tla/transaction/Transactions.tla`.
 
 use super::{Among, Ended, Scripts, Submit, Transacting, Transaction, submitting};
 use crate::conformance::Conformance;

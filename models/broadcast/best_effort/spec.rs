@@ -1,4 +1,4 @@
-//! Best-effort broadcast in the words of `tla/broadcast/BestEffort.tla`.
+//! The refinement mapping to `tla/broadcast/BestEffort.tla`.
 
 use crate::broadcast::spec::{Applications, crashed, script, system};
 use crate::broadcast::{Broadcasting, Payload};

@@ -1,4 +1,4 @@
-//! What is to happen inside the layer, so that its systems are about something.
+//! Reachability properties that keep the systems of causal broadcast from holding vacuously.
 
 use super::{Below, Carried, Over};
 use crate::broadcast::{Deliveries, Payload};

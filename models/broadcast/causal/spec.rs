@@ -1,4 +1,4 @@
-//! Causal order over eager reliable broadcast in the words of `tla/broadcast/Causal.tla`.
+//! The refinement mapping to `tla/broadcast/Causal.tla`.
 
 use crate::broadcast::Payload;
 use crate::broadcast::spec::{Applications, crashed, script, system};

@@ -1,4 +1,4 @@
-//! Eager broadcast to processes that are interchangeable: more of them than could be told apart.
+//! Larger systems of eager broadcast, checked with symmetry reduction.
 
 use super::{among, happens, relays};
 

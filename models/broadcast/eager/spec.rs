@@ -1,4 +1,4 @@
-//! Eager reliable broadcast in the words of `tla/broadcast/Eager.tla`.
+//! The refinement mapping to `tla/broadcast/Eager.tla`.
 
 use crate::broadcast::spec::{Applications, crashed, identity, relayed, script, system};
 use crate::broadcast::{Payload, Relaying};

@@ -1,4 +1,4 @@
-//! Uniform reliable broadcast in the words of `tla/broadcast/Uniform.tla`.
+//! The refinement mapping to `tla/broadcast/Uniform.tla`.
 
 use crate::broadcast::spec::{Applications, crashed, relayed, script, system};
 use crate::broadcast::{Payload, Relaying};

@@ -1,4 +1,4 @@
-//! Three-phase commit, held against `tla/commit/ThreePhase.tla`.
+//! The refinement mapping to `tla/commit/ThreePhase.tla`.
 
 use super::{Process, group};
 use crate::commit::runs::{ANY, voting};

@@ -1,4 +1,4 @@
-//! Two-phase commit among participants that are interchangeable: more of them than could be told apart.
+//! Larger systems of two-phase commit, checked with symmetry reduction over the participants.
 
 use super::{coordinator_recovers, group, unanimous};
 

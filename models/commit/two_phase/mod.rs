@@ -316,7 +316,8 @@ fn asked<A: Protocol>(actors: Vec<A>) -> System<A, bool> {
         .firings(0)
         .script(0, Script::at_any_time([commit_of(0, [1])]))
         .observing(false, |asked, seen| {
-            *asked |= matches!(seen, Observation::Indication { process, indication: Indication::Prepare { transaction } }
+            *asked |= matches!(seen,
+                Observation::Indication { process, indication: Indication::Prepare { transaction } }
                 if (*process, *transaction) == (Id::from(1), first()));
         })
         .finally("an application is asked for its vote")

@@ -1,5 +1,4 @@
-//! What is claimed of two-phase commit beyond atomic commitment: what is written down never contradicts itself,
-//! everyone decides where nobody stops, and that interesting things do happen.
+//! Properties specific to two-phase commit: consistent stable storage, termination without crashes, and reachability.
 
 use crate::commit::{Committing, Outcomes};
 use stateright::actor::Id;

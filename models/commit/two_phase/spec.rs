@@ -1,4 +1,4 @@
-//! Two-phase commit in the words of `tla/commit/TwoPhase.tla`.
+//! The refinement mapping to `tla/commit/TwoPhase.tla`.
 
 use super::properties::{Protocol, Said};
 use super::{any_network, first, one_transaction, three};

@@ -1,4 +1,4 @@
-//! Multi-Paxos, held against `tla/consensus/MultiPaxos.tla`.
+//! The refinement mapping to `tla/consensus/MultiPaxos.tla`.
 
 use super::{RIVALS, Server, quorums, servers};
 use crate::conformance::value::*;

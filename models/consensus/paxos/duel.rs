@@ -1,4 +1,4 @@
-//! Two proposers that duel for ever: the run that no consensus in an asynchronous system can exclude.
+//! Dueling proposers: the livelock that asynchronous consensus cannot rule out.
 //!
 //! Each proposes again whenever it has waited for a while, and each time just too early for the other. Ballots grow for
 //! ever, so the states of this run never repeat; but nothing depends on how large ballots are, only on the distances

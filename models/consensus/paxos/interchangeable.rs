@@ -1,4 +1,4 @@
-//! Paxos with one proposer, whose acceptors are interchangeable: more of them than could be told apart.
+//! Larger systems of Paxos with one proposer, checked with symmetry reduction over the acceptors.
 //!
 //! Proposers are not interchangeable: of two ballots of one round, that of the larger owner is the larger.
 

@@ -1,4 +1,4 @@
-//! What is claimed of Paxos beyond consensus: the source's key invariant, and that interesting things do happen.
+//! Properties specific to Paxos: the key invariant of its source, and reachability.
 
 use crate::consensus::{Decisions, Value};
 use stateright::actor::Id;

@@ -1,4 +1,4 @@
-//! Paxos in the words of `tla/consensus/Paxos.tla`.
+//! The refinement mapping to `tla/consensus/Paxos.tla`.
 
 use super::properties::{Ballot, Synod};
 use super::{any_network, three};

@@ -1,5 +1,5 @@
-//! A process that sends more often than it would send anything again: what is lost must not have to wait until it falls
-//! silent.
+//! A sender that sends more often than it retransmits. A lost message must be retransmitted before the sender goes
+//! idle.
 //!
 //! That takes time that passes, so processes and links are in step here.
 

@@ -1,4 +1,4 @@
-//! What is to happen in the systems of perfect links besides, so that their properties are about something.
+//! Further reachability properties for the systems of perfect links.
 
 use super::properties::{Perfect, Said, Sent};
 use crate::link::Traffic;

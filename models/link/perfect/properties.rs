@@ -1,5 +1,4 @@
-//! What is claimed of perfect links beyond what every link promises: that they come to rest, and what bounds their
-//! memory.
+//! Properties specific to perfect links: quiescence and bounded memory.
 
 use super::super::{Linking, Payload, Traffic};
 use stateright::actor::{Actor, Id};

@@ -1,4 +1,4 @@
-//! Perfect links in the words of `tla/link/Perfect.tla`.
+//! The refinement mapping to `tla/link/Perfect.tla`.
 
 use super::properties::{Perfect, Said, Sent};
 use super::{any_links, links};

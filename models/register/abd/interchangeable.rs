@@ -1,5 +1,4 @@
-//! ABD with replicas that are interchangeable, because they neither write nor read: more of them than could be told
-//! apart.
+//! Larger systems of ABD, checked with symmetry reduction over the replicas that neither read nor write.
 //!
 //! Writers are not interchangeable: of two timestamps of one number, that of the larger writer is the larger.
 

@@ -1,5 +1,5 @@
-//! A register of which there is an instance for each key. One that is at rest is forgotten, but for its version, and
-//! starts anew when somebody next speaks of it.
+//! A register with one instance per key. An idle instance is dropped, except for its version, and is recreated on its
+//! next use.
 
 use super::owned;
 use crate::register::{Atomic, Operations, Value, numbered};

@@ -1,5 +1,4 @@
-//! ABD over links that lose messages. Its operations end, as long as the links are fair: carried by perfect links, and
-//! by itself where it asks again.
+//! ABD over lossy links. Operations complete if the links are fair, whether perfect links or ABD itself retransmits.
 //!
 //! Over perfect links that is claimed of whole runs: whoever waits for an acknowledgement says again what he has said,
 //! and comes to no rest.

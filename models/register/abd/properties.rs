@@ -1,4 +1,4 @@
-//! What is claimed of ABD beyond the semantics of registers: what replicas keep; and that interesting things do happen.
+//! Properties specific to ABD: invariants of the replicas, and reachability.
 
 use crate::register::{JudgeOfRegisters, Keeping, Operations, Value};
 use stateright::actor::Id;

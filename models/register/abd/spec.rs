@@ -1,4 +1,4 @@
-//! ABD in the words of `tla/register/Abd.tla`.
+//! The refinement mapping to `tla/register/Abd.tla`.
 
 use super::properties::{Abdlike, Timestamp, Version};
 use super::{any_network, owned, shared};

@@ -1,4 +1,4 @@
-//! Chain replication, held against `tla/replication/Chain.tla`.
+//! The refinement mapping to `tla/replication/Chain.tla`.
 
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};

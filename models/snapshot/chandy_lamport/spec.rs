@@ -1,4 +1,4 @@
-//! The snapshot of Chandy and Lamport, held against its specification: `tla/snapshot/Snapshot.tla`.
+//! The refinement mapping to `tla/snapshot/Snapshot.tla`.
 
 use super::{Process, group};
 use crate::conformance::value::*;
