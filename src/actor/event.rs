@@ -1,8 +1,8 @@
-//! Events: all that an actor exchanges with its surroundings, which are requests, indications and wire messages.
+//! Events: the requests, indications and wire messages that an actor exchanges with its environment.
 //!
-//! The three kinds are the "request" and "indication" events of Cachin, Guerraoui and Rodrigues, and the messages between
-//! processes. An algorithm's actor has `type Msg = Event<Request, Indication, Wire>`; nothing else connects it with its
-//! surroundings, so the same actor can be checked, explored and run.
+//! These are the "request" and "indication" events of Cachin, Guerraoui and Rodrigues, plus the messages between
+//! processes. An algorithm's actor has `type Msg = Event<Request, Indication, Wire>` and no other connection to its
+//! environment, so the same actor can be model-checked, explored and run.
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -14,17 +14,18 @@ use std::hash::Hash;
 /// Only [`Event::Wire`] crosses the network, so that no peer can forge a request or an indication.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Event<Request, Indication, Wire> {
-    /// A request of the application above the process, to that process.
+    /// A request from the application to its own process.
     Request(Request),
-    /// An indication of the process to the application above it; the actor sends it to its own id.
+    /// An indication from a process to its application. The actor sends it to its own ID.
     Indication(Indication),
-    /// A message from process to process. One that a process sends to itself is handled within the same step.
+    /// A message between processes. A message that a process sends to itself is handled in the same step.
     Wire(Wire),
 }
 
-/// Plain data, which a checker can compare, order, hash and show. Implemented for every type that qualifies.
-// Of an associated type that is not `Data`, the compiler reports each supertrait that it lacks, and each of its users: dozens of errors
-// for one forgotten bound. `do_not_recommend` is meant for impls; on a trait it has the trait itself reported. The lint would say so.
+/// Plain data that a checker can compare, order, hash and print. Implemented for every type that qualifies.
+// Of an associated type that is not `Data`, the compiler reports each supertrait that it lacks, and each of its users:
+// dozens of errors for one forgotten bound. `do_not_recommend` is meant for impls; on a trait it has the trait itself
+// reported. The lint would say so.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not plain data",
     label = "this is not `synod::event::Data`",
@@ -36,16 +37,17 @@ pub enum Event<Request, Indication, Wire> {
 pub trait Data: Clone + Debug + Ord + Hash + Send + Sync + 'static {}
 impl<T: Clone + Debug + Ord + Hash + Send + Sync + 'static> Data for T {}
 
-/// An actor that follows the contract of this library: its messages are [`Event`]s, and its state and all else that it
-/// uses are [`Data`].
+/// An actor that follows this library's contract: its messages are [`Event`]s, and its other types are [`Data`].
 ///
-/// The trait need not be implemented by hand: every [`Actor`] with `type Msg = Event<…>` and ordered data is a
-/// `Module`.
+/// Every [`Actor`] with `type Msg = Event<…>` and ordered data is a `Module`; there is nothing to implement.
 ///
-/// The contract, in short: a handler's outputs depend on its arguments alone; an actor saves all that must survive a
-/// crash, and the environment makes it durable before anything that the same step sends or indicates leaves the
-/// process, but for messages of a kind that the algorithm declares to [need no save](crate::step::MayPrecedeSave); ids are
-/// 0 … n-1; requests come from the process's own id.
+/// The contract:
+///
+/// - A handler's outputs must depend only on its arguments.
+/// - The actor must save everything that has to survive a crash. The environment makes a save durable before the
+///   messages and indications of the same step leave the process, except for messages that the algorithm declares [safe
+///   to send early](crate::step::MayPrecedeSave).
+/// - Process IDs are 0 to n-1. A request's sender is the process's own ID.
 pub trait Module:
     Actor<
         Msg = Event<Self::Request, Self::Indication, Self::Wire>,
@@ -74,7 +76,7 @@ where
     type Wire = W;
 }
 
-/// The types of which an [`Event`] consists. No other type is a `Message`.
+/// The component types of an [`Event`]. Only `Event` implements this trait.
 pub trait Message {
     /// An indication to the application.
     type Indication;
@@ -87,10 +89,10 @@ impl<Request, Indication, Wire> Message for Event<Request, Indication, Wire> {
     type Wire = Wire;
 }
 
-/// Short forms of `out.send(…, Event::…)`, so that a handler reads like its textbook.
+/// Shorthands for `out.send(…, Event::…)`, so that a handler reads like the textbook.
 ///
-/// They require no more of an actor than `type Msg = Event<…>`. Where its data lack something of a [`Module`], the compiler reports
-/// that once, where a module is needed, and not at each message.
+/// They require only `type Msg = Event<…>`. If an actor's types do not meet the bounds of [`Module`], the compiler
+/// reports that once, where a module is needed, rather than at every message.
 pub trait Emit<A: Actor<Msg: Message>> {
     /// Sends `message` to process `to`.
     fn wire(&mut self, to: Id, message: <A::Msg as Message>::Wire);
@@ -98,7 +100,7 @@ pub trait Emit<A: Actor<Msg: Message>> {
     fn wire_all(&mut self, all: impl IntoIterator<Item = Id>, message: &<A::Msg as Message>::Wire)
     where
         <A::Msg as Message>::Wire: Clone;
-    /// Tells something to the application above process `me`.
+    /// Sends `indication` to the application of process `me`.
     fn indicate(&mut self, me: Id, indication: <A::Msg as Message>::Indication);
 }
 
@@ -121,12 +123,12 @@ impl<A: Actor<Msg = Event<R, I, W>>, R, I, W> Emit<A> for Out<A> {
     }
 }
 
-/// Returns the ids of a system of `n` processes, in order.
+/// Returns the IDs of a system of `n` processes, in order.
 pub fn processes(n: usize) -> impl DoubleEndedIterator<Item = Id> + Clone {
     (0..n).map(Id::from)
 }
 
-/// Returns the ids of a system of `n` processes but `me`, in order.
+/// Returns the IDs of a system of `n` processes except `me`, in order.
 pub fn others(n: usize, me: Id) -> impl DoubleEndedIterator<Item = Id> + Clone {
     processes(n).filter(move |id| *id != me)
 }

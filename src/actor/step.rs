@@ -1,8 +1,8 @@
-//! One step of one process: an input in, the effects out.
+//! One step of one process: an input goes in, and effects come out.
 //!
-//! This is the only place that calls an actor's handlers. It settles two rules of the contract for all that run actors:
-//! a wire message to oneself is handled within the same step, and an event for a process that cannot receive it is
-//! refused.
+//! This is the only module that calls an actor's handlers. It enforces two rules of the contract for every driver: a
+//! message that a process sends to itself is handled in the same step, and an event addressed to a process that cannot
+//! receive it is an error.
 
 use crate::event::{Event, Module};
 use crate::{crash_stop, size};
@@ -47,7 +47,7 @@ pub(crate) fn in_place<S: Clone, T>(state: &mut S, handler: impl FnOnce(&mut Cow
 /// An input to which a process reacts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input<Request, Wire, Timer, Random> {
-    /// A request of the application above.
+    /// A request from the application.
     Request(Request),
     /// A message that arrived from process `from`.
     Wire {
@@ -56,9 +56,9 @@ pub enum Input<Request, Wire, Timer, Random> {
         /// The message.
         message: Wire,
     },
-    /// A timer of the process has run out.
+    /// A timer has expired.
     Timeout(Timer),
-    /// A random choice that the process asked for has been made.
+    /// The result of a random choice that the process asked for.
     Random(Random),
 }
 
@@ -68,27 +68,28 @@ pub type InputOf<A> = Input<<A as Module>::Request, <A as Module>::Wire, <A as A
 /// A change to the timers or to the pending random choices of a process, to be applied in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change<Timer, Random> {
-    /// Arms the timer, or arms it anew.
+    /// Sets the timer, or resets it.
     SetTimer(Timer, Range<Duration>),
-    /// Disarms the timer, if it is armed.
+    /// Cancels the timer, if it is set.
     CancelTimer(Timer),
-    /// Asks that one of these values be chosen under this key. No values withdraw the choice.
+    /// Asks for a random choice among these values, under this key. An empty list withdraws the choice.
     Choose(String, Vec<Random>),
 }
 
-/// Says whether a message may leave the process before what its step saves is durable, given what was durable before the
-/// step: the declaration of an algorithm that needs no save for such a message.
+/// A predicate that returns `true` if a message may leave the process before the step's save is durable. Its first
+/// argument is the storage that was durable before the step.
 ///
-/// Such a message must be harmless even if the process crashes right after it, and knows nothing of the step when it
-/// recovers. A [`System`](crate::system::System::sending_early) that is given the declaration has that crash; a driver that is
-/// given it may use it. Messages leave in their order, so one that has to wait holds up those behind it.
+/// Such a message must be harmless even if the process crashes right after sending it and recovers without the step's
+/// save. A [`System`](crate::system::System::sending_early) that is given the predicate explores that crash, and a
+/// driver that is given it may send early. Messages leave in order, so one that must wait delays those behind it.
 pub type MayPrecedeSave<A> = dyn Fn(Option<&<A as Actor>::Storage>, &<A as Module>::Wire) -> bool + Send + Sync;
 
-/// The effects of a step besides the new state. They are applied in the order of the fields: what is saved must be
-/// durable before anything that is sent or indicated leaves the process, but for messages that are declared to
-/// [precede the save](MayPrecedeSave).
+/// The effects of a step, apart from the new state.
+///
+/// A driver must apply them in the order of the fields: the save must be durable before any message or indication
+/// leaves the process, except for messages that [may precede the save](MayPrecedeSave).
 pub struct Effects<A: Module> {
-    /// The last value saved in the step, if any was.
+    /// The last value saved in the step, if any.
     pub saved: Option<A::Storage>,
     /// The messages to other processes, with their receivers.
     pub sent: Vec<(Id, A::Wire)>,
@@ -99,12 +100,12 @@ pub struct Effects<A: Module> {
 }
 
 impl<A: Module> Effects<A> {
-    /// Returns the effects of a step that did nothing.
+    /// Returns empty effects.
     pub fn none() -> Self {
         Effects { saved: None, sent: Vec::new(), changes: Vec::new(), indications: Vec::new() }
     }
 
-    /// Removes all effects, and keeps the room for those of another step.
+    /// Removes all effects, keeping the allocated capacity for the next step.
     #[inline]
     pub fn clear(&mut self) {
         self.saved = None;
@@ -113,13 +114,13 @@ impl<A: Module> Effects<A> {
         self.indications.clear();
     }
 
-    /// Returns whether the step did nothing beyond changing the state.
+    /// Returns `true` if the step has no effect apart from its state change.
     pub fn is_empty(&self) -> bool {
         self.saved.is_none() && self.sent.is_empty() && self.changes.is_empty() && self.indications.is_empty()
     }
 }
 
-/// A breach of the contract by an actor.
+/// A violation of the contract by an actor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Misuse {
@@ -142,7 +143,7 @@ pub enum Misuse {
         /// The process addressed.
         to: Id,
     },
-    /// The actor answered messages to itself with messages to itself without end.
+    /// The actor kept sending messages to itself, so the step would never end.
     EndlessStep {
         /// The process at fault.
         process: Id,
@@ -178,11 +179,11 @@ impl fmt::Display for Misuse {
 
 impl std::error::Error for Misuse {}
 
-/// Starts process `id` of `n`, or restarts it with what it had saved.
+/// Starts process `id` of `n`, or restarts it from its saved `storage`.
 ///
 /// # Errors
 ///
-/// [`Misuse`] when the actor addresses an event to a process that cannot receive it.
+/// Returns [`Misuse`] if the actor violates the contract.
 pub fn start<A: Module>(
     actor: &A,
     id: Id,
@@ -196,14 +197,14 @@ pub fn start<A: Module>(
     Ok((state.into_owned(), effects))
 }
 
-/// Lets process `id` of `n` handle `input` in `state`.
+/// Makes process `id` of `n` handle `input` in `state`, and returns the new state and the effects.
 ///
-/// The new state is `None` when the handlers left it untouched. A handler that writes back an equal value counts as one
-/// that changed the state, so callers to whom that matters compare by value.
+/// The new state is `None` if the handlers did not write to it. Writing an equal value counts as a change, so a caller
+/// that needs to know must compare the values.
 ///
 /// # Errors
 ///
-/// [`Misuse`] when the actor addresses an event to a process that cannot receive it.
+/// Returns [`Misuse`] if the actor violates the contract.
 pub fn react<A: Module>(
     actor: &A,
     id: Id,
@@ -220,7 +221,7 @@ pub fn react<A: Module>(
     Ok((changed, effects))
 }
 
-/// Space for the outputs of handlers before they are sorted. Kept from one step to the next, it saves allocations.
+/// Reusable buffers for the outputs of handlers. Keep one across steps to avoid allocations.
 pub struct Room<A: Module> {
     out: Out<A>,
     to_self: VecDeque<A::Wire>,
@@ -233,7 +234,7 @@ impl<A: Module> Default for Room<A> {
 }
 
 impl<A: Module> Clone for Room<A> {
-    /// Creates an empty one: between two steps there is nothing to copy.
+    /// Returns empty buffers: they hold nothing between steps.
     fn clone(&self) -> Self {
         Room::default()
     }
@@ -245,13 +246,13 @@ impl<A: Module> fmt::Debug for Room<A> {
     }
 }
 
-/// Does the same as [`react`], but changes the state in place, and adds to the given effects. An owned state is neither
-/// copied nor moved, so a step costs no more than its changes.
+/// Like [`react`], but changes the state in place and appends to `effects`. An owned state is neither copied nor moved,
+/// so the cost of a step does not depend on the size of the state.
 ///
 /// # Errors
 ///
-/// [`Misuse`] when the actor addresses an event to a process that cannot receive it. State and effects are then those
-/// of a step that was broken off: the actor must not run on.
+/// Returns [`Misuse`] if the actor violates the contract. The state and the effects are then those of an incomplete
+/// step, and the actor must not be run further.
 #[inline]
 pub fn advance<A: Module>(
     actor: &A,

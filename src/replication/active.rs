@@ -1,31 +1,34 @@
-//! Active replication, as a layer on any broadcast: every process applies every command to its own copy of a machine.
+//! State machine replication (active replication): every process applies every command to its own replica. It is a
+//! layer on any broadcast.
 //!
-//! **Guarantees** what the broadcast below does, of commands: each that is delivered is applied, once, in the order of delivery. In
-//! total order, of the commands that any two copies have applied one sequence begins with the other. With less, it depends on the
-//! machine whether the copies are equal in the end: [the family's table](super) compares some.
+//! **Guarantees** that each delivered command is applied exactly once, in delivery order. Over total order broadcast,
+//! the commands applied by one replica are a prefix of those applied by another, or the reverse. Over a weaker
+//! broadcast, convergence depends on the state machine; see [the family's table](super).
 //!
-//! **Model**: that of the broadcast below. A restarted process rebuilds its copy if the broadcast delivers everything
-//! again, as [`agreed`](crate::broadcast::agreed) does.
+//! **Model**: that of the broadcast below. A restarted process rebuilds its replica if the broadcast delivers
+//! everything again, as [`agreed`](crate::broadcast::agreed) does.
 //!
 //! **Faults**: crash, restart; others as the module below.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104; lecture notes after Cachin,
-//! Guerraoui and Rodrigues (Bern 2020), §8.8.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104; lecture notes
+//! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.8.
 //!
 //! **Cost** of a command: one broadcast. Nothing is saved.
 //!
-//! **Checked by** systems of three processes over four broadcasts, of which one may stop; what is applied against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/active.md` shows which machines
-//! need more than a broadcast guarantees.
+//! **Checked by** systems of three processes over four broadcasts, in which one process may crash; conformance of the
+//! applied commands to `tla/broadcast/Delivery.tla`; mutation testing. `docs/runs/active.md` has counterexamples for
+//! state machines that need more than their broadcast guarantees.
+
+#![doc(alias("state machine replication", "SMR"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::event::Data;
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
 
-/// The layer of one copy of a machine with the state `S`, commands `C` and outputs `O`, on any broadcast of `C`.
+/// One replica of a state machine with state `S`, commands `C` and outputs `O`, as a layer on any broadcast of `C`.
 ///
-/// A command is broadcast like any payload. Everywhere the application hears of its output, and who gave the command.
+/// A command is broadcast like any payload. Every process indicates the command's output and its sender.
 ///
 /// ```
 /// use synod::broadcast::{Broadcast, Deliver, sequencer::Sequencer};
@@ -48,7 +51,8 @@ use stateright::actor::Id;
 ///     })
 ///     .sometimes("ab").history(|texts| texts[0] == "ab")
 ///     .sometimes("ba").history(|texts| texts[0] == "ba")
-///     .finally("the same everywhere").history(|texts| texts[0].len() == 2 && texts.iter().all(|text| *text == texts[0]));
+///     .finally("the replicas converge")
+///     .history(|texts| texts[0].len() == 2 && texts.iter().all(|text| *text == texts[0]));
 /// check(&system).verified();
 /// ```
 #[derive(Debug)]
@@ -58,7 +62,8 @@ pub struct Active<S, C, O> {
 }
 
 impl<S, C, O> Active<S, C, O> {
-    /// Creates a copy in the state `first`, which all copies have to share. What `apply` does must depend on its arguments alone.
+    /// Creates a replica in the state `first`. All replicas must start in the same state, and `apply` must be
+    /// deterministic.
     pub fn new(first: S, apply: fn(&mut S, &C) -> O) -> Self {
         Active { first, apply }
     }

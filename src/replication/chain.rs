@@ -1,23 +1,24 @@
-//! Chain replication, as a layer on FIFO links: a command goes from the head through all members, and the tail answers it. The tail answers
-//! reads too, since what it has, all have.
+//! Chain replication: a command travels from the head through every member, and the tail responds. The tail also serves
+//! reads, because every member has what the tail has. It is a layer on FIFO links.
 //!
-//! **Guarantees** a linearizable state machine, of which all members but one may stop. Requests are answered in a view whose members are up.
+//! **Guarantees** a linearizable state machine that tolerates the crash of all members but one. Requests get a response
+//! in any view whose members are all up.
 //!
-//! **Model**: that of [primary and backups](super::primary_backup), whose clients and changes of view it shares.
+//! **Model**: that of [primary-backup replication](super::primary_backup), whose client and view change it shares.
 //!
 //! **Faults**: crash, restart.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.2, definition 2.6.
 //!
-//! **Cost** with k members: a command takes k+1 messages in as many delays, and a read two. A tail that has
-//! restarted confirms its view for each read, with k more messages. A view takes a write at each process, and the whole
-//! state for each member but the head.
+//! **Cost** with k members: a command takes k+1 messages and k+1 message delays, and a read takes two. A tail that has
+//! restarted confirms its view for each read, with k more messages. A view change takes one write at each process, and
+//! a state transfer to each member except the head.
 //!
-//! **Deviations.** The source links the neighbours of a member that has stopped, and loses what was on its way through it. Here each view
-//! begins with the state of the head, which goes down the chain. So nothing has to be acknowledged.
+//! **Deviations.** The source links the neighbors of a crashed member, and loses the commands that were passing through
+//! it. Here each view starts with the head's state, which is sent down the chain, so no acknowledgments are needed.
 //!
-//! **Checked by** systems of two and three members and a client, with stops and changes of view; its steps against
-//! `tla/replication/Chain.tla`; errors put into its source, each of which must be noticed. `docs/runs/chain.md` shows what it does not
+//! **Checked by** systems of two and three members and a client, with crashes and view changes; conformance to
+//! `tla/replication/Chain.tla`; mutation testing. `docs/runs/chain.md` has counterexamples for what it does not
 //! guarantee.
 
 use crate::consensus::replicated_log::StateMachine;
@@ -28,7 +29,7 @@ use stateright::actor::Id;
 /// The layer that replicates the machine `M`.
 pub type Chain<M> = InViews<M, Link>;
 
-/// The place of a member in the chain.
+/// A member's position in the chain.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Link {
     /// The next member. The tail has none.

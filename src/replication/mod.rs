@@ -1,16 +1,18 @@
-//! Replication: several processes have a copy of the same machine, and each goes on alone when the others have stopped.
+//! Replication: several processes each hold a replica of one state machine, and any one can continue after the others
+//! crash.
 //!
-//! [`active`] gives each copy the commands by a broadcast. In [`primary_backup`] and [`chain`] one member of a [`view`] orders them.
+//! [`active`] (state machine replication) delivers the commands to each replica by a broadcast. In [`primary_backup`]
+//! and [`chain`], one member of a [`view`] orders them.
 //!
-//! Copies of a machine stay equal if they apply the same commands in the same order. Where commands may change places, or be missing,
-//! less than that is enough. What a machine needs, so that its copies are equal in the end:
+//! Replicas stay equal if they apply the same commands in the same order. A state machine that tolerates reordered or
+//! missing commands needs less. The table shows whether the replicas converge over each kind of broadcast:
 //!
-//! | the machine | best effort | reliable | causal | total order |
+//! | state machine | best effort | reliable | causal | total order |
 //! | --- | --- | --- | --- | --- |
 //! | appends to a list | no | no | no | yes |
-//! | takes replies, and drops those to what it does not know | no | no | yes | yes |
+//! | accepts replies, and drops those to unknown messages | no | no | yes | yes |
 //! | counts | no | yes | yes | yes |
-//! | merges whole states, and sends its own again when it has changed | yes | yes | yes | yes |
+//! | merges whole states, and rebroadcasts its own after a change | yes | yes | yes | yes |
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3, slides 102 to 104.
 

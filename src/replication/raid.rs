@@ -1,14 +1,15 @@
-//! RAID 0, 1 and 5: how the blocks of a stripe lie on disks, and how lost ones come back.
+//! RAID 0, 1 and 5: the layout of a stripe's blocks on disks, and the reconstruction of lost blocks.
 //!
-//! | level | blocks on n disks | survives the loss of |
+//! | level | data blocks on n disks | tolerates the loss of |
 //! | --- | --- | --- |
 //! | 0 | n | no disk |
-//! | 1 | 1 | all but one |
-//! | 5 | n-1 | any one |
+//! | 1 | 1 | all disks but one |
+//! | 5 | n-1 | any one disk |
 //!
-//! A stripe is written whole, and a lost disk is known to be lost. One that returns wrong bytes is not noticed.
+//! A stripe is always written whole. The caller must know which disks are lost: corrupt data is not detected.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication. **Checked by** the harness `proofs/raid.rs`.
+//! **Source**: Cambridge lecture slides on elections, commit and replication. **Checked by** the harness
+//! `proofs/raid.rs`.
 //!
 //! ```
 //! use synod::replication::raid::Level;
@@ -17,19 +18,19 @@
 //! assert_eq!(Level::Parity.read(0, &[Some(disks[0]), None, Some(disks[2])]), Some(vec![*b"ab", *b"cd"]));
 //! ```
 
-/// A way to use several disks.
+/// A RAID level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Level {
-    /// RAID 0: each disk has another block.
+    /// RAID 0: each disk holds a different block.
     Striped,
-    /// RAID 1: all have the same.
+    /// RAID 1: every disk holds the same block.
     Mirrored,
-    /// RAID 5: one has the exclusive or of the others, and which one goes round with the stripes.
+    /// RAID 5: one disk holds the XOR of the others, and that role rotates with the stripe number.
     Parity,
 }
 
 impl Level {
-    /// Returns the number of blocks in a stripe on so many disks.
+    /// Returns the number of data blocks in a stripe on `disks` disks.
     pub fn blocks(self, disks: usize) -> usize {
         match self {
             Level::Striped => disks,
@@ -38,7 +39,8 @@ impl Level {
         }
     }
 
-    /// Returns what each disk has of the stripe with this number; `None` unless the blocks [fill](Self::blocks) one.
+    /// Returns each disk's block of stripe number `stripe`, or `None` unless `blocks` [fills](Self::blocks) one stripe
+    /// exactly.
     pub fn write<const SIZE: usize>(
         self,
         stripe: usize,
@@ -52,7 +54,7 @@ impl Level {
         })
     }
 
-    /// Returns the blocks of a stripe, from the disks that are left; `None` if they are too few.
+    /// Returns the data blocks of a stripe from the surviving disks, or `None` if too few survive.
     pub fn read<const SIZE: usize>(self, stripe: usize, disks: &[Option<[u8; SIZE]>]) -> Option<Vec<[u8; SIZE]>> {
         let left = || disks.iter().flatten();
         (left().count() >= self.blocks(disks.len()).max(1)).then(|| match self {

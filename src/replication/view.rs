@@ -1,22 +1,23 @@
-//! The interface of replication in numbered views, which come from outside.
+//! The interface of replication protocols whose numbered views come from an external configuration service.
 //!
-//! Whoever gives views, such as a store on Raft with a conditional put, has to keep three rules:
+//! That service, for example a Raft store with a conditional put, must follow three rules:
 //!
 //! 1. No two views have the same number.
-//! 2. The first member of a view is one of all earlier views, or of all since it has [joined](Indication::Joined).
-//! 3. A member that has answered reads is left out only when it has stopped, or has joined a view in which another one does. Otherwise it
-//!    may go on answering, with old values. A member that has stopped may restart at any time.
+//! 2. The first member of a view was a member of every earlier view, or of every view since it last
+//!    [joined](Indication::Joined).
+//! 3. A member that has served reads is removed only after it has crashed, or has joined a view in which another member
+//!    serves reads. Otherwise it may keep serving stale values. A crashed member may restart at any time.
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt;
 
-/// The processes that have a copy for a time. All others are clients.
+/// A configuration: the processes that hold a replica. All other processes are clients.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct View {
-    /// The number. A view replaces all with smaller ones.
+    /// The view number. A view replaces all views with smaller numbers.
     pub number: u64,
-    /// The members. The first one orders the commands, and gives its copy to the others.
+    /// The members. The first one orders the commands and transfers its state to the others.
     pub members: Vec<Id>,
 }
 
@@ -26,64 +27,64 @@ impl View {
         View { number, members: members.into_iter().map(Id::from).collect() }
     }
 
-    /// Returns whether there are members, and each is another of so many processes.
+    /// Returns `true` if the view is non-empty and its members are distinct IDs below `processes`.
     pub fn is_among(&self, processes: usize) -> bool {
         !self.members.is_empty()
             && crate::event::processes(processes).filter(|id| self.members.contains(id)).count() == self.members.len()
     }
 }
 
-/// A request to any process, whose machine takes commands `C`.
+/// A request to any process, for a state machine with commands `C`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Request<C> {
-    /// Applies a command, once, in whatever view it gets through.
+    /// Applies a command exactly once, even across view changes.
     Apply {
-        /// The number that names the request in its answer.
+        /// The request ID, which the response repeats.
         number: u64,
         /// The command.
         command: C,
     },
-    /// Asks for the output of a command, and changes nothing.
+    /// Returns the output of a command without changing the state.
     Read {
-        /// The number that names the request in its answer.
+        /// The request ID, which the response repeats.
         number: u64,
         /// The command.
         query: C,
     },
-    /// Begins a view, and tells all processes. To ask again does no harm.
+    /// Starts a view and announces it to all processes. This request is idempotent.
     View(View),
 }
 
-/// An indication of a process whose machine has outputs `O`.
+/// An indication from a process, for a state machine with outputs `O`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Indication<O> {
-    /// The request with this number has this output.
+    /// The request with this ID has completed with this output.
     Answered(u64, O),
-    /// The request with this number has had no effect, because too many wait.
+    /// The request with this ID was rejected without effect, because too many requests are pending.
     Busy(u64),
-    /// The process has its copy in the view with this number.
+    /// This process holds an up-to-date replica in the view with this number.
     Joined(u64),
-    /// The view with this number cannot work.
+    /// The view with this number is invalid.
     BadView(u64, BadView),
 }
 
-/// The reason why a view cannot work.
+/// The reason why a view is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum BadView {
-    /// It has no member, one twice, or an unknown one. It is ignored.
+    /// The view is empty, or has a duplicate or unknown member. It is ignored.
     Members,
-    /// Another view has its number, or a larger one. It is ignored.
+    /// A different view with the same or a larger number exists. The view is ignored.
     Number,
-    /// This process is its first member, and has no copy. Requests wait for the next view.
+    /// This process is the view's first member but has no replica. Requests wait for the next view.
     NoCopy,
 }
 
 impl fmt::Display for BadView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            BadView::Members => "a view needs members, each of which is another of the processes",
-            BadView::Number => "a view needs a larger number than the last",
-            BadView::NoCopy => "the first member of the view has no copy",
+            BadView::Members => "a view must have at least one member, and its members must be distinct process IDs",
+            BadView::Number => "a view's number must be larger than that of the current view",
+            BadView::NoCopy => "the first member of the view has no replica; put a member of the previous view first",
         })
     }
 }
@@ -91,7 +92,8 @@ impl fmt::Display for BadView {
 impl std::error::Error for BadView {}
 
 impl<C> Request<C> {
-    /// Returns whether an indication of the same process answers this request. A view is answered only at its members.
+    /// Returns `true` if `indication`, made by the same process, is the response to this request. Only members respond
+    /// to a view.
     pub fn is_answered_by<O>(&self, indication: &Indication<O>) -> bool {
         match (self, indication) {
             (

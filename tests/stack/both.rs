@@ -13,7 +13,8 @@ fn links() -> Both<PerfectLinks<u8>, PerfectLinks<u8>> {
     Both::new(PerfectLinks::new(), PerfectLinks::new())
 }
 
-/// Both number their messages alike, so a message or a timer that came to the wrong one would take the place of its own.
+/// Both number their messages alike, so a message or a timer that came to the wrong one would take the place of its
+/// own.
 #[test]
 fn equal_modules_do_not_get_in_each_others_way() {
     let send = |message| Send { to: Id::from(1), message };

@@ -1,5 +1,5 @@
-//! Textbook constructions on shared memory: a number from bits, which fails; links from registers, which survive any crashes; and
-//! compare-and-set.
+//! Textbook constructions on shared memory: a number from bits, which fails; links from registers, which survive any
+//! crashes; and compare-and-set.
 //!
 //! Sources: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1.6; Lynch, MIT 6.852 (2009), class 23.
 

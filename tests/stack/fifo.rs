@@ -38,8 +38,8 @@ fn without_the_layer_messages_overtake() {
 
 #[test]
 fn over_best_effort() {
-    // At process 1: nothing broadcast, the first, both; of those in flight none, the first, the second (which waits, and
-    // is delivered with the first), both have arrived.
+    // At process 1: nothing broadcast, the first, both; of those in flight none, the first, the second (which waits,
+    // and is delivered with the first), both have arrived.
     check(&two_messages(vec![Stack::new(Fifo::new(), BestEffort::new(2)); 2])).unique_states(1 + 2 + 4).verified();
 }
 

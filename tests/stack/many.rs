@@ -1,5 +1,5 @@
-//! Registers, one for each key: keys have nothing to do with one another, what is at rest leaves no trace, and no query is
-//! named like another.
+//! Registers, one for each key: keys have nothing to do with one another, what is at rest leaves no trace, and no query
+//! is named like another.
 
 use stateright::actor::Id;
 use std::collections::BTreeSet;
@@ -87,7 +87,8 @@ fn hear<A: Module<Request = Keyed<char, Request<Value>>, Indication = Keyed<char
     }
 }
 
-/// One process writes a key and reads another, a second reads and writes them the other way round; whatever `A` is made of.
+/// One process writes a key and reads another, a second reads and writes them the other way round; whatever `A` is made
+/// of.
 fn two_keys<A>(actors: [Many<char, A>; 2]) -> System<Many<char, A>, Judges>
 where
     A: Instance<Request = Request<Value>, Indication = Indication<Value>>,

@@ -14,8 +14,8 @@ fn me() -> Id {
     Id::from(0)
 }
 
-/// The layer saves what it is asked, and passes it on; the module saves ten times as much. Both start with what they have
-/// saved.
+/// The layer saves what it is asked, and passes it on; the module saves ten times as much. Both start with what they
+/// have saved.
 fn saving() -> Stack<ToyLayer, Toy> {
     let layer =
         ToyLayer::new().on_start(|it, stored| *it.state = stored.unwrap_or_default()).on_request(|it, request| {
@@ -55,8 +55,8 @@ fn each_part_recovers_what_it_has_saved() {
 
 #[test]
 fn parts_crash_and_recover_together() {
-    // Without a crash: asked for nothing, 1, or both. Down: after each of these, or having lost 1, or 2 after 1. Up again:
-    // after each of these five, and having been asked for 2 after 1 was lost.
+    // Without a crash: asked for nothing, 1, or both. Down: after each of these, or having lost 1, or 2 after 1. Up
+    // again: after each of these five, and having been asked for 2 after 1 was lost.
     let system = System::new([saving()])
         .network(Network::unordered().loss(Limit::Unlimited))
         .crash_recovery(1)
@@ -108,8 +108,8 @@ fn a_part_cancels_its_own_timer() {
 
 #[test]
 fn choices_of_one_key_are_two() {
-    // None, either, or both have fallen, each on one of two values: (1 + 2)². Keys that look like the stack's own are no
-    // others either.
+    // None, either, or both have fallen, each on one of two values: (1 + 2)². Keys that look like the stack's own are
+    // no others either.
     for (above, beneath) in [("key", "key"), ("below: key", "key"), ("key", "layer: key")] {
         let layer = ToyLayer::new()
             .on_start(move |it, _| it.out.choose_random(above, vec![1, 2]))

@@ -5,8 +5,8 @@ use synod::stack::{Layer, Outputs};
 
 type Handler<T> = Box<dyn Fn(&mut Turn<'_>, T) + Send + Sync>;
 
-/// A layer that does what its test says. All that it exchanges are small numbers, like a toy's. Without handlers it does
-/// nothing at all.
+/// A layer that does what its test says. All that it exchanges are small numbers, like a toy's. Without handlers it
+/// does nothing at all.
 pub struct ToyLayer {
     start: Handler<Option<Vec<u8>>>,
     request: Handler<u8>,

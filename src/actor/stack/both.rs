@@ -1,7 +1,7 @@
-//! Two modules side by side, as one: for a layer that needs both, such as links and a failure detector.
+//! Parallel composition of two modules, for a layer that needs both, such as links and a failure detector.
 //!
-//! **Guarantees**: each module does what it does alone. Their messages, timers and choices are kept apart, and what either saves is saved
-//! together with what the other had saved last.
+//! **Guarantees**: each module behaves as it does alone. Their messages, timers and random choices are kept apart. A
+//! save of one module is stored together with the last save of the other.
 
 use super::inner::handle_part;
 use super::misuse::{own_indication, refuse};
@@ -12,18 +12,20 @@ use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::sync::Arc;
 
-/// What belongs to the first of two modules, or to the second: an event, a timer or a random choice.
+/// An event, timer or random choice of one of two modules.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Either<A, B> {
-    /// The first module's.
+    /// Belongs to the first module.
     First(A),
-    /// The second module's.
+    /// Belongs to the second module.
     Second(B),
 }
 
-/// Runs two modules that know nothing of each other. A layer on them makes requests of [`Either`], and gets indications of either.
+/// Runs two independent modules as one. Its requests and indications are [`Either`] values.
 ///
-/// A process that has delivered a message to itself and suspects nobody:
+/// # Examples
+///
+/// A process with a failure detector and links sends a message to itself:
 ///
 /// ```
 /// use std::time::Duration;
@@ -47,20 +49,20 @@ pub struct Both<A, B> {
 }
 
 impl<A, B> Both<A, B> {
-    /// Puts two modules side by side.
+    /// Combines two modules.
     pub fn new(first: A, second: B) -> Self {
         Both { first, second }
     }
 }
 
-/// The states of two modules, and the values that they have saved last.
+/// The states of two modules and their last saved values.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct BothState<A, B, S> {
     /// The state of the first module.
     pub first: A,
     /// The state of the second module.
     pub second: B,
-    /// The durable values of the two.
+    /// The last saved value of each module.
     pub saved: S,
 }
 

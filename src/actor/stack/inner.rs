@@ -1,5 +1,7 @@
-//! An actor inside a layer, which adds something to any actor: its handlers are called, and its commands become outputs of the layer.
-//! [`OverLinks`](super::OverLinks) and [`ChandyLamport`](crate::snapshot::chandy_lamport::ChandyLamport) are made so.
+//! Helpers for wrapping an arbitrary actor: they call its handlers and translate its commands.
+//!
+//! [`OverLinks`](super::OverLinks) and [`ChandyLamport`](crate::snapshot::chandy_lamport::ChandyLamport) are built with
+//! them.
 
 use super::misuse::{own_indication, refuse};
 use super::{Layer, Outputs};
@@ -33,12 +35,12 @@ pub(super) fn handle_part<W: Clone, A: Module>(
     commands
 }
 
-/// Passes on the commands of an actor: `send` makes a request to the module below of each message, `indicate` an indication of each
-/// of the actor's.
+/// Translates an actor's commands into the outputs of a layer. `send` turns each message into a request to the module
+/// below, and `indicate` maps each indication.
 ///
 /// # Panics
 ///
-/// When the actor sends a request, or an indication to another process.
+/// Panics if the actor sends a request, or addresses an indication to another process.
 pub fn pass_on<A, L>(
     process: Id,
     commands: Out<A>,
@@ -65,11 +67,12 @@ pub fn pass_on<A, L>(
     }
 }
 
-/// Passes on the commands of an actor as those of another one around it, whose messages and indications are made by `wire` and `indicate`.
+/// Translates an actor's commands into those of a wrapping actor, mapping messages with `wire` and indications with
+/// `indicate`.
 ///
 /// # Panics
 ///
-/// When the actor sends a request.
+/// Panics if the actor sends a request.
 pub fn forward<A, B>(
     process: Id,
     commands: Out<A>,
@@ -92,7 +95,7 @@ pub fn forward<A, B>(
     );
 }
 
-/// Passes on the commands of an actor as those of another one around it, whose storage and events are made by `save` and `event`.
+/// Translates an actor's commands into those of a wrapping actor, mapping storage with `save` and events with `event`.
 pub fn translate<A: Actor, B: Actor<Timer = A::Timer, Random = A::Random>>(
     commands: Out<A>,
     out: &mut Out<B>,

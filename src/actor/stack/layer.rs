@@ -1,23 +1,23 @@
-//! Layers: algorithms that stand on another module.
+//! Layers: algorithms that use another module.
 
 use super::Outputs;
 use crate::event::Data;
 use stateright::actor::Id;
 use std::marker::{Send, Sync};
 
-/// An algorithm that stands on another: the events that it exchanges with the application above and with the module
-/// below, and a handler for each.
+/// An algorithm that uses another module. It declares the events that it exchanges with the application above and the
+/// module below, and has a handler for each.
 ///
-/// The contract is that of an actor (see [`Module`](crate::event::Module)): outputs depend on the arguments alone, ids
-/// are 0 … n-1, and saved values are durable before anything of the same step leaves the process.
+/// The contract is that of [`Module`](crate::event::Module): outputs depend only on the arguments, IDs are 0 to n-1,
+/// and a save is durable before any other output of its step leaves the process.
 ///
-/// Outputs take effect when the handler has returned, in their order. A request to the module below is handled in the
-/// same step, after the handler; so are the indications with which it answers.
+/// Outputs take effect in order, after the handler returns. Requests to the module below, and the indications that they
+/// cause, are handled in the same step.
 ///
 /// # Examples
 ///
-/// The [module documentation](super) has a layer that keeps a state. This one saves, and has a timer: it broadcasts the
-/// number of its incarnation when it starts, and again every second.
+/// The [module documentation](super) shows a layer with state. This one has storage and a timer: it broadcasts its
+/// incarnation number when it starts, and then once per second.
 ///
 /// ```
 /// use std::time::Duration;
@@ -41,8 +41,8 @@ use std::marker::{Send, Sync};
 /// }
 ///
 /// impl Layer for Present {
-///     type Request = (); // nothing is asked of it
-///     type Indication = (Id, u64); // who was heard, and in which incarnation
+///     type Request = (); // it takes no requests
+///     type Indication = (Id, u64); // a sender and its incarnation
 ///     type RequestBelow = Broadcast<u64>;
 ///     type IndicationBelow = Deliver<u64>;
 ///     type State = u64; // the incarnation
@@ -68,7 +68,7 @@ use std::marker::{Send, Sync};
 ///     }
 /// }
 ///
-/// // Two processes on a network that does anything, of which one crashes and recovers: no incarnation comes back.
+/// // Two processes on a network that loses and duplicates. One of them may crash and recover.
 /// let system = System::new(vec![Stack::new(Present, BestEffort::new(2)); 2])
 ///     .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
 ///     .crash_recovery(1)
@@ -82,31 +82,31 @@ use std::marker::{Send, Sync};
 /// check(&system).verified();
 /// ```
 pub trait Layer: Sized + Send + Sync + 'static {
-    /// A request of the application above to the layer.
+    /// A request from the application to the layer.
     type Request: Data;
-    /// An indication of the layer to the application above.
+    /// An indication from the layer to the application.
     type Indication: Data;
-    /// A request of the layer to the module below.
+    /// A request from the layer to the module below.
     type RequestBelow: Data;
-    /// An indication of the module below to the layer.
+    /// An indication from the module below to the layer.
     type IndicationBelow: Data;
     /// The state of the layer.
     type State: Data;
     /// The part of the state that must survive a crash.
     type Storage: Data;
-    /// The timers of the layer, by name.
+    /// The names of the layer's timers.
     type Timer: Data;
     /// The values among which the layer may choose at random.
     type Random: Data;
 
-    /// Starts the layer, or restarts it with what it had saved last. The module below has started already; its
-    /// indications from starting come after this.
+    /// Starts the layer, or restarts it from its last save. The module below has already started; the layer receives
+    /// that module's initial indications after this call.
     fn on_start(&self, me: Id, stored: Option<&Self::Storage>, out: &mut Outputs<Self>) -> Self::State;
 
-    /// Handles a request of the application above.
+    /// Handles a request from the application.
     fn on_request(&self, me: Id, state: &mut Self::State, request: Self::Request, out: &mut Outputs<Self>);
 
-    /// Handles an indication of the module below.
+    /// Handles an indication from the module below.
     fn on_indication(
         &self,
         me: Id,
@@ -115,13 +115,13 @@ pub trait Layer: Sized + Send + Sync + 'static {
         out: &mut Outputs<Self>,
     );
 
-    /// Handles a timer of the layer that has run out. By default, does nothing.
+    /// Handles the expiry of one of the layer's timers. Does nothing by default.
     fn on_timeout(&self, _me: Id, _state: &mut Self::State, _timer: &Self::Timer, _out: &mut Outputs<Self>) {}
 
-    /// Handles a random choice that the layer has asked for. By default, does nothing.
+    /// Handles the result of a random choice that the layer asked for. Does nothing by default.
     fn on_random(&self, _me: Id, _state: &mut Self::State, _value: &Self::Random, _out: &mut Outputs<Self>) {}
 
-    /// Returns the name of the layer for people, such as "Causal order".
+    /// Returns the display name of the layer, such as "Causal order".
     fn name(&self) -> String {
         String::new()
     }

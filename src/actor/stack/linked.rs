@@ -7,16 +7,20 @@ use crate::link::{Deliver, Send};
 use stateright::actor::{Id, Out};
 use std::borrow::Cow;
 
-/// Actor `A`, its messages carried over [`link::perfect`](crate::link::perfect), or over other links. That is needed
-/// where the network loses or duplicates messages and the algorithm assumes links that do neither. Made by [`linked`].
+/// Actor `A` with its messages carried over [`link::perfect`](crate::link::perfect) or other links. Created by
+/// [`linked`].
 ///
-/// A message of `A` to itself stays within the step, as without links. A message that the links had not delivered when
-/// its sender crashed may be lost, and one whose acknowledgement was prevented by a crash of its receiver comes again,
-/// as in crash-recovery on any links.
+/// Use it when the algorithm assumes links without loss or duplication and the network has either.
+///
+/// A message from `A` to itself is handled in the same step, as without links. As usual in the crash-recovery model, a
+/// message may be lost if its sender crashes before it is delivered, and is delivered again if its receiver crashes
+/// before acknowledging it.
 pub type Linked<A, L = PerfectLinks<<A as Module>::Wire>> = Stack<OverLinks<A>, L>;
 
-/// Carries an actor's messages over links, which are whatever has the interface of [`link`](crate::link): `PerfectLinks::new()`,
-/// `PerfectLinks::new().in_order()` for an algorithm that assumes FIFO links, or `PlainLinks::new()`, the network as it is.
+/// Carries an actor's messages over `links`, which is any module with the [`link`](crate::link) interface.
+///
+/// Pass `PerfectLinks::new()` for reliable links, `PerfectLinks::new().in_order()` for FIFO links, or
+/// `PlainLinks::new()` for the bare network.
 pub fn linked<A, L>(actor: A, links: L) -> Linked<A, L>
 where
     A: Module,

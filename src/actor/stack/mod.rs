@@ -1,15 +1,15 @@
-//! Algorithms on one another: a [`Layer`] on a module is a module again.
+//! Composition of algorithms: a [`Layer`] on a module is again a module.
 //!
-//! An algorithm that uses another (causal order over reliable broadcast, total order over consensus) is written as a
-//! [`Layer`]. It sees the requests from above, the indications from below and its own timers, and answers with requests
-//! to the module below, indications to the application above, timers and what it saves: the `upon event …` and
-//! `trigger …` of Cachin, Guerraoui and Rodrigues. The messages of the module below it never sees, so it stands on
-//! every module that takes its requests and gives its indications. [`Stack`] puts the two together into one actor,
-//! which is checked and run like any other.
+//! An algorithm that uses another, such as causal order over reliable broadcast, is written as a [`Layer`]. A layer
+//! handles requests from above, indications from below and its own timers. It can make requests to the module below,
+//! make indications to the application, set timers and save. These are the `upon event …` and `trigger …` of Cachin,
+//! Guerraoui and Rodrigues. A layer never sees the wire messages of the module below, so it works with every module
+//! that has the right requests and indications. [`Stack`] combines the two into one actor, which is checked and run
+//! like any other.
 //!
-//! [`Linked`] is the other composition: an actor that assumes perfect links, with its messages carried over
-//! [`link::perfect`](crate::link::perfect), for networks that lose and duplicate. And [`Many`] is an instance of an actor for
-//! each key: the registers of a store, the instances of a consensus.
+//! [`Linked`] runs an actor that assumes perfect links over [`link::perfect`](crate::link::perfect), for networks that
+//! lose and duplicate messages. [`Many`] runs one instance of an actor per key, such as the registers of a store or the
+//! instances of a consensus algorithm.
 //!
 //! | to build | write |
 //! | --- | --- |
@@ -17,20 +17,20 @@
 //! | two layers on a module | `Stack::new(upper, Stack::new(lower, module))` |
 //! | an actor over lossy links | `linked(actor, PerfectLinks::new())` |
 //! | an actor that assumes FIFO links | `linked(actor, PerfectLinks::new().in_order())` |
-//! | an actor for each key | `Many::<Key, _>::new(actor)` |
-//! | the same, until the layer above lets a key go | `Many::new(actor).forgetting()` |
+//! | one instance per key | `Many::<Key, _>::new(actor)` |
+//! | one instance per key, with garbage collection | `Many::new(actor).forgetting()` |
 //! | a layer on two modules | `Stack::new(layer, Both::new(first, second))` |
-//! | something around any actor | a layer that calls it by [`inner`], as [`OverLinks`] does |
+//! | a wrapper for any actor | a layer that calls the actor through [`inner`], as [`OverLinks`] does |
 //! | a layer over lossy links | `Stack::new(layer, linked(module, PerfectLinks::new()))` |
 //!
-//! # How to write a layer
+//! # Writing a layer
 //!
-//! Name the events that pass through the layer (the four types of requests and indications), its state
-//! ([`Layer::State`], and [`Layer::Storage`] if something must survive a crash), and its timers; `()` where there is
-//! none. Then write a handler for each event. A handler changes the state in place; the stack finds out by comparing
-//! whether anything changed.
+//! Declare the four request and indication types, the state ([`Layer::State`], and [`Layer::Storage`] for what must
+//! survive a crash) and the timers. Use `()` for any that the layer does not have. Then write a handler for each event.
+//! Handlers change the state in place; the stack detects changes by comparison.
 //!
-//! A layer that numbers what its process broadcasts, and tells the application how many messages it has missed so far:
+//! This layer numbers its broadcasts, and reports with each delivery how many earlier messages of the sender are
+//! missing:
 //!
 //! ```
 //! use serde::{Deserialize, Serialize};
@@ -79,7 +79,7 @@
 //!     }
 //! }
 //!
-//! // It stands on every broadcast. Checked like any other actor:
+//! // The layer works on any broadcast, and is checked like any other actor.
 //! use synod::check::check;
 //! use synod::system::{Observation, Script, System};
 //!

@@ -34,13 +34,13 @@ impl<L: Layer> Outputs<L> {
         self.list.push(Output::Indicate(indication));
     }
 
-    /// Makes each of some indications, such as those of an `Option`.
+    /// Makes every indication in `indications`, which may be an `Option`.
     pub fn indicate_all(&mut self, indications: impl IntoIterator<Item = L::Indication>) {
         self.list.extend(indications.into_iter().map(Output::Indicate));
     }
 
-    /// Saves a value that must survive a crash, in place of the one that the layer saved before. The module below saves
-    /// for itself.
+    /// Saves a value that must survive a crash, replacing the layer's previous save. The module below has its own
+    /// storage.
     pub fn save(&mut self, storage: L::Storage) {
         self.list.push(Output::Save(storage));
     }
@@ -51,18 +51,18 @@ impl<L: Layer> Outputs<L> {
         self.choose_random(crate::crash_stop::key(algorithm), Vec::new());
     }
 
-    /// Arms a timer, or arms it anew. The name is the layer's own: the module below may have a timer of the same name.
+    /// Sets or resets a timer. Timer names are local to the layer, so the module below may use the same name.
     pub fn set_timer(&mut self, timer: L::Timer, duration: Range<Duration>) {
         self.list.push(Output::SetTimer(timer, duration));
     }
 
-    /// Disarms a timer, if it is armed.
+    /// Cancels a timer, if it is set.
     pub fn cancel_timer(&mut self, timer: L::Timer) {
         self.list.push(Output::CancelTimer(timer));
     }
 
-    /// Asks that one of these values be chosen at random, in place of an earlier question under the same key; no values
-    /// withdraw the question. The key is the layer's own.
+    /// Asks for a random choice among `values`, replacing a pending choice with the same key. An empty list withdraws
+    /// the choice. Keys are local to the layer.
     pub fn choose_random(&mut self, key: impl Into<String>, values: Vec<L::Random>) {
         self.list.push(Output::Choose(key.into(), values));
     }

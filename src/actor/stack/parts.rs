@@ -1,21 +1,21 @@
-//! The two parts of a stack, and what it keeps of them.
+//! The state and storage of a stack's two parts.
 
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A timer or a random choice, of the layer or of the module below: equal names of the two parts are kept apart.
+/// A timer or random choice, tagged with the part of the stack that owns it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Part<L, B> {
-    /// The layer's own.
+    /// Belongs to the layer.
     Layer(L),
-    /// The module's below.
+    /// Belongs to the module below.
     Below(B),
 }
 
-/// The values that the two parts have saved last.
+/// The last saved value of each part of a stack.
 ///
-/// An actor saves all that it has at once, and a part saves only for itself; so the stack keeps both. The values are
-/// shared, not copied: a stack's state and its storage hold the same ones.
+/// An actor saves its whole storage at once, but a part knows only its own, so the stack keeps both. The stack's state
+/// and its storage share these values without copying them.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Saved<L, B> {
     /// The value that the layer has saved, if any.
@@ -37,6 +37,6 @@ pub struct State<L, B, S> {
     pub layer: L,
     /// The state of the module below.
     pub below: B,
-    /// The durable values of the two parts.
+    /// The last saved value of each part.
     pub saved: S,
 }

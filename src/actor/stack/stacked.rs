@@ -18,15 +18,15 @@ use std::sync::Arc;
 /// Beyond that, the step counts as endless.
 pub const EVENTS_MAX: usize = 10_000;
 
-/// A [`Layer`] on a module: the actor that runs both.
+/// An actor that runs a [`Layer`] on a module.
 ///
-/// Each request and each indication between the two is handled within the step that gave rise to it, in the order in which
-/// they came up. Storage, timers and random choices of the parts are kept apart, and what either saves is saved together
-/// with what the other had saved last.
+/// Requests and indications between the two are handled in the step that caused them, in the order in which they were
+/// made. Their storage, timers and random choices are kept apart. A save of one part is stored together with the last
+/// save of the other.
 ///
 /// # Panics
 ///
-/// In a handler, when layer and module answer each other without end (see [`EVENTS_MAX`]), or when the module below
+/// A handler panics if the layer and the module exchange events endlessly (see [`EVENTS_MAX`]), or if the module
 /// addresses an indication to another process.
 #[derive(Clone, Debug)]
 pub struct Stack<L, A> {

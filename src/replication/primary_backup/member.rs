@@ -1,4 +1,4 @@
-//! A member of a view: its copy, and what it leaves to the scheme by which commands reach the other copies.
+//! A member of a view: its replica, and the scheme that carries commands to the other replicas.
 
 use super::{Body, Call, InViews, Message};
 use crate::consensus::replicated_log::{StateMachine, Turn};
@@ -9,36 +9,37 @@ use crate::stack::Outputs;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// The state and the handlers of a member within one view. No output may reach a client before all members have its commands.
+/// The state and handlers of a member within one view. An output must not reach a client before every member has the
+/// commands that it depends on.
 pub trait Scheme<M: StateMachine>: Data {
-    /// The name for people.
+    /// The display name.
     const NAME: &str;
 
-    /// Returns the member that answers reads.
+    /// Returns the member that serves reads.
     fn reader(view: &View) -> Id;
-    /// Returns the state of a member, where all have the same copy.
+    /// Returns a member's initial state in a view whose replicas are all equal.
     fn first(me: Id, view: &View) -> Self;
-    /// The member has the copy with which a later view begins, and others may not.
+    /// Called when the member has the initial state of a new view. Other members may not have it yet.
     fn on_joined(&mut self, member: &mut Member<'_, M, Self>);
-    /// A command has come.
+    /// Handles a command.
     fn on_command(&mut self, call: Call<M::Command>, member: &mut Member<'_, M, Self>);
-    /// A query has come.
+    /// Handles a query.
     fn on_read(&mut self, call: Call<M::Command>, member: &mut Member<'_, M, Self>);
-    /// Another member says how many commands it has.
+    /// Handles another member's acknowledgment of the number of commands that it has.
     fn on_has(&mut self, _from: Id, _commands: u64, _member: &mut Member<'_, M, Self>) {}
 }
 
-/// A copy of the machine, which applies no call twice.
+/// A replica of the state machine that applies each call at most once.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Replica<M: StateMachine> {
-    /// The machine.
+    /// The state machine.
     pub machine: M,
-    /// The outputs of the calls that may come again in a later view.
+    /// The outputs of calls that clients may retry in a later view.
     pub outputs: BTreeMap<(Id, Turn), M::Output>,
 }
 
 impl<M: StateMachine> Replica<M> {
-    /// Applies a call, unless that was done before. Returns its output.
+    /// Applies a call unless it is a duplicate, and returns its output.
     pub fn apply(&mut self, call: &Call<M::Command>) -> M::Output {
         while let Some((&over, _)) = self.outputs.range(..(call.client, call.oldest)).next_back()
             && over.0 == call.client
@@ -49,13 +50,13 @@ impl<M: StateMachine> Replica<M> {
     }
 }
 
-/// A member while it takes a step.
+/// The context of a member during a step.
 pub struct Member<'a, M: StateMachine, S: Scheme<M>> {
-    /// Its id.
+    /// The member's ID.
     pub me: Id,
-    /// Its view.
+    /// The member's view.
     pub view: &'a View,
-    /// Its copy.
+    /// The member's replica.
     pub replica: &'a mut Replica<M>,
     pub(super) out: &'a mut Outputs<InViews<M, S>>,
 }
@@ -66,7 +67,7 @@ impl<M: StateMachine, S: Scheme<M>> Member<'_, M, S> {
         self.out.request(Send { to, message: Message(self.view.clone(), body) });
     }
 
-    /// Sends the copy, in place of the receiver's.
+    /// Transfers this member's state to `to`, where it replaces the replica.
     pub fn send_state(&mut self, to: Id) {
         let mut parts = self.replica.machine.snapshot();
         let last = parts.pop();

@@ -5,15 +5,15 @@ use crate::replication::view::View;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// A command or a query of a client.
+/// A client's command or query.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Call<C> {
     /// The process that waits for the output.
     pub client: Id,
-    /// The number of the call among those of the client.
+    /// The client's sequence number for this call.
     pub turn: Turn,
-    /// The client waits for no call before this one. A query has no use for that, so a member that relays one sets this
-    /// field to the largest value.
+    /// The client's oldest pending call. Queries do not need it, so a member marks a relayed query by setting it to the
+    /// largest value.
     pub oldest: Turn,
     /// The command.
     pub command: C,
@@ -32,28 +32,28 @@ impl<C> Call<C> {
     }
 }
 
-/// A message of a process in this view.
+/// A message, tagged with its sender's view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Message<C, O, P>(pub View, pub Body<C, O, P>);
 
-/// A message about the machine `M`.
+/// The message type for state machine `M`.
 pub type MessageOf<M> = Message<<M as StateMachine>::Command, <M as StateMachine>::Output, <M as StateMachine>::Part>;
 
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Body<C, O, P> {
-    /// Nothing but the view.
+    /// Announces the view.
     News,
-    /// A command: from its client to the first member, and on from there.
+    /// A command, sent from its client to the first member and from there to the others.
     Apply(Call<C>),
     /// A query.
     Read(Call<C>),
-    /// To the client: the output of either.
+    /// The output of a command or query, sent to the client.
     Answer(Turn, O),
-    /// A part of the state with which the view begins.
+    /// A chunk of the view's initial state.
     Part(P),
-    /// The last part, if there is any, and the outputs for which clients may still wait.
+    /// The last chunk, if any, and the outputs that clients may still be waiting for.
     Install(Option<P>, Vec<((Id, Turn), O)>),
-    /// To a primary: the sender has the state, and so many commands after it.
+    /// An acknowledgment to the primary: the sender has the initial state and this number of later commands.
     Has(u64),
 }

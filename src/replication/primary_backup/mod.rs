@@ -1,27 +1,33 @@
-//! Primary and backups, as a layer on FIFO links: the primary applies a command, sends it to the backups, and answers when all have it.
+//! Primary-backup replication: the primary applies a command, sends it to the backups, and responds once all have
+//! acknowledged it. It is a layer on FIFO links.
 //!
-//! **Guarantees** a linearizable state machine, of which all members but one may stop. Requests are answered in a view whose members are up.
+//! **Guarantees** a linearizable state machine that tolerates the crash of all members but one. Requests get a response
+//! in any view whose members are all up.
 //!
-//! **Model**: asynchronous processes; FIFO links, such as `PerfectLinks::new().in_order()`; [views](super::view) from outside. Copies are
-//! in memory. A process that restarts has none, and holds up its view until the next one gives it one or leaves it out. It knows of the
-//! restart from its store, so a node needs one on disk. `examples/failover.rs` runs two.
+//! **Model**: asynchronous processes; FIFO links, such as `PerfectLinks::new().in_order()`; [views](super::view) from
+//! an external service. Replicas are kept in memory. A restarted process has no replica, and blocks its view until the
+//! next view transfers the state to it or removes it. A process detects its restart from its storage, so a node needs a
+//! store on disk. `examples/failover.rs` runs two members.
 //!
 //! **Faults**: crash, restart.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.2, definitions 2.4 and 2.5.
 //!
-//! **Cost** with k backups: a command takes 2k+2 messages in four delays, and a read two. A primary that has
-//! restarted confirms its view for each read, with k+1 more messages. A view takes a write at each process, and the
-//! whole state for each backup, a message for each [part](StateMachine::Part).
+//! **Cost** with k backups: a command takes 2k+2 messages and four message delays, and a read takes two. A primary that
+//! has restarted confirms its view for each read, with k+1 more messages. A view change takes one write at each
+//! process, and a state transfer to each backup with one message per [chunk](StateMachine::Part).
 //!
-//! **Deviations.** The source replaces the primary by a flag that is set once, and does not say what becomes of a command that only some
-//! backups have. Here views have numbers, and each begins with the state of its primary.
+//! **Deviations.** The source replaces the primary through a flag that is set once, and does not say what happens to a
+//! command that only some backups have. Here views are numbered, and each starts with the state of its primary.
 //!
-//! **Bad input**: a view that cannot work is [named](super::view::BadView).
+//! **Bad input**: an invalid view is [reported](super::view::BadView). A process rejects requests beyond [`WINDOW`]
+//! pending ones as busy.
 //!
-//! **Checked by** systems of two and three members and a client, with stops and changes of view; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/primary_backup.md` shows what it
-//! does not guarantee.
+//! **Checked by** systems of two and three members and a client, with crashes and view changes; conformance of their
+//! histories to `tla/register/Histories.tla`; mutation testing. `docs/runs/primary_backup.md` has counterexamples for
+//! what it does not guarantee.
+
+#![doc(alias = "passive replication")]
 
 mod member;
 mod message;
@@ -41,14 +47,14 @@ use std::collections::{BTreeMap, VecDeque};
 /// The layer that replicates the machine `M`.
 pub type PrimaryBackup<M> = InViews<M, Primary<M>>;
 
-/// What a primary waits for. At a backup it is empty.
+/// The primary's pending acknowledgments and responses. It is empty at a backup.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Primary<M: StateMachine> {
     /// The number of commands in this view.
     pub commands: u64,
-    /// For each backup, the number of those that it has; none before it has the state.
+    /// The number of commands that each backup has acknowledged, or `None` until it has the initial state.
     pub acknowledged: BTreeMap<Id, Option<u64>>,
-    /// The answers, each after the number of commands on which it rests.
+    /// The responses that are held back, each with the number of commands that it depends on.
     pub held: VecDeque<(u64, Id, Turn, M::Output)>,
 }
 

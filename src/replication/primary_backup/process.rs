@@ -1,4 +1,4 @@
-//! A process from one view to the next: as a client it asks again, and as a member it takes the copy of the first one.
+//! View changes: a client retries its pending calls, and a member receives the state of the first member.
 
 use super::{Body, Call, Member, Message, MessageOf, Replica, Scheme};
 use crate::consensus::replicated_log::{StateMachine, Turn};
@@ -10,7 +10,7 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// The number of requests that may wait at a process.
+/// The maximum number of pending requests per process. Further requests get [`Indication::Busy`].
 pub const WINDOW: usize = 1024;
 
 /// The layer that replicates the machine `M` by the scheme `S`.
@@ -23,11 +23,11 @@ pub struct InViews<M, S> {
 }
 
 impl<M, S> InViews<M, S> {
-    /// Creates the layer of one of so many processes, which all begin with the same view and machine.
+    /// Creates the layer for one of `processes` processes. All must start with the same view and state machine.
     ///
     /// # Errors
     ///
-    /// When the members of the view are not among the processes.
+    /// Returns [`BadView::Members`] unless the view is non-empty and its members are distinct IDs below `processes`.
     pub fn new(processes: usize, first: View, machine: M) -> Result<Self, BadView> {
         first
             .is_among(processes)
@@ -36,29 +36,29 @@ impl<M, S> InViews<M, S> {
     }
 }
 
-/// The part of a process in its view.
+/// The role of a process in its current view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Phase<M: StateMachine, S> {
-    /// It is no member, or has restarted since the view began.
+    /// The process is not a member, or has restarted since the view began.
     Outside,
-    /// It waits for its copy. These parts have come, and these queries.
+    /// The process is waiting for the state transfer. It holds the chunks and the queries received so far.
     Joining(Vec<M::Part>, Vec<Call<M::Command>>),
-    /// It has its copy.
+    /// The process has its replica.
     Serving(S),
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<M: StateMachine, S> {
-    /// The latest view that it knows.
+    /// The latest view that the process knows.
     pub view: View,
-    /// Its part in that.
+    /// The role of the process in that view.
     pub phase: Phase<M, S>,
-    /// Its copy. That of an earlier view stays until the next is whole.
+    /// The replica. That of an earlier view is kept until the state transfer completes.
     pub replica: Option<Replica<M>>,
-    /// The number of its next call.
+    /// The sequence number of the next call.
     pub next: Turn,
-    /// The requests of its application that are not answered.
+    /// The application's pending requests.
     pub waiting: BTreeMap<Turn, Request<M::Command>>,
 }
 

@@ -1,7 +1,7 @@
-//! Instances that are forgotten when nobody needs them any more.
+//! Garbage collection of instances that are no longer needed.
 //!
-//! **Guarantees** those of [`Many`]. A forgotten instance behaves like one that has crashed for good: every event for its key is ignored,
-//! also after a restart. If it started anew, an acceptor would break its promises.
+//! **Guarantees** those of [`Many`]. A forgotten instance behaves like a process that has crashed permanently: every
+//! event for its key is ignored, even after a restart. Starting it afresh would let an acceptor break its promises.
 
 use super::{Instance, Keyed, Many, StateOf, Stored};
 use crate::event::{Data, Event};
@@ -12,7 +12,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// Runs actor `A` once for each key of type `K`, until the layer above lets the key go. Made by [`Many::forgetting`].
+/// Runs one instance of actor `A` per key, until the layer above discards the key. Created by [`Many::forgetting`].
 #[derive(Clone, Debug)]
 pub struct Forgetting<K, A>(pub(super) Many<K, A>);
 
@@ -21,7 +21,8 @@ pub struct Forgetting<K, A>(pub(super) Many<K, A>);
 pub enum ToInstances<K, R> {
     /// A request to the instance of a key.
     One(K, R),
-    /// Forgets the keys from the first up to, and not including, the second: the floor. One floor is kept for each first key, and only rises.
+    /// Forgets the keys from the first (inclusive) to the second (exclusive), which is called the floor. Each first key
+    /// has one floor, which never decreases.
     Forget(K, K),
 }
 

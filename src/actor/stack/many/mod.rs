@@ -1,25 +1,23 @@
-//! An instance of an actor for each key.
+//! One instance of an actor per key.
 //!
-//! **Guarantees.** Each instance behaves like a process of its actor that may crash, while nothing is lost by it, and
-//! recovers when the next event concerns it. So each instance has the guarantees that the actor has when its processes
-//! crash and recover with what they have saved.
+//! **Guarantees.** Each instance has the guarantees of its actor in the crash-recovery model. It behaves like a process
+//! that may crash when that loses nothing, and that recovers on its next event.
 //!
-//! An instance starts, with what it had saved, when a first request or message concerns it. What it saves is kept under
-//! its key; and when it is [at rest](Instance::is_at_rest), only that is kept. So a process with a million keys, of
-//! which ten are busy, holds the storage of a million and the state of ten; and a key that was only read leaves no
-//! trace.
+//! An instance starts from its saved storage when the first request or message for its key arrives. While it is [at
+//! rest](Instance::is_at_rest), only its storage is kept. So a process with a million keys, ten of them busy, holds a
+//! million storage values and ten states. A key that was only read takes no space.
 //!
-//! **Why that is allowed.** An instance that is at rest and crashes loses only its state, which it makes again from its
-//! storage when it starts. An instance whose process crashed starts late, like any process that is slow to recover; an
-//! event that concerns it is not lost, because it starts the instance. An actor whose instances have to act of their
-//! own accord after a crash (to send again what was not acknowledged) does so no earlier than the next event for them.
+//! **Why this is correct.** An instance at rest can rebuild its state from its storage. After a crash of the process an
+//! instance starts late, like any process that is slow to recover, and no event is lost because the event starts it. An
+//! instance that must act on its own after a crash, for example to retransmit, does so only once an event for its key
+//! arrives.
 //!
-//! **Storage.** An actor that counts its starts, to name things as no earlier incarnation has named them, would write
-//! at each start. Here the process counts its own starts, which is one write, and numbers those of its instances: the
-//! pair of both numbers is never given to two starts that name something. Successive saves share what has not changed,
-//! so a save costs no more than the change; a store can write just that.
+//! **Storage.** An actor that counts its incarnations would write at every start. Instead, the process counts its own
+//! incarnations with one write, and numbers the starts of its instances within each. No two starts that use their
+//! number get the same pair. Successive saves share unchanged data, so a save costs only as much as its change, and a
+//! store can write only the change.
 //!
-//! **Cost** of a step: that of the instance, and a logarithm of the number of keys.
+//! **Cost** of a step: that of the instance, plus time logarithmic in the number of keys.
 
 mod forgetting;
 mod instance;
@@ -41,11 +39,11 @@ use std::marker::PhantomData;
 /// The number of bits in the number of a start that count within an incarnation of the process.
 const START_BITS: u32 = 32;
 
-/// Runs actor `A` once for each key of type `K`.
+/// Runs one instance of actor `A` per key of type `K`.
 ///
 /// # Panics
 ///
-/// In a handler, when an instance makes a request, or addresses an indication to another process.
+/// A handler panics if an instance sends a request, or addresses an indication to another process.
 #[derive(Clone, Debug)]
 pub struct Many<K, A> {
     actor: A,
@@ -58,7 +56,7 @@ impl<K, A> Many<K, A> {
         Many { actor, keys: PhantomData }
     }
 
-    /// Lets the layer above say which keys nobody needs any more.
+    /// Lets the layer above discard keys that are no longer needed.
     pub fn forgetting(self) -> Forgetting<K, A> {
         Forgetting(self)
     }

@@ -5,17 +5,16 @@ use serde::{Deserialize, Serialize};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// The durable part of a process that runs an instance for each key.
+/// The storage of a process that runs one instance per key.
 ///
-/// Clones share what they have in common: a clone costs nothing, and the difference of two is found without looking at
-/// the rest.
+/// Clones share structure: cloning takes constant time, and comparing two versions visits only their differences.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(bound(
     serialize = "K: Ord + Serialize, S: Serialize",
     deserialize = "K: Ord + Clone + Deserialize<'de>, S: Deserialize<'de>"
 ))]
 pub struct Stored<K: Ord, S> {
-    /// The number of times that the process was started, or ran out of numbers for the starts of its instances. Never
+    /// The number of times that the process has started or has exhausted the start numbers for its instances. It never
     /// decreases.
     pub incarnation: u64,
     /// The storage of each instance that has saved something.
