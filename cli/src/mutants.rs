@@ -80,7 +80,7 @@ pub fn run(
 fn check<'a>(chosen: ChosenMutant<'a>, search: &Search) -> Result<Checked<'a>, Refusal> {
     let mutant = chosen.mutant;
     let name = full_name(chosen.algorithm, mutant.name);
-    let system = mutant.system().map_err(|why| Refusal(format!("{name} cannot be made: {why}")))?;
+    let system = mutant.system().map_err(|why| Refusal(format!("cannot build mutant {name}: {why}")))?;
     let report = search.run(&name, None, |options| system.try_check(&mutant.tracing(options)))?;
     let exit = match report.verdict {
         _ if mutant.is_caught_by(&report) => Exit::Fine,

@@ -1,5 +1,6 @@
-//! Makes the known-wrong variants: `ALGORITHM/VARIANT.diff` is applied to a copy of the algorithm's own source, and that copy takes
-//! the algorithm's place in a copy of its systems (`models/FAMILY/ALGORITHM`). Both are compiled as a module of this package.
+//! Makes the known-wrong variants: `ALGORITHM/VARIANT.diff` is applied to a copy of the algorithm's own source, and
+//! that copy takes the algorithm's place in a copy of its systems (`models/FAMILY/ALGORITHM`). Both are compiled as a
+//! module of this package.
 //!
 //! What cannot be made is told when it is asked for: then a variant has a sentence in place of its system.
 

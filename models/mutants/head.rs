@@ -11,9 +11,9 @@
 //! --- src/broadcast/uniform.rs
 //! ```
 //!
-//! The system is one of the algorithm's own, and `Falls` names the property that is violated first. `Refused` stands where the
-//! specification refuses the variant too: the first step that is refused, and the action that comes closest to it. `Source: NAME`
-//! in place of a diff takes that of another variant, for what falls in another system.
+//! The system is one of the algorithm's own, and `Falls` names the property that is violated first. `Refused` stands
+//! where the specification refuses the variant too: the first step that is refused, and the action that comes closest
+//! to it. `Source: NAME` in place of a diff takes that of another variant, for what falls in another system.
 
 /// What the head says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,11 +1,12 @@
 //! Known-wrong variants of the algorithms of [`synod`], and what catches each: the check, or the TLA+ specification.
 //!
-//! A variant is one file, `ALGORITHM/VARIANT.diff`: its [head](Head) says what is wrong, which system it alters and what falls there; the
-//! rest is a diff of the algorithm's own source. `build.rs` applies it to a copy, and compiles the algorithm's systems about that copy.
-//! (Raft's variants are its own actors, tampered with: they stand with its systems.)
+//! A variant is one file, `ALGORITHM/VARIANT.diff`: its [head](Head) says what is wrong, which system it alters and
+//! what falls there; the rest is a diff of the algorithm's own source. `build.rs` applies it to a copy, and compiles
+//! the algorithm's systems about that copy. (Raft's variants are its own actors, tampered with: they stand with its
+//! systems.)
 //!
-//! This is a package of its own because each variant has types of its own. There are many, and their searches are short: so this one
-//! is compiled without optimisation, the systems are not.
+//! This is a package of its own because each variant has types of its own. There are many, and their searches are
+//! short: so this one is compiled without optimisation, the systems are not.
 
 mod head;
 
@@ -14,8 +15,8 @@ pub use head::Head;
 use synod_models::conformance::{Conformance, RefusedMutant, Suite};
 use synod_models::{Algorithm, Case, Mutant, Wrong};
 
-/// Copies of the algorithms' own source, each with a few lines changed, and of the systems that are about it. What a specification
-/// refuses can be used from here, with its words for that specification.
+/// Copies of the algorithms' own source, each with a few lines changed, and of the systems that are about it. What a
+/// specification refuses can be used from here, with its words for that specification.
 #[allow(missing_docs, dead_code, unused_imports, unused_variables, unused_mut, clippy::all)]
 pub mod wrong {
     use super::Variant;

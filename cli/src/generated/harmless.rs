@@ -6,8 +6,9 @@
 //!     What is delivered is not looked at again.
 //! ```
 //!
-//! The name of an error stands in a line as `synod mutants --generated` prints it, and the reason in the lines below, which begin with
-//! a blank. A reason that begins with `Open:` admits that the error does harm, and says what would notice it.
+//! The name of an error stands in a line as `synod mutants --generated` prints it, and the reason in the lines below,
+//! which begin with a blank. A reason that begins with `Open:` admits that the error does harm, and says what would
+//! notice it.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -79,7 +80,8 @@ mod tests {
 
     #[test]
     fn names_and_reasons_are_read_however_the_file_was_saved() {
-        let text = "\u{feff}# A remark.\r\n\r\na.rs: f: leave out g()\r\n    It does\r\n\tnothing.\r\n\r\nb.rs: f: other\r\n  Nor this.\r\n";
+        let text = "\u{feff}# A remark.\r\n\r\na.rs: f: leave out g()\r\n    It does\r\n\tnothing.\r\n\r\n\
+                    b.rs: f: other\r\n  Nor this.\r\n";
         let reasons = read(text).expect("it can be read");
         let expected = [("a.rs: f: leave out g()", "It does nothing."), ("b.rs: f: other", "Nor this.")];
         assert_eq!(reasons, expected.map(|(name, reason)| (name.to_string(), reason.to_string())).into());

@@ -1,4 +1,5 @@
-//! `synod mutants --generated`: errors that a program makes in the source of an algorithm, and whether its systems notice them.
+//! `synod mutants --generated`: errors that a program makes in the source of an algorithm, and whether its systems
+//! notice them.
 
 mod harmless;
 mod own_tests;
@@ -58,37 +59,52 @@ pub fn run(
     let project = complete::project();
     let project = project.ok_or_else(|| Refusal("errors are made from the source, which is not there".to_string()))?;
     let mut exit = Exit::Fine;
-    for algorithm in wanted {
+    for target in wanted {
         if interrupt.has_come() || !out.is_read() {
             break;
         }
-        exit = exit.max(make(args, &project, algorithm, interrupt, out)?);
+        exit = exit.max(make(args, &project, target, interrupt, out)?);
     }
     Ok(if interrupt.has_come() { Exit::Interrupted } else { exit })
 }
 
-fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<&'a Algorithm>, Refusal> {
-    let all = || algorithms.iter().map(|algorithm| algorithm.name);
-    match names.iter().find(|name| !all().any(|known| known == *name)) {
-        Some(name) => Err(Refusal(unknown("algorithm", name, all()))),
-        None => {
-            Ok(algorithms.iter().filter(|it| names.is_empty() || names.iter().any(|name| name == it.name)).collect())
-        }
+/// Shared code: its directory below `src/`, its name, and the algorithm whose systems check it.
+const SHARED: [(&str, &str, &str); 3] =
+    [("util", "quorum", "paxos"), ("actor", "stack", "fifo"), ("consensus", "replicated_log", "raft")];
+
+/// A module to mutate: an algorithm, or shared code that the algorithm uses.
+#[derive(Clone, Copy)]
+struct Target<'a> {
+    directory: &'a str,
+    name: &'a str,
+    algorithm: &'a Algorithm,
+}
+
+fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Target<'a>>, Refusal> {
+    let own = algorithms.iter().map(|it| Target { directory: it.family, name: it.name, algorithm: it });
+    let shared = SHARED.into_iter().filter_map(|(directory, name, user)| {
+        Some(Target { directory, name, algorithm: algorithms.iter().find(|it| it.name == user)? })
+    });
+    let mut all: Vec<_> = own.chain(shared).collect();
+    if let Some(name) = names.iter().find(|name| all.iter().all(|it| it.name != *name)) {
+        return Err(Refusal(unknown("algorithm", name, all.iter().map(|it| it.name))));
     }
+    all.retain(|it| names.is_empty() || names.iter().any(|name| name == it.name));
+    Ok(all)
 }
 
 /// Makes the errors of an algorithm, and tells what nobody notices.
 fn make(
     args: &args::Mutants,
     project: &Path,
-    algorithm: &Algorithm,
+    Target { directory, name, algorithm }: Target<'_>,
     interrupt: &Interrupt,
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     let names = (algorithm.family, algorithm.name);
-    let harmless = Harmless::of(project, names).map_err(Refusal)?;
-    out.remark(format_args!("{}: building it with its errors", algorithm.name));
-    let program = match Program::build(project, names) {
+    let harmless = Harmless::of(project, (directory, name)).map_err(Refusal)?;
+    out.remark(format_args!("{name}: building its mutants"));
+    let program = match Program::build(project, names, &format!("src/{directory}/{name}")) {
         Err(_) if interrupt.has_come() => return Ok(Exit::Interrupted),
         program => program.map_err(Refusal)?,
     };
@@ -98,7 +114,7 @@ fn make(
     let systems: Vec<String> = systems.map(|case| case.name.to_string()).collect();
     let survey = program.survey(&systems).map_err(Refusal)?.map_err(|seen| {
         let (name, why) = (algorithm.name, described(&seen));
-        Refusal(format!("{name} is not as it should be without any error: {why}; see 'synod check {name}'"))
+        Refusal(format!("{name} fails without any mutation: {why}; see 'synod check {name}'"))
     })?;
 
     let (viable, unviable): (Vec<_>, Vec<_>) = program.errors.iter().partition(|error| error.viable);
@@ -107,7 +123,7 @@ fn make(
     };
     let (viable, unviable) = (mine(viable), mine(unviable));
     let mut tally = Tally::default();
-    unviable.iter().for_each(|error| tally.add(args, algorithm, error, Standing::Unviable, None, out));
+    unviable.iter().for_each(|error| tally.add(args, name, error, Standing::Unviable, None, out));
     let threads = args.effort.threads.or_else(|| available_parallelism().ok()).map_or(1, NonZeroUsize::get);
     let told = program.run_all(&viable.iter().collect::<Vec<_>>(), &survey, threads, |error, outcome| {
         // What was interrupted has ended for that reason.
@@ -115,23 +131,20 @@ fn make(
         if goes_on {
             let reason = harmless.reasons.get(&error.name);
             let (standing, seen) = judge(outcome, reason);
-            tally.add(args, algorithm, error, standing, seen.as_ref(), out);
+            tally.add(args, name, error, standing, seen.as_ref(), out);
         }
         goes_on && out.is_read()
     });
     told.map_err(Refusal)?;
     let stale = stale(&harmless, &program.errors, &tally.caught);
     for (name, why) in &stale {
-        out.remark(format_args!("{} lists an error {why}; it can go: {name}", harmless.file.display()));
+        out.remark(format_args!("{} lists a mutant {why}; remove the entry: {name}", harmless.file.display()));
     }
     if program.tests.is_none() {
-        out.remark(format_args!(
-            "{}: its own tests do not compile apart from the library, and were left out",
-            algorithm.name
-        ));
+        out.remark(format_args!("{name}: unit tests were skipped, because they do not compile outside the library"));
     }
     if !args.json {
-        out.line(format_args!("{}: {}", algorithm.name, tally.summary()));
+        out.line(format_args!("{name}: {}", tally.summary()));
     }
     let is_fine = !tally.counts.contains_key(&Standing::Missed) && stale.is_empty();
     Ok(if is_fine { Exit::Fine } else { Exit::NotSo })
@@ -158,7 +171,7 @@ fn judge(outcome: Outcome, reason: Option<&String>) -> (Standing, Option<Seen>) 
 fn stale<'a>(harmless: &'a Harmless, errors: &[Mutation], caught: &[String]) -> Vec<(&'a str, &'static str)> {
     let names = harmless.reasons.keys().map(String::as_str);
     let why = |name: &str| match errors.iter().any(|error| error.viable && error.name == name) {
-        false => Some("that does not fit into the source"),
+        false => Some("that no longer exists"),
         true if caught.iter().any(|caught| caught == name) => Some("that is caught"),
         true => None,
     };
@@ -178,7 +191,7 @@ impl Tally {
     fn add(
         &mut self,
         args: &args::Mutants,
-        algorithm: &Algorithm,
+        name: &str,
         error: &Mutation,
         standing: Standing,
         seen: Option<&Seen>,
@@ -191,7 +204,7 @@ impl Tally {
         if args.json {
             let (system, why) = (seen.and_then(|seen| seen.system.as_deref()), seen.map(|seen| seen.why.as_str()));
             let Mutation { number, name: error, place, .. } = error;
-            out.json(&Row { name: algorithm.name, error, place, number: *number, outcome: standing, system, why });
+            out.json(&Row { name, error, place, number: *number, outcome: standing, system, why });
         } else if let Standing::Counted | Standing::Missed = standing {
             let what = match (standing, seen) {
                 (Standing::Counted, Some(seen)) => format!("counted in {}", described(seen)),
@@ -247,7 +260,7 @@ mod tests {
         let reasons = ["caught", "gone", "unviable", "unnoticed"].map(|name| (name.to_string(), "Why.".to_string()));
         let harmless = Harmless { reasons: reasons.into(), ..Harmless::default() };
         let errors = [error("caught", true), error("unviable", false), error("unnoticed", true)];
-        let gone = "that does not fit into the source";
+        let gone = "that no longer exists";
         let expected = [("caught", "that is caught"), ("gone", gone), ("unviable", gone)];
         assert_eq!(stale(&harmless, &errors, &["caught".to_string()]), expected);
     }
@@ -267,7 +280,7 @@ mod tests {
                 ] {
                     tally.add(
                         &args,
-                        &algorithms[0],
+                        algorithms[0].name,
                         &error("a.rs: f: leave out g()", true),
                         standing,
                         seen.as_ref(),
@@ -283,7 +296,10 @@ mod tests {
         let counted = "src/a.rs:1:2: counted in small: 3 states, and 4 are pinned";
         assert_eq!(lines, format!("src/a.rs:1:2: MISSED{name}{counted}{name}"));
         let rows = tell(true).1;
-        let first = r#"{"name":"flood","error":"a.rs: f: leave out g()","place":"src/a.rs:1:2","number":1,"outcome":"missed","system":null,"why":null}"#;
+        let first = concat!(
+            r#"{"name":"flood","error":"a.rs: f: leave out g()","#,
+            r#""place":"src/a.rs:1:2","number":1,"outcome":"missed","system":null,"why":null}"#
+        );
         assert_eq!((rows.lines().next(), rows.lines().count()), (Some(first), 4));
     }
 

@@ -55,7 +55,8 @@ mod tests {
 
     #[test]
     fn the_first_test_that_fails_is_named() {
-        let output = "running 3 tests\n.FF\nfailures:\n\n---- a::b stdout ----\nfailures:\n    a::b\n    a::c\n\ntest result: FAILED.";
+        let output = "running 3 tests\n.FF\nfailures:\n\n---- a::b stdout ----\n\
+                      failures:\n    a::b\n    a::c\n\ntest result: FAILED.";
         assert_eq!(first_failure(output), "the test a::b fails");
         assert_eq!(first_failure("running 3 tests\n."), "the tests do not survive it");
     }

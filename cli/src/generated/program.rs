@@ -29,14 +29,15 @@ pub struct Mutation {
 }
 
 impl Program {
-    /// Builds the program of an algorithm, which is given with its family.
-    pub fn build(project: &Path, (family, algorithm): (&str, &str)) -> Result<Self, String> {
+    /// Builds the mutants of `module` (`src/util/quorum`) together with the systems of an algorithm.
+    pub fn build(project: &Path, (family, algorithm): (&str, &str), module: &str) -> Result<Self, String> {
         let folder = built_in().unwrap_or_else(|| project.join("target")).join("generated");
         let mut generator = cargo("run");
-        generator.args(["--bin", "synod-generator", "--"]).args([
+        generator.args(["--bin", "synod-mutator", "--"]).args([
             project,
             Path::new(family),
             Path::new(algorithm),
+            Path::new(module),
             &folder,
         ]);
         let build = cargo("build");
@@ -45,7 +46,7 @@ impl Program {
             output.map_err(|error| format!("cargo, which builds what is needed, cannot be started: {error}"))?;
         serde_json::from_slice(&output.stdout).map_err(|_| {
             let said = String::from_utf8_lossy(&output.stderr).trim().to_string();
-            format!("{algorithm} cannot be built with its errors: {said}")
+            format!("cannot build the mutants of {module}: {said}")
         })
     }
 }

@@ -62,8 +62,8 @@ enum End {
 }
 
 impl Program {
-    /// Has the program make no error. It tells which errors would change something in which of these systems; or what is wrong
-    /// without any.
+    /// Has the program make no error. It tells which errors would change something in which of these systems; or what
+    /// is wrong without any.
     pub fn survey(&self, systems: &[String]) -> Result<Result<Survey, Seen>, String> {
         let output = self.run(0, systems)?;
         Ok(match read(&output) {

@@ -1,8 +1,8 @@
-//! A server that is asked before a crash and again after it: it numbers what it is asked for anew, and may hear then what came of
-//! the first.
+//! A server that is asked before a crash and again after it: it numbers what it is asked for anew, and may hear then
+//! what came of the first.
 //!
-//! It is a learner beside a leader that needs nobody to commit something. So few states are enough for all that its requests,
-//! and the answers to them, may meet on their way.
+//! It is a learner beside a leader that needs nobody to commit something. So few states are enough for all that its
+//! requests, and the answers to them, may meet on their way.
 
 use super::asked::answered_eventually;
 use super::catching_up::{beside_a_learner, with_a_learner};
@@ -36,7 +36,8 @@ pub(super) fn commands_after_a_crash<R: Replica>(servers: Vec<R>) -> System<R, A
         })
 }
 
-/// The same, where the leader forgets what a snapshot stands for: so that is all that the learner may hear of the first command.
+/// The same, where the leader forgets what a snapshot stands for: so that is all that the learner may hear of the first
+/// command.
 pub(super) fn commands_after_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
     commands_after_a_crash(servers)
         .sometimes("a snapshot says that a command is applied")

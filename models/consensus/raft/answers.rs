@@ -1,4 +1,5 @@
-//! What applications are told of their commands, and whether that is true. In all systems a request has the number of its command.
+//! What applications are told of their commands, and whether that is true. In all systems a request has the number of
+//! its command.
 
 use super::asked::{Asked, Asking, answered_once};
 use super::{Known, Replica};
@@ -52,8 +53,8 @@ pub fn answered<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
     answered_once(system.observing(Answers::default(), |answers: &mut Answers, seen| answers.observe::<R>(seen)))
 }
 
-/// Whoever knows of as much as was answered has applied what was answered, where the answers say, and in the order of their
-/// places in the log. Who was told no more than that a command is applied has applied it.
+/// Whoever knows of as much as was answered has applied what was answered, where the answers say, and in the order of
+/// their places in the log. Who was told no more than that a command is applied has applied it.
 pub fn are_true<R: Replica>(view: View<'_, R, Answers>) -> bool {
     let Answers { at, covered, .. } = view.history;
     let is_at = |state: &Known, (command, place): &(u64, usize)| {

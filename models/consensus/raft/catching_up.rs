@@ -1,7 +1,8 @@
 //! A server that lags, or was down, has eventually what the leader has, and is answered.
 //!
-//! It is a learner beside a leader that needs nobody to commit something. So it may lag as far as it likes; and no elections
-//! follow one another without end, though links may lose whatever they like but not all of what is sent again and again.
+//! It is a learner beside a leader that needs nobody to commit something. So it may lag as far as it likes; and no
+//! elections follow one another without end, though links may lose whatever they like but not all of what is sent again
+//! and again.
 
 use super::asked::answered_eventually;
 use super::live::{everyone_applies, first_leads, in_step};
@@ -56,7 +57,8 @@ pub(super) fn asked_again<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
     answered_eventually(lagging(system.crash_recovery(Faults::at_most(1).among([1]))))
 }
 
-/// Time passes in step. Two commands are in the leader's snapshot, each of which is a part, and a third comes meanwhile.
+/// Time passes in step. Two commands are in the leader's snapshot, each of which is a part, and a third comes
+/// meanwhile.
 pub(super) fn a_snapshot_is_overtaken<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
     let both = Request::ProposeAll { number: 1, commands: vec![1, 2] };
     let system = answered(servers).script(0, Script::at_any_time([both, Request::Propose { number: 3, command: 3 }]));

@@ -1,8 +1,8 @@
-//! Leaders that send entries before they have saved them. A server may crash when such entries are on their way, and know nothing
-//! of them when it recovers.
+//! Leaders that send entries before they have saved them. A server may crash when such entries are on their way, and
+//! know nothing of them when it recovers.
 //!
-//! `Raft.tla` has no such crash: there a leader's log is as long as what it has sent in its term. So these systems are not held
-//! against it; their properties are those of all the others.
+//! `Raft.tla` has no such crash: there a leader's log is as long as what it has sent in its term. So these systems are
+//! not held against it; their properties are those of all the others.
 
 use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};
@@ -89,15 +89,15 @@ fn changing<R: Replica>(servers: Vec<R>, configuration: Configuration) -> System
     keeping(servers, is_done).script(0, Script::at_any_time([Request::Reconfigure { number: 1, configuration }]))
 }
 
-/// A server that needs nobody to commit something lets another learn too. It commits the first half of the change in the step in
-/// which it appends both, and crashes.
+/// A server that needs nobody to commit something lets another learn too. It commits the first half of the change in
+/// the step in which it appends both, and crashes.
 pub(super) fn a_change_is_sent_early<R: Replica>(servers: Vec<R>, declaration: Declaration) -> System<R, Outcomes> {
     let system = contested(changing(servers, of(&[0], &[1, 2])).firings(1), &[&[0], &[0]]);
     early(system.crash_recovery(Faults::at_most(1).among([0])), declaration)
 }
 
-/// Of two voters the second is only to learn, and may stand before it knows that this is committed. The first can then lead alone,
-/// and crashes twice.
+/// Of two voters the second is only to learn, and may stand before it knows that this is committed. The first can then
+/// lead alone, and crashes twice.
 pub(super) fn a_voter_learns_early<R: Replica>(servers: Vec<R>, declaration: Declaration) -> System<R, Outcomes> {
     let system = contested(changing(servers, of(&[0], &[1])).firings(2), &[&[0], &[0, 1]]);
     let system = following(system, &[&[], &[0]]);

@@ -35,7 +35,8 @@ pub(super) fn limited() -> Vec<Server> {
     beside_a_learner().into_iter().map(|server| limited(server).snapshots(AFTER, KEEP)).collect()
 }
 
-/// The learner is asked for three commands at once, of which the last is too heavy for a message with both others, and for another.
+/// The learner is asked for three commands at once, of which the last is too heavy for a message with both others, and
+/// for another.
 pub(super) fn limits<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let requests =
         [Request::ProposeAll { number: 1, commands: vec![1, 2, HEAVY] }, Request::Propose { number: 4, command: 4 }];
@@ -120,8 +121,8 @@ fn on_the_way(state: &Known) -> usize {
     in_flight.max().unwrap_or(0)
 }
 
-/// The snapshot of a server, which has taken no other before, stands for as much as there has to be: its commands, and the entry that
-/// begins the term.
+/// The snapshot of a server, which has taken no other before, stands for as much as there has to be: its commands, and
+/// the entry that begins the term.
 fn is_due(state: &Known) -> bool {
     let weight = |piece: &PieceOf<Journal>| match piece {
         Piece::Machine(command) => Journal::weight(command),

@@ -1,5 +1,5 @@
-//! What is promised of whole runs: once time passes in step, eventually there is a leader, who asks is answered, and what a leader has
-//! is applied everywhere.
+//! What is promised of whole runs: once time passes in step, eventually there is a leader, who asks is answered, and
+//! what a leader has is applied everywhere.
 
 use super::asked::answered_eventually;
 use super::*;
@@ -32,8 +32,8 @@ pub(super) fn first_leads(servers: Vec<Server>) -> Vec<Server> {
     (0..).zip(servers).map(|(id, server)| patient(server, patience(id))).collect()
 }
 
-/// The servers lose their patience one after the other, at times that are known. All timers run out in step with one another: so few
-/// states differ by the time alone.
+/// The servers lose their patience one after the other, at times that are known. All timers run out in step with one
+/// another: so few states differ by the time alone.
 pub(super) fn in_turn(servers: Vec<Server>) -> Vec<Server> {
     let in_turn = |(turn, server): (u32, Server)| patient(server, 8 * turn..8 * turn).heartbeat_interval(4 * DELAY);
     (1..).zip(servers).map(in_turn).collect()

@@ -99,8 +99,8 @@ pub(super) fn compacting_each_entry() -> Vec<Server> {
     members(2, &[0]).into_iter().map(|server| server.snapshots(1, 0)).collect()
 }
 
-/// Who joins may be sent a snapshot in place of each entry that names the members, and either recovers with what a snapshot says of
-/// them.
+/// Who joins may be sent a snapshot in place of each entry that names the members, and either recovers with what a
+/// snapshot says of them.
 pub(super) fn one_becomes_two_by_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let joint = |state: &Known| {
         let snapshot = state.durable.snapshot.as_ref();
@@ -147,8 +147,8 @@ fn one_of_three_is_replaced_in_two_terms() -> System<Server, Outcomes> {
     between(changing(members(4, &[0, 1, 2]), &[0, 1, 3], IN_TURN))
 }
 
-/// A server takes the place of another, and both stand in the next term, each as far in the change as it has heard of it. One
-/// that has heard of nothing decides between them.
+/// A server takes the place of another, and both stand in the next term, each as far in the change as it has heard of
+/// it. One that has heard of nothing decides between them.
 pub(super) fn rivals_in_a_change<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, &[0, 1, 3]).firings(1);
     let system = following(contested(system, &[&[0], &[2, 3]]), &[&[], &[], &[0], &[0]]);
@@ -203,8 +203,9 @@ fn between<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
         .processes(move |p| p.states().any(|(_, state)| goes_on(state)))
 }
 
-/// Of four voters two lead in turn, and each removes the other, or one of the rest: the first leads again after that. None
-/// waits until an entry of its own term is committed, and none is: each hears of one other server, and that is no majority.
+/// Of four voters two lead in turn, and each removes the other, or one of the rest: the first leads again after that.
+/// None waits until an entry of its own term is committed, and none is: each hears of one other server, and that is no
+/// majority.
 pub(super) fn changes_of_two_leaders<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let system = asking(asking(keeping(servers, is_read), 0, &[0, 2, 3]), 1, &[0, 1, 2]);
     let system = properties::safe_without_a_commit(contested(system, THREE_TURNS)).firings(2);
@@ -231,8 +232,9 @@ pub(super) fn a_change_ends<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> 
         .history(is_done)
 }
 
-/// Time passes in step. The leader is asked for a third voter, but then for the two that there are; for the middle of a change; and
-/// that the other only learns, during which it is asked for two voters again. The other is asked for that change, too.
+/// Time passes in step. The leader is asked for a third voter, but then for the two that there are; for the middle of a
+/// change; and that the other only learns, during which it is asked for two voters again. The other is asked for that
+/// change, too.
 pub(super) fn changes_refused<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let only = |id: usize| [Id::from(id)].into_iter().collect::<ProcessSet>();
     let one = Configuration::with_learners(only(0), only(1)).expect("the learner does not vote");
@@ -263,8 +265,9 @@ pub(super) fn two_of_which_one_is_removed() -> Vec<Server> {
     servers.into_iter().map(|server| server.heartbeat_interval(6 * DELAY)).collect()
 }
 
-/// Figure 4.6 of Ongaro's dissertation. Time passes in step. Of two servers the leader is to be removed, and steps down when it
-/// hears nothing, perhaps before the other has heard of that: then nobody but the one that is removed can win an election.
+/// Figure 4.6 of Ongaro's dissertation. Time passes in step. Of two servers the leader is to be removed, and steps down
+/// when it hears nothing, perhaps before the other has heard of that: then nobody but the one that is removed can win
+/// an election.
 pub(super) fn a_removed_leader_is_needed<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let leads = |p: Processes<'_, R>| p.states().any(|(_, state)| state.is_leader());
     let system = asking(keeping(servers, is_read), 0, &[1]).omission(Faults::at_most(2).among([0]));
@@ -279,7 +282,8 @@ pub(super) fn a_removed_leader_is_needed<R: Replica>(servers: Vec<R>) -> System<
         })
 }
 
-/// Who is to vote catches up first. One that has stopped never does, and the change waits for it, or for another change.
+/// Who is to vote catches up first. One that has stopped never does, and the change waits for it, or for another
+/// change.
 fn a_newcomer_stops() -> System<Server, Outcomes> {
     let system = asking(keeping(first_leads(members(2, &[0])), is_read), 0, &[0, 1]);
     ending(in_step(system.crash_stop(Faults::at_most(1).among([1]))))

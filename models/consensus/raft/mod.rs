@@ -1,102 +1,123 @@
 //! The systems of [`synod::consensus::raft`]: elections and replication, and each further feature in one of its own.
 //!
-//! | system | what it is for | who stands in the terms 1, 2, 3 |
-//! | --- | --- | --- |
-//! | one_server | a cluster of one elects itself, and keeps over a crash what it has applied | 0, 0 |
-//! | first_term | three servers, any of which stands in the first term | all |
-//! | votes_with_a_crash | elections alone: the same, where one crashes and recovers | all |
-//! | split_votes | elections alone, again after votes were split | all, all |
-//! | split_votes_in_three_terms | the same in three terms | 0 and 1, 1 and 2, 2 and 0 |
-//! | three_terms_with_a_crash | elections alone, in each of three terms; one crashes and recovers | 0, 1, 0 |
-//! | elections | elections and what leaders say | 0 and 1, 0 and 1 |
-//! | leaders | what one leader leaves to the next | 0, 1 |
-//! | leaders_with_a_crash | the same, where one crashes and recovers | 0, 1 |
-//! | leaders_in_three_terms | the same in three terms, without a crash | 0, 1, 0 |
-//! | figure_8 | leaders in turn in four terms, one of which replicates what it had begun long before | 0, 1, 0, 1 |
-//! | replication | one leader and a command proposed to it | 0 |
-//! | replication_with_a_crash | the same, where one crashes and recovers | 0 |
-//! | forwarding | one leader and a command proposed to a follower | 0 |
-//! | in_order | one leader and two commands proposed to a follower; each timer fires once | 0 |
-//! | together | one leader and two commands proposed to a follower at once; each timer fires once | 0 |
-//! | two_commands | one leader, a command proposed to it and one to a follower; each timer fires once | 0 |
-//! | succession | a command is proposed to the first of two leaders; each timer fires once | 0, 1 |
-//! | succession_with_a_crash | the same, where one crashes and recovers | 0, 1 |
-//! | succession_in_three_terms | a command is proposed to the first of three leaders; each timer fires once | 0, 1, 2 |
-//! | succession_in_three_terms_with_a_crash | the same, where one crashes and recovers, and each hears as a leader of the one before it alone | 0, 1, 2 |
-//! | succession_of_two_commands | two commands are proposed to the first of two leaders; each timer fires once | 0, 1 |
-//! | five_servers | five servers, a command, two leaders and two crashes: nobody expects the search to end | 0, 1 |
-//! | check_quorum | one server stands, and steps down when it finds itself alone | 0 |
-//! | check_quorum_in_two_terms | two servers stand, in each of two terms, and may step down | 0, 1 |
-//! | reads | the leader is asked for two reads | 0 |
-//! | reads_of_a_follower | a follower is asked for a read, while a command is proposed to the leader | 0 |
-//! | reads_of_a_deposed_leader | a leader is asked for two reads, and hears nothing of the next one, which commits a command | 0, 1 |
-//! | reads_of_the_next_leader | a leader is asked for a read before it knows what the one before it has committed, which crashes | 0, 1 |
-//! | sessions | a client asks two servers for the same command, which is applied once | 0 |
-//! | sessions_with_a_crash | the same, where one crashes and recovers | 0 |
-//! | sessions_by_a_snapshot | a client asks two servers, and one of them may hear by a snapshot what came of it | 0 |
-//! | sessions_in_a_snapshot | a client asks again, perhaps after its server has recovered with a snapshot | 0, 0 |
-//! | snapshots | the leader forgets what a snapshot stands for, and a follower needs it | 0 |
-//! | snapshots_with_a_crash | the same, where one crashes and recovers | 0 |
-//! | snapshots_in_parts | two commands, and the snapshot comes in two parts; each timer fires once | 0 |
-//! | snapshots_one_after_another | a snapshot of each entry, and an earlier one may come after a later one | 0 |
-//! | snapshots_ahead | two commands; a snapshot counts when one entry more is applied than it is of; each timer fires once | 0 |
-//! | one_becomes_three, three_become_two, one_of_three_is_replaced | the membership changes; the second removes the leader, in the third a server that has nothing takes the place of another | 0 |
-//! | one_becomes_two_by_a_snapshot | who joins may hear of the members by snapshots alone; one crashes and recovers | 0, 0 |
-//! | three_become_two_with_a_crash, one_of_three_is_replaced_with_a_crash | the same, where one crashes and recovers | 0 |
-//! | three_become_two_in_two_terms, one_of_three_is_replaced_in_two_terms | the same, and another stands meanwhile | 0, 1 |
-//! | three_become_two_in_two_terms_with_a_crash | the same, where one crashes and recovers | 0, 1 |
-//! | rivals_in_a_change | a server takes the place of another, and both stand, each as far in the change as it has heard of it | 0, 2 and 3 |
-//! | changes_of_two_leaders | four voters, of which two lead in turn: each begins to remove a server, and the first leads again | 0, 1, 0 |
-//! | transfer | leadership is handed over | 0, and whoever is told to |
-//! | transfer_with_a_command | the same, while a command is proposed; each timer fires once | 0, and whoever is told to |
-//! | commands_after_a_crash | a learner is asked for two commands, and may crash in between: it hears then of the first | 0 |
-//! | commands_after_a_snapshot | the same, and all that it hears may be a snapshot | 0 |
-//! | reads_after_a_crash | a learner is asked for a read, and again after a crash, while a command is proposed | 0 |
-//! | limits, limits_of_reads | how much a message has, is on the way, waits, and is kept of the log | 0 |
-//! | sessions_make_room | a server that keeps two sessions is asked for three | 0 |
-//! | sent_early | either of two servers leads, may send a command before it has saved it, and crash | 0 and 1, 0 and 1 |
-//! | sent_early_by_two | two leaders of three servers send early what begins their term, and the first crashes | 0, 1 |
-//! | sent_early_to_a_learner | a leader that needs nobody sends a command early, crashes, and leads again | 0, 0 |
-//! | votes_wait | votes_with_a_crash, where messages may leave early, and votes may not | all |
-//! | a_change_is_sent_early | a leader that needs nobody sends both halves of a change at once, and crashes | 0, 0 |
-//! | a_voter_learns_early | of two voters one is only to learn, and the other leads alone before that one knows | 0, 0 and 1 |
-//! | one_server_eventually | a cluster of one: eventually it leads, and applies what it is asked for | 0 |
-//! | two_eventually | in step with time, nobody stops: eventually there is a leader for good, and what is proposed is applied everywhere | any |
-//! | eventually | the same with three servers, of which one may stop | any |
-//! | pre_votes_lost | links that may lose all of what is sent again: expects that there may never be a leader | any |
-//! | heartbeats_stop | leaders that need not give signs of life: expects that not everyone applies what is committed | any |
-//! | a_majority_stops | in step with time, two of three may stop: a leader that is alone steps down | any |
-//! | a_change_ends | in step with time, the leader is to be removed and may stop: the change ends, by whoever leads then | any |
-//! | a_removed_leader_is_needed | in step with time, the leader of two is to be removed, and may step down before the other has heard of it: eventually one leads again | any |
-//! | a_newcomer_stops | in step with time, who is to be a voter may stop: expects that the change may wait for ever | any |
-//! | catching_up | one server leads, and a learner that lags or was down has eventually what it has, by a snapshot too | 0 |
-//! | asked_again | the learner is asked for a command or a read, and is answered, whatever is lost on the way | 0 |
-//! | a_snapshot_is_overtaken | in step with time, a learner is sent a snapshot in parts, while the leader takes the next | 0 |
-//! | one_is_cut_off | in step with time, one of three misses whatever it likes: the leader of the others leads for good | 0 |
-//! | answered_after_a_crash | in step with time, a learner is answered what it has asked for since it crashed | 0 |
-//! | changes_refused | in step with time, the leader is asked for changes of the membership, of which some cannot be | 0 |
-//! | transfers_refused | in step with time, the leader is asked for transfers, of which some cannot be | 0, 1 |
-//! | one_message_is_lost | in step with time, two servers are asked for reads and a command, and answer though a message is lost | 0 |
-//! | asked_before_an_election | in step with time, a server is asked for a command or a read, and answers though the leader stops | 0, 1 or 2 |
-//! | handed_over_or_not | in step with time, who is to lead may stop: the leader says so, and goes on | 0, 1 or 2 |
-//! | entries_are_probed | in step with time, heartbeats repeat no entry, and three messages are lost | 0 |
-//! | parts_are_probed | in step with time, a window of snapshot parts is in flight, and two messages are lost | 0 |
-//! | proposals_are_held_back | in step with time, a learner forwards one command at a time; a message is lost | 0 |
+//! Each system is listed with its purpose and, in parentheses, the candidates of terms 1, 2 and 3.
 //!
-//! In all but those from one_server_eventually on, which are of whole runs, a message may be lost, arrive as often as it
-//! likes and in any order; a crash may befall a server in the middle of a step, before it is durable or after. They are cut
-//! where a server stands that does not in that term, *elections alone* where one hears of a leader, and others where one
-//! hears of a leader that it does not hear of there: runs are left unfinished, and only safety is claimed.
+//! - one_server: a cluster of one elects itself, and keeps over a crash what it has applied (0, 0)
+//! - first_term: three servers, any of which stands in the first term (all)
+//! - votes_with_a_crash: elections alone: the same, where one crashes and recovers (all)
+//! - split_votes: elections alone, again after votes were split (all, all)
+//! - split_votes_in_three_terms: the same in three terms (0 and 1, 1 and 2, 2 and 0)
+//! - three_terms_with_a_crash: elections alone, in each of three terms; one crashes and recovers (0, 1, 0)
+//! - elections: elections and what leaders say (0 and 1, 0 and 1)
+//! - leaders: what one leader leaves to the next (0, 1)
+//! - leaders_with_a_crash: the same, where one crashes and recovers (0, 1)
+//! - leaders_in_three_terms: the same in three terms, without a crash (0, 1, 0)
+//! - figure_8: leaders in turn in four terms, one of which replicates what it had begun long before (0, 1, 0, 1)
+//! - replication: one leader and a command proposed to it (0)
+//! - replication_with_a_crash: the same, where one crashes and recovers (0)
+//! - forwarding: one leader and a command proposed to a follower (0)
+//! - in_order: one leader and two commands proposed to a follower; each timer fires once (0)
+//! - together: one leader and two commands proposed to a follower at once; each timer fires once (0)
+//! - two_commands: one leader, a command proposed to it and one to a follower; each timer fires once (0)
+//! - succession: a command is proposed to the first of two leaders; each timer fires once (0, 1)
+//! - succession_with_a_crash: the same, where one crashes and recovers (0, 1)
+//! - succession_in_three_terms: a command is proposed to the first of three leaders; each timer fires once (0, 1, 2)
+//! - succession_in_three_terms_with_a_crash: the same, where one crashes and recovers, and each hears as a leader of
+//!   the one before it alone (0, 1, 2)
+//! - succession_of_two_commands: two commands are proposed to the first of two leaders; each timer fires once (0, 1)
+//! - five_servers: five servers, a command, two leaders and two crashes: nobody expects the search to end (0, 1)
+//! - check_quorum: one server stands, and steps down when it finds itself alone (0)
+//! - check_quorum_in_two_terms: two servers stand, in each of two terms, and may step down (0, 1)
+//! - reads: the leader is asked for two reads (0)
+//! - reads_of_a_follower: a follower is asked for a read, while a command is proposed to the leader (0)
+//! - reads_of_a_deposed_leader: a leader is asked for two reads, and hears nothing of the next one, which commits a
+//!   command (0, 1)
+//! - reads_of_the_next_leader: a leader is asked for a read before it knows what the one before it has committed, which
+//!   crashes (0, 1)
+//! - sessions: a client asks two servers for the same command, which is applied once (0)
+//! - sessions_with_a_crash: the same, where one crashes and recovers (0)
+//! - sessions_by_a_snapshot: a client asks two servers, and one of them may hear by a snapshot what came of it (0)
+//! - sessions_in_a_snapshot: a client asks again, perhaps after its server has recovered with a snapshot (0, 0)
+//! - snapshots: the leader forgets what a snapshot stands for, and a follower needs it (0)
+//! - snapshots_with_a_crash: the same, where one crashes and recovers (0)
+//! - snapshots_in_parts: two commands, and the snapshot comes in two parts; each timer fires once (0)
+//! - snapshots_one_after_another: a snapshot of each entry, and an earlier one may come after a later one (0)
+//! - snapshots_ahead: two commands; a snapshot counts when one entry more is applied than it is of; each timer fires
+//!   once (0)
+//! - one_becomes_three, three_become_two, one_of_three_is_replaced: the membership changes; the second removes the
+//!   leader, in the third a server that has nothing takes the place of another (0)
+//! - one_becomes_two_by_a_snapshot: who joins may hear of the members by snapshots alone; one crashes and recovers (0,
+//!   0)
+//! - three_become_two_with_a_crash, one_of_three_is_replaced_with_a_crash: the same, where one crashes and recovers (0)
+//! - three_become_two_in_two_terms, one_of_three_is_replaced_in_two_terms: the same, and another stands meanwhile (0,
+//!   1)
+//! - three_become_two_in_two_terms_with_a_crash: the same, where one crashes and recovers (0, 1)
+//! - rivals_in_a_change: a server takes the place of another, and both stand, each as far in the change as it has heard
+//!   of it (0, 2 and 3)
+//! - changes_of_two_leaders: four voters, of which two lead in turn: each begins to remove a server, and the first
+//!   leads again (0, 1, 0)
+//! - transfer: leadership is handed over (0, and whoever is told to)
+//! - transfer_with_a_command: the same, while a command is proposed; each timer fires once (0, and whoever is told to)
+//! - commands_after_a_crash: a learner is asked for two commands, and may crash in between: it hears then of the first
+//!   (0)
+//! - commands_after_a_snapshot: the same, and all that it hears may be a snapshot (0)
+//! - reads_after_a_crash: a learner is asked for a read, and again after a crash, while a command is proposed (0)
+//! - limits, limits_of_reads: how much a message has, is on the way, waits, and is kept of the log (0)
+//! - sessions_make_room: a server that keeps two sessions is asked for three (0)
+//! - sent_early: either of two servers leads, may send a command before it has saved it, and crash (0 and 1, 0 and 1)
+//! - sent_early_by_two: two leaders of three servers send early what begins their term, and the first crashes (0, 1)
+//! - sent_early_to_a_learner: a leader that needs nobody sends a command early, crashes, and leads again (0, 0)
+//! - votes_wait: votes_with_a_crash, where messages may leave early, and votes may not (all)
+//! - a_change_is_sent_early: a leader that needs nobody sends both halves of a change at once, and crashes (0, 0)
+//! - a_voter_learns_early: of two voters one is only to learn, and the other leads alone before that one knows (0, 0
+//!   and 1)
+//! - one_server_eventually: a cluster of one: eventually it leads, and applies what it is asked for (0)
+//! - two_eventually: in step with time, nobody stops: eventually there is a leader for good, and what is proposed is
+//!   applied everywhere (any)
+//! - eventually: the same with three servers, of which one may stop (any)
+//! - pre_votes_lost: links that may lose all of what is sent again: expects that there may never be a leader (any)
+//! - heartbeats_stop: leaders that need not give signs of life: expects that not everyone applies what is committed
+//!   (any)
+//! - a_majority_stops: in step with time, two of three may stop: a leader that is alone steps down (any)
+//! - a_change_ends: in step with time, the leader is to be removed and may stop: the change ends, by whoever leads then
+//!   (any)
+//! - a_removed_leader_is_needed: in step with time, the leader of two is to be removed, and may step down before the
+//!   other has heard of it: eventually one leads again (any)
+//! - a_newcomer_stops: in step with time, who is to be a voter may stop: expects that the change may wait for ever
+//!   (any)
+//! - catching_up: one server leads, and a learner that lags or was down has eventually what it has, by a snapshot too
+//!   (0)
+//! - asked_again: the learner is asked for a command or a read, and is answered, whatever is lost on the way (0)
+//! - a_snapshot_is_overtaken: in step with time, a learner is sent a snapshot in parts, while the leader takes the next
+//!   (0)
+//! - one_is_cut_off: in step with time, one of three misses whatever it likes: the leader of the others leads for good
+//!   (0)
+//! - answered_after_a_crash: in step with time, a learner is answered what it has asked for since it crashed (0)
+//! - changes_refused: in step with time, the leader is asked for changes of the membership, of which some cannot be (0)
+//! - transfers_refused: in step with time, the leader is asked for transfers, of which some cannot be (0, 1)
+//! - one_message_is_lost: in step with time, two servers are asked for reads and a command, and answer though a message
+//!   is lost (0)
+//! - asked_before_an_election: in step with time, a server is asked for a command or a read, and answers though the
+//!   leader stops (0, 1 or 2)
+//! - handed_over_or_not: in step with time, who is to lead may stop: the leader says so, and goes on (0, 1 or 2)
+//! - entries_are_probed: in step with time, heartbeats repeat no entry, and three messages are lost (0)
+//! - parts_are_probed: in step with time, a window of snapshot parts is in flight, and two messages are lost (0)
+//! - proposals_are_held_back: in step with time, a learner forwards one command at a time; a message is lost (0)
+//!
+//! In all but those from one_server_eventually on, which are of whole runs, a message may be lost, arrive as often as
+//! it likes and in any order; a crash may befall a server in the middle of a step, before it is durable or after. They
+//! are cut where a server stands that does not in that term, *elections alone* where one hears of a leader, and others
+//! where one hears of a leader that it does not hear of there: runs are left unfinished, and only safety is claimed.
 //!
 //! Most of what is in flight after a while are messages of earlier terms, which their receivers ignore for ever. Some
 //! systems are explored in the normal form without these: fewer states by far, each of which takes longer.
 //!
 //! What is too long for any search is met in [`storm`]: runs of thousands of events with everything at once.
 //!
-//! What did not fit is given up: that two servers stand in the same term where commands are proposed, or one crashes and
-//! what leaders say arrives; the second command where three terms see a command, and where one crashes there, that
-//! everyone hears of every leader; the crash where a server is replaced in two terms. Beside leaders that succeed one another
-//! each timer fires at most once as soon as there is a command. Loss and duplication are given up nowhere.
+//! What did not fit is given up: that two servers stand in the same term where commands are proposed, or one crashes
+//! and what leaders say arrives; the second command where three terms see a command, and where one crashes there, that
+//! everyone hears of every leader; the crash where a server is replaced in two terms. Beside leaders that succeed one
+//! another each timer fires at most once as soon as there is a command. Loss and duplication are given up nowhere.
 
 mod again;
 mod answers;

@@ -1,6 +1,6 @@
-//! Known-wrong servers: the library's, tampered with. In terms of what is wrong they are the errors that the sources warn
-//! of, have themselves, or that others have made. The first of elections and of replication stand here, all others in files
-//! by what goes wrong.
+//! Known-wrong servers: the library's, tampered with. In terms of what is wrong they are the errors that the sources
+//! warn of, have themselves, or that others have made. The first of elections and of replication stand here, all others
+//! in files by what goes wrong.
 
 mod again;
 mod early;
@@ -129,7 +129,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "begins_without_an_entry",
-            about: "leaves what earlier leaders have not committed until somebody proposes something: the literal slides",
+            about: "commits entries of earlier terms only after a new proposal, as the slides read literally",
             alters: "eventually",
             property: "what a leader has is applied everywhere",
             steps: 19,

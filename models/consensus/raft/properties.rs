@@ -110,16 +110,17 @@ fn last_same_term<T>(one: &Log<T>, other: &Log<T>) -> u64 {
     both.rev().find(|index| one.term_at(*index) == other.term_at(*index)).unwrap_or(0)
 }
 
-/// Whether two logs have an entry at `index` and the same ones up to there. What one of them has forgotten is not compared; but
-/// that one does not have it which ends before.
+/// Whether two logs have an entry at `index` and the same ones up to there. What one of them has forgotten is not
+/// compared; but that one does not have it which ends before.
 fn both_have<T: PartialEq>(one: &Log<T>, other: &Log<T>, index: u64) -> bool {
     let (base, longer) = if one.base().index < other.base().index { (other.base(), one) } else { (one.base(), other) };
     let agree = || longer.position_at(base.index) == Some(base) && one.agrees_up_to(other) >= index;
     one.last().index.min(other.last().index) >= index && (index < base.index || agree())
 }
 
-/// What somebody knows to be committed a quorum has stored, of the configuration that is in force there. If that is a joint one,
-/// the new voters are enough as soon as it is committed itself: whoever is elected from then on needs a majority of them.
+/// What somebody knows to be committed a quorum has stored, of the configuration that is in force there. If that is a
+/// joint one, the new voters are enough as soon as it is committed itself: whoever is elected from then on needs a
+/// majority of them.
 fn committed_is_on_a_majority<R: Replica>(processes: Processes<'_, R>) -> bool {
     processes.states().all(|(_, knowing)| {
         let having = |index| -> ProcessSet {
@@ -155,8 +156,8 @@ fn leaders_are_complete<R: Replica>(processes: Processes<'_, R>) -> bool {
     })
 }
 
-/// Two servers have applied the same entries, as far as both have: the commands of one begin with those of the other, and equally
-/// many entries have left the same.
+/// Two servers have applied the same entries, as far as both have: the commands of one begin with those of the other,
+/// and equally many entries have left the same.
 fn machines_agree<R: Replica>(processes: Processes<'_, R>) -> bool {
     processes.states().all(|(_, one)| {
         let mut further = processes.states().filter(|(_, other)| other.commit >= one.commit);
@@ -217,7 +218,8 @@ pub fn succession<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
         })
 }
 
-/// Figure 8 of the paper: a leader knows that most have an entry of an earlier term, and a later leader does not have it.
+/// Figure 8 of the paper: a leader knows that most have an entry of an earlier term, and a later leader does not have
+/// it.
 pub fn figure_8<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system
         .sometimes("an entry of an earlier term is on a majority, and not committed")

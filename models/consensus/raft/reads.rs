@@ -26,10 +26,10 @@ pub(super) fn read(number: u64) -> Request<u8> {
 
 /// Each read after the answer to the one before.
 pub(super) fn one_after_the_other<const N: usize>(reads: [Request<u8>; N]) -> Script<Request<u8>, Indication<usize>> {
-    Script::in_turn(
-        reads,
-        |request, indication: &Indication<usize>| matches!(request, Request::Read { number, .. } if *number == indication.number()),
-    )
+    Script::in_turn(reads, |request, indication: &Indication<usize>| {
+        let Request::Read { number, .. } = request else { return false };
+        *number == indication.number()
+    })
 }
 
 /// The leader is asked for two reads, the second of which may come during the round for the first.
@@ -62,7 +62,8 @@ fn both_answers<R: Replica>(system: System<R, Judged>) -> System<R, Judged> {
         .history(|judged: &Judged| judged.read.get(&2) == Some(&2))
 }
 
-/// A leader is asked for two reads, one after the other, while another, of which it hears nothing, may have committed a command.
+/// A leader is asked for two reads, one after the other, while another, of which it hears nothing, may have committed a
+/// command.
 pub(super) fn reads_of_a_deposed_leader<R: Replica>(servers: Vec<R>) -> System<R, Judged> {
     decided_by_others(following(contested(judged(servers), IN_TURN), &[&[], &[0], &[1]]))
         .explore_while("the first server hears nothing of the second term")

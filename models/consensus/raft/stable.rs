@@ -1,5 +1,5 @@
-//! What servers owe one another and their applications once time passes in step: who leads stays, though one of the others hears
-//! nothing; and whoever is asked answers, though the leader has stopped, or hands over.
+//! What servers owe one another and their applications once time passes in step: who leads stays, though one of the
+//! others hears nothing; and whoever is asked answers, though the leader has stopped, or hands over.
 
 use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};
@@ -31,7 +31,8 @@ pub(super) fn one_is_cut_off<R: Replica>(servers: Vec<R>) -> System<R, Answers> 
         .processes(|p| p.states().any(|(id, state)| id == Id::from(2) && state.leader.is_none() && state.term() == 1))
 }
 
-/// Both servers are asked for two reads, the second perhaps for a command in place of one. It misses one message, or sends one in vain.
+/// Both servers are asked for two reads, the second perhaps for a command in place of one. It misses one message, or
+/// sends one in vain.
 pub(super) fn one_message_is_lost<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
     let command = Request::Propose { number: 1, command: 1 };
     let system = answered(servers)

@@ -1,10 +1,10 @@
-//! Raft in runs of thousands of events, in virtual time, where everything happens at once: commands, reads and sessions, changes of
-//! the membership, transfers of the leadership, snapshots, losses, partitions, crashes in the middle of a step, also of one whose
-//! entries have left already.
+//! Raft in runs of thousands of events, in virtual time, where everything happens at once: commands, reads and
+//! sessions, changes of the membership, transfers of the leadership, snapshots, losses, partitions, crashes in the
+//! middle of a step, also of one whose entries have left already.
 //!
-//! The checked systems have a few requests each, and all runs of them; here are few runs, and no bound to what is asked. Servers
-//! 0, 1 and 2 vote in the beginning. Command c of the machine is asked for by one process alone; but those of clients' sessions by
-//! every process, and yet applied once.
+//! The checked systems have a few requests each, and all runs of them; here are few runs, and no bound to what is
+//! asked. Servers 0, 1 and 2 vote in the beginning. Command c of the machine is asked for by one process alone; but
+//! those of clients' sessions by every process, and yet applied once.
 
 use super::membership::members;
 use super::properties::{self, repeats_itself};
@@ -27,7 +27,8 @@ const OWN: u64 = 40;
 const SESSIONS: Range<u64> = 2..7;
 /// How many commands there are in a session.
 const SERIALS: u64 = 10;
-/// How many requests of each process are to open a session, before all others: so that the first entries of the log are such.
+/// How many requests of each process are to open a session, before all others: so that the first entries of the log are
+/// such.
 const OPENING: u64 = 12;
 /// Numbers of requests tell which command they are for: it is the quotient by this.
 const COMMAND: u64 = 1_000_000;
@@ -130,7 +131,8 @@ fn request(process: Id, count: u64) -> Request<u8> {
     }
 }
 
-/// Voters, so many that one of them can fail (one alone would soon be left, whom nobody contradicts), and perhaps one who learns.
+/// Voters, so many that one of them can fail (one alone would soon be left, whom nobody contradicts), and perhaps one
+/// who learns.
 fn any_configuration(random: &mut Random) -> Configuration {
     let mut all: Vec<Id> = (0..SERVERS).map(Id::from).collect();
     random.shuffle(&mut all);
@@ -151,8 +153,8 @@ fn servers() -> Vec<Server> {
     servers.enumerate().map(|(id, server)| if id % 2 == 0 { server } else { server.check_quorum() }).collect()
 }
 
-/// Cuts and crashes last as long as an election takes, and longer, so that leaders are deposed without knowing it. Between crashes
-/// there is time for something to be done: a leader has hundreds of batches in a second.
+/// Cuts and crashes last as long as an election takes, and longer, so that leaders are deposed without knowing it.
+/// Between crashes there is time for something to be done: a leader has hundreds of batches in a second.
 fn conditions() -> Conditions {
     let milliseconds = |range: Range<u64>| Duration::from_millis(range.start)..Duration::from_millis(range.end);
     let partitions = Partitions { after: milliseconds(100..1500), lasts: milliseconds(50..3000), one_way: 0.3 };

@@ -1,8 +1,8 @@
 //! Servers with which something is wrong: the library's, of which what comes in, what comes out and what it knows in
 //! between is tampered with. So their data are those of the library, and whatever judges a server judges them.
 //!
-//! The variants of the other algorithms are diffs of their source, each compiled with types of its own. Raft has some sixty of them, and
-//! ten times as many lines: as copies they would take longer to compile than all else together.
+//! The variants of the other algorithms are diffs of their source, each compiled with types of its own. Raft has some
+//! sixty of them, and ten times as many lines: as copies they would take longer to compile than all else together.
 
 use super::{Journal, Known, Server};
 use std::borrow::Cow;

@@ -57,10 +57,16 @@ pub(super) fn two_and_a_learner() -> Vec<Server> {
     in_turn(vec![Raft::new(configuration, Journal::default()).batch(2).flight(1); 3])
 }
 
-/// Time passes in step. The leader is to hand over to the learner, to itself, and twice to the other voter, who is asked to lead too.
+/// Time passes in step. The leader is to hand over to the learner, to itself, and twice to the other voter, who is
+/// asked to lead too.
 pub(super) fn transfers_refused<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
     let transfer = |(number, to): (u64, usize)| Request::Transfer { number, to: Id::from(to) };
-    let refused = |reason| move |told: Option<&Indication<usize>>| matches!(told, Some(Indication::Refused { reason: other, .. }) if *other == reason);
+    let refused = |reason| {
+        move |told: Option<&Indication<usize>>| match told {
+            Some(Indication::Refused { reason: other, .. }) => *other == reason,
+            _ => false,
+        }
+    };
     let is_said_to_lead = |outcomes: &Outcomes| {
         let mut told = outcomes.told.range(3..).map(|(_, outcome)| outcome);
         told.any(|outcome| matches!(outcome, Indication::Transferred { .. }))

@@ -64,8 +64,8 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "changes_one_at_a_time",
-            about: "adds or removes a single server without a joint configuration, as Raft did until 2015: the new majority \
-                    decides on entries from before the change",
+            about: "adds or removes a single server without a joint configuration, as Raft did until 2015: \
+                    the new majority decides on entries from before the change",
             alters: "changes_of_two_leaders",
             property: "committed entries are on a majority",
             steps: 18,
@@ -74,7 +74,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "two_changes_one_at_a_time",
-            about: "the same, and what comes of it: two such changes lead to majorities that do not meet, and an entry is lost",
+            about: "makes two single-server changes whose majorities do not intersect, and loses an entry",
             alters: "changes_of_two_leaders",
             property: "leader completeness",
             steps: 28,
@@ -112,8 +112,8 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "stands_only_as_a_voter",
-            about: "does not stand where its last configuration does not name it, committed or not: others may need its vote, \
-                    and do not get it",
+            about: "does not stand where its last configuration does not name it, committed or not: \
+                    others may need its vote, and do not get it",
             alters: "a_removed_leader_is_needed",
             property: "somebody leads again",
             steps: 23,

@@ -68,7 +68,8 @@ const INSTALLS_ANY_SNAPSHOT: Tamper = Tamper {
 const SENDS_NO_SNAPSHOT: Tamper = Tamper {
     ends: |_, _, _, effects| {
         effects.retain(|effect| {
-            !matches!(effect, Command::Send(_, Event::Wire(message)) if matches!(message.body, Body::InstallSnapshot(_)))
+            let Command::Send(_, Event::Wire(message)) = effect else { return true };
+            !matches!(message.body, Body::InstallSnapshot(_))
         });
     },
     ..Tamper::NONE

@@ -1,7 +1,7 @@
 //! Which error is made; and without one, which errors would change something.
 //!
-//! An error whose place no step comes to, or that would answer each question there as it is answered anyway, leaves a system as it is.
-//! So that system need not be searched for it.
+//! An error whose place no step comes to, or that would answer each question there as it is answered anyway, leaves a
+//! system as it is. So that system need not be searched for it.
 
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 

@@ -1,4 +1,4 @@
-// No algorithm: what is compiled where `SYNOD_ERRING` names none.
+// No algorithm: what is compiled where `SYNOD_MUTATED` names none.
 
 use ::synod_models::Case;
 

@@ -74,7 +74,8 @@ fn judge(case: &Case, report: &Report) -> (bool, String) {
     }
 }
 
-/// Whether a search has gone beyond the states in which something should be wrong. A state after so many steps is one deeper than that.
+/// Whether a search has gone beyond the states in which something should be wrong. A state after so many steps is one
+/// deeper than that.
 fn is_overdue(case: &Case, report: &Report) -> bool {
     let Expectation::Violated { property, steps } = case.expects else { return false };
     let is_always = report.properties.iter().any(|known| known.name == property && known.kind == Kind::Always);

@@ -90,9 +90,24 @@ mod tests {
         let lines = [
             r#"{"reason":"build-script-executed","package_id":"x"}"#,
             "no JSON",
-            r#"{"reason":"compiler-message","message":{"level":"warning","rendered":"unused","spans":[{"file_name":"src/a.rs","byte_start":1,"byte_end":2,"is_primary":true}],"children":[]}}"#,
-            r#"{"reason":"compiler-message","message":{"level":"error","rendered":"moved","spans":[{"file_name":"src/a.rs","byte_start":1,"byte_end":2,"is_primary":false},{"file_name":"src/a.rs","byte_start":7,"byte_end":9,"is_primary":true}],"children":[]}}"#,
-            r#"{"reason":"compiler-message","message":{"level":"error","rendered":"aborting","spans":[],"children":[]}}"#,
+            concat!(
+                r#"{"reason":"compiler-message","#,
+                r#""message":{"level":"warning","rendered":"unused","spans":["#,
+                r#"{"file_name":"src/a.rs","byte_start":1,"byte_end":2,"is_primary":true}],"#,
+                r#""children":[]}}"#
+            ),
+            concat!(
+                r#"{"reason":"compiler-message","#,
+                r#""message":{"level":"error","rendered":"moved","spans":["#,
+                r#"{"file_name":"src/a.rs","byte_start":1,"byte_end":2,"is_primary":false},"#,
+                r#"{"file_name":"src/a.rs","byte_start":7,"byte_end":9,"is_primary":true}],"#,
+                r#""children":[]}}"#
+            ),
+            concat!(
+                r#"{"reason":"compiler-message","#,
+                r#""message":{"level":"error","rendered":"aborting","spans":[],"#,
+                r#""children":[]}}"#
+            ),
             r#"{"reason":"compiler-artifact","executable":null}"#,
             r#"{"reason":"compiler-artifact","executable":"/target/debug/synod"}"#,
             r#"{"reason":"build-finished","success":true}"#,

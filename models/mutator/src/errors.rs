@@ -5,6 +5,7 @@ use crate::find::{self, Found};
 use crate::modules::{self, Source};
 use crate::signatures::Signatures;
 use crate::splice::{Alternative, Spliced, splice};
+use crate::target::Target;
 use crate::transplant;
 use serde::Serialize;
 use std::collections::hash_map::DefaultHasher;
@@ -20,8 +21,8 @@ pub const ALTERED: &str = "altered";
 pub struct Mutation {
     /// What chooses it.
     pub number: u32,
-    /// What it is called as long as its function stays: "uniform.rs: Uniform::receive: replace a < b with a <= b". Where the same change
-    /// fits into a function more than once, the others are counted: "… (2)".
+    /// What it is called as long as its function stays: "uniform.rs: Uniform::receive: replace a < b with a <= b".
+    /// Where the same change fits into a function more than once, the others are counted: "… (2)".
     pub name: String,
     /// Where it is: "src/broadcast/uniform.rs:101:12".
     pub place: String,
@@ -30,9 +31,8 @@ pub struct Mutation {
 }
 
 /// The errors of an algorithm.
-pub struct Errors {
-    family: String,
-    algorithm: String,
+pub struct Errors<'a> {
+    target: &'a Target,
     sources: Vec<Source>,
     /// Each with the source that it is in. The first has the number 1.
     found: Vec<(usize, Found)>,
@@ -40,17 +40,16 @@ pub struct Errors {
     pub unviable: BTreeSet<u32>,
 }
 
-impl Errors {
+impl<'a> Errors<'a> {
     /// Reads the algorithm.
-    pub fn of(project: &Path, family: &str, algorithm: &str) -> Result<Self, String> {
-        let sources = modules::of(project, &Path::new("src").join(family), algorithm)?;
+    pub fn of(project: &Path, target: &'a Target) -> Result<Self, String> {
+        let sources = modules::of(project, &target.mutated.parent, &target.mutated.name)?;
         let signatures = Signatures::of(&sources);
         let places = sources.iter().enumerate();
         let found =
             places.flat_map(|(at, source)| find::errors(source, &signatures).into_iter().map(move |it| (at, it)));
         let found = found.collect();
-        let (family, algorithm) = (family.to_string(), algorithm.to_string());
-        Ok(Errors { family, algorithm, sources, found, unviable: BTreeSet::new() })
+        Ok(Errors { target, sources, found, unviable: BTreeSet::new() })
     }
 
     fn numbered(&self) -> impl Iterator<Item = (u32, &(usize, Found))> {
@@ -59,7 +58,7 @@ impl Errors {
 
     /// The files of the algorithm, with everything in them that compiles as far as is known.
     pub fn splice(&self) -> BTreeMap<PathBuf, Spliced> {
-        let translate = |text: &str| transplant::algorithm(text, &self.family, &self.algorithm);
+        let translate = |text: &str| transplant::algorithm(text, self.target);
         let spliced = self.sources.iter().enumerate().map(|(place, source)| {
             let here = self.numbered().filter(|(number, (at, _))| *at == place && !self.unviable.contains(number));
             let alternatives = here.map(|(number, (_, found))| {
@@ -76,7 +75,7 @@ impl Errors {
         for complaint in complaints {
             let blamed = blamed(complaint, files).filter(|numbers| !numbers.is_empty());
             self.unviable.extend(blamed.ok_or_else(|| {
-                format!("{} does not compile, and no error is to blame:\n{}", self.algorithm, complaint.text)
+                format!("{} does not compile, and no error is to blame:\n{}", self.target.mutated.name, complaint.text)
             })?);
         }
         Ok(())
@@ -136,7 +135,8 @@ mod tests {
         fs::create_dir_all(project.path().join("src/link")).expect("folders");
         let text = "fn f() {\n    g();\n    g();\n}\n";
         fs::write(project.path().join("src/link/flood.rs"), text).expect("a file");
-        let mut errors = Errors::of(project.path(), "link", "flood").expect("it can be read");
+        let target = Target::new("link", "flood", "src/link/flood");
+        let mut errors = Errors::of(project.path(), &target).expect("it can be read");
         let told = |errors: &Errors| -> Vec<_> {
             errors.mutations().into_iter().map(|error| (error.name, error.place, error.viable)).collect()
         };

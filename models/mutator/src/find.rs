@@ -25,7 +25,8 @@ pub struct Found {
     pub shape: Shape,
     /// What stands there instead.
     pub with: String,
-    /// Whether both say yes or no, and the error can be asked without doing anything: where both say the same, it changes nothing.
+    /// Whether both say yes or no, and the error can be asked without doing anything: where both say the same, it
+    /// changes nothing.
     pub is_question: bool,
     /// The change in words: "replace a < b with a <= b".
     pub change: String,
@@ -263,7 +264,8 @@ fn decides(expression: &Expr) -> bool {
     }
 }
 
-/// Whether an expression changes nothing when it is evaluated once more, as far as one sees without knowing what it calls.
+/// Whether an expression changes nothing when it is evaluated once more, as far as one sees without knowing what it
+/// calls.
 fn only_reads(expression: &Expr) -> bool {
     const CHANGING: [&str; 5] = ["drain", "next", "pop", "remove", "take"];
     match expression {
@@ -284,7 +286,8 @@ fn only_reads(expression: &Expr) -> bool {
 }
 
 fn is_one(expression: &Expr) -> bool {
-    matches!(expression, Expr::Lit(literal) if matches!(&literal.lit, Lit::Int(number) if number.base10_digits() == "1"))
+    let Expr::Lit(literal) = expression else { return false };
+    matches!(&literal.lit, Lit::Int(number) if number.base10_digits() == "1")
 }
 
 impl<'ast> Visit<'ast> for Finder<'_> {
@@ -562,7 +565,8 @@ mod tests {
 
     #[test]
     fn functions_are_named_with_their_type_and_text_is_one_line() {
-        let text = "impl<P: Data> Actor for Flood<P> {\n fn on(&self) -> bool {\n  self.set\n   .holds(\n  1,\n  2,\n )\n }\n}";
+        let text = "impl<P: Data> Actor for Flood<P> {\n fn on(&self) -> bool {\n  \
+            self.set\n   .holds(\n  1,\n  2,\n )\n }\n}";
         let change = |with: &str| ("Flood::on".to_string(), format!("replace self.set.holds(1, 2) with {with}"));
         assert_eq!(found(text), [change("true"), change("false")]);
     }

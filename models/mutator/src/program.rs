@@ -3,6 +3,7 @@
 use crate::compile::{self, Built};
 use crate::errors::{ALTERED, Errors, Mutation};
 use crate::modules;
+use crate::target::Target;
 use crate::transplant;
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -12,39 +13,45 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The package that is built with the algorithm in it.
-const PACKAGE: &str = "synod-erring";
+const PACKAGE: &str = "synod-mutator-runner";
 /// The variable that tells it where that is.
-const SOURCE: &str = "SYNOD_ERRING";
+const SOURCE: &str = "SYNOD_MUTATED";
 
 /// A program that can make the errors of an algorithm.
 #[derive(Debug, Serialize)]
 pub struct Program {
     path: PathBuf,
-    /// Its tests as a program, which make the error that the variable `SYNOD_ERROR` names. None where they do not compile apart from the
-    /// library.
+    /// Its tests as a program, which make the error that the variable `SYNOD_ERROR` names. None where they do not
+    /// compile apart from the library.
     tests: Option<PathBuf>,
     /// All errors that were thought of.
     errors: Vec<Mutation>,
 }
 
-/// Builds the program for an algorithm of a project. What is written goes into `folder`; `cargo` is the command that builds, without
-/// saying what: `cargo build`, or with these arguments instead of `build`.
+/// Builds the program for an algorithm of a project. What is written goes into `folder`; `cargo` is the command that
+/// builds, without saying what: `cargo build`, or with these arguments instead of `build`.
 pub fn build(
     project: &Path,
-    (family, algorithm): (&str, &str),
+    target: &Target,
     folder: &Path,
     cargo: impl Fn(&[&str]) -> Command,
 ) -> Result<Program, String> {
-    let folder = folder.join(algorithm);
+    let Target { family, algorithm, mutated, copied } = target;
+    let folder = folder.join(&mutated.name);
     let unwritable = |error| format!("{} cannot be written: {error}", folder.display());
     let (altered, systems, root) = (folder.join(ALTERED), folder.join("systems"), folder.join("root.rs"));
     for source in modules::of(project, &Path::new("models").join(family), algorithm)? {
-        let text = transplant::systems(&source.text, family, algorithm);
+        let text = transplant::systems(&source.text, target);
         write(&systems.join(source.inner), &text).map_err(unwritable)?;
     }
-    write(&root, &transplant::root(family, algorithm, &altered, &systems)).map_err(unwritable)?;
+    for module in copied.iter().filter(|module| *module != mutated) {
+        for source in modules::of(project, &module.parent, &module.name)? {
+            write(&altered.join(source.inner), &transplant::algorithm(&source.text, target)).map_err(unwritable)?;
+        }
+    }
+    write(&root, &transplant::root(target, &altered, &systems)).map_err(unwritable)?;
 
-    let mut errors = Errors::of(project, family, algorithm)?;
+    let mut errors = Errors::of(project, target)?;
     let memory = Memory { file: folder.join("unviable.json"), of: errors.fingerprint() };
     errors.unviable = memory.recall();
     loop {

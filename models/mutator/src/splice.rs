@@ -1,4 +1,5 @@
-//! Writes a file in which each place has its alternatives, and knows of which error the compiler speaks when one does not fit.
+//! Writes a file in which each place has its alternatives, and knows of which error the compiler speaks when one does
+//! not fit.
 
 use crate::find::Shape;
 use std::cmp::Reverse;

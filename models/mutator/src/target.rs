@@ -1,0 +1,64 @@
+//! What is mutated, and the algorithm whose systems check it.
+
+use std::path::{Path, PathBuf};
+
+/// Raft re-exports the replicated log and shares its internals, so the two are always copied together.
+const LOG: &str = "src/consensus/replicated_log";
+
+/// A module of the library.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Module {
+    /// The directory that contains it: `src/util`.
+    pub parent: PathBuf,
+    pub name: String,
+}
+
+impl Module {
+    /// Returns the module at `path`: `src/util/quorum`.
+    pub fn at(path: &str) -> Self {
+        let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
+        Module { parent: Path::new(parent).into(), name: name.to_string() }
+    }
+
+    /// Returns its public path below the crate. `actor/` and `util/` only group the source.
+    pub fn public(&self) -> String {
+        match self.parent.file_name().and_then(|group| group.to_str()) {
+            None | Some("actor" | "util") => self.name.clone(),
+            Some(family) => format!("{family}::{}", self.name),
+        }
+    }
+}
+
+/// The subject of one build.
+pub struct Target {
+    pub family: String,
+    pub algorithm: String,
+    /// The algorithm itself, or shared code that it uses.
+    pub mutated: Module,
+    /// The modules that are compiled outside of the library, `mutated` among them.
+    pub copied: Vec<Module>,
+}
+
+impl Target {
+    pub fn new(family: &str, algorithm: &str, mutated: &str) -> Self {
+        let mutated = Module::at(mutated);
+        let mut copied = vec![Module::at(&format!("src/{family}/{algorithm}"))];
+        copied.extend((algorithm == "raft").then(|| Module::at(LOG)));
+        if mutated.name == "stack" {
+            // Stacks call functions of these modules that are private to the library.
+            copied.extend(["src/actor/step", "src/actor/crash_stop"].map(Module::at));
+        }
+        if !copied.contains(&mutated) {
+            copied.push(mutated.clone());
+        }
+        Target { family: family.to_string(), algorithm: algorithm.to_string(), mutated, copied }
+    }
+
+    /// Redirects the paths into copied modules that begin with `root`.
+    pub fn redirect(&self, text: &str, root: &str) -> String {
+        self.copied.iter().fold(text.to_string(), |text, module| {
+            let (from, to) = (format!("{root}::{}", module.public()), format!("erring::altered::{}", module.name));
+            text.replace(&format!("{from}::"), &format!("{to}::")).replace(&format!("{from};"), &format!("{to};"))
+        })
+    }
+}

@@ -1,0 +1,72 @@
+//! An algorithm and its systems as they read outside of the library: as modules of the program that makes errors.
+//!
+//! That program stands in for `synod_models`: all of it is at the root, and in the algorithm's family its systems are
+//! these. The library is as it is, and the algorithm a module `altered` of its own.
+
+use crate::target::Target;
+use std::path::Path;
+
+/// The source of the algorithm: the crate that it is in has a name.
+pub fn algorithm(text: &str, target: &Target) -> String {
+    target.redirect(text, "crate").replace("crate::", "::synod::")
+}
+
+/// The source of its systems: they speak of the altered algorithm, and leave out their tests, its mutants and its
+/// specification.
+pub fn systems(text: &str, target: &Target) -> String {
+    let text = text.replace("#[cfg(test)]", "#[cfg(any())]");
+    let text = target.redirect(&text, "synod");
+    let Some(begin) = text.find("pub fn algorithm()") else { return text };
+    let end = text[begin..].find("\n}\n").map_or(text.len(), |length| begin + length);
+    let line = |line: &str| match line.trim_start().split([':', ',']).next() {
+        Some("mutants") => "mutants: Vec::new(),".to_string(),
+        Some("conformance") => "conformance: || unreachable!(),".to_string(),
+        _ => line.to_string(),
+    };
+    let table: Vec<String> = text[begin..end].lines().map(line).collect();
+    [&text[..begin], &table.join("\n"), &text[end..]].concat()
+}
+
+/// Returns the root of both, whose files are in these two directories.
+pub fn root(target: &Target, altered: &Path, systems: &Path) -> String {
+    let Target { family, algorithm: name, copied, .. } = target;
+    let declare = |name: &String| format!("#[path = {:?}] pub mod {name};\n", altered.join(name).join("mod.rs"));
+    format!(
+        "pub use ::synod_models::*;
+
+pub mod altered {{
+    pub use ::synod::{family}::*;
+    {modules}
+}}
+
+pub mod {family} {{
+    pub use ::synod_models::{family}::*;
+    #[path = {systems:?}]
+    pub mod {name};
+}}
+
+fn systems() -> Vec<Case> {{
+    {family}::{name}::algorithm().systems
+}}
+",
+        modules = copied.iter().map(|module| declare(&module.name)).collect::<String>(),
+        systems = systems.join(name).join("mod.rs"),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn systems_keep_all_but_what_is_not_checked() {
+        let text = "use synod::link::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
+        name: \"flood\",
+        systems: Systems::all(),\n        mutants: mutants::all(),\n        conformance,\n    }\n}\n\
+        fn other() {\n    conformance,\n}\n";
+        let expected =
+            "use erring::altered::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
+        name: \"flood\",
+        systems: Systems::all(),\nmutants: Vec::new(),\nconformance: || unreachable!(),\n    }\n}\n\
+        fn other() {\n    conformance,\n}\n";
+        assert_eq!(super::systems(text, &super::Target::new("link", "flood", "src/link/flood")), expected);
+    }
+}
