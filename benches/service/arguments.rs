@@ -106,7 +106,8 @@ impl Arguments {
         let cores = std::thread::available_parallelism()?;
         let folder = folder.display();
         Ok(format!(
-            "{rounds} × {seconds} s, {keys} keys of {value} bytes, {cores} cores, synod on {engine}, data {medium} {folder}"
+            "{rounds} × {seconds} s, {keys} keys of {value} bytes, {cores} cores, synod on {engine}, data {medium} \
+             {folder}"
         ))
     }
 }

@@ -4,14 +4,14 @@
 //! cargo run --release -p synod-service-bench                                a look, in a minute
 //! cargo run --release -p synod-service-bench -- --seconds 30 --rounds 3     what docs/store.md says
 //! cargo run --release -p synod-service-bench -- --keys 60000 --value 5000 --connections 16 --seconds 60
-//!                                                                           how long anybody waits while 300 MB are held
+//!                                                                           worst latency with 300 MB stored
 //! ```
 //!
-//! **Both sides do the same work.** Three processes on loopback keep their data on the same disk, and what they have acknowledged
-//! is synced. One client, in one thread, asks over connections that are kept alive, each of which has one request
-//! under way; connection number c of round r goes to node (c + r) mod 3, so all three are asked, and a single connection asks
-//! another in each round. Keys and values are drawn from the same seed. etcd is asked through its JSON gateway, the
-//! way to it over plain HTTP; its gets are linearizable, as they are unless one asks for less.
+//! **Both sides do the same work.** Three processes on loopback keep their data on the same disk, and what they have
+//! acknowledged is synced. One client, in one thread, asks over connections that are kept alive, each of which has one
+//! request under way; connection number c of round r goes to node (c + r) mod 3, so all three are asked, and a single
+//! connection asks another in each round. Keys and values are drawn from the same seed. etcd is asked through its JSON
+//! gateway, the way to it over plain HTTP; its gets are linearizable, as they are unless one asks for less.
 //!
 //! The sides take turns, round by round, each time with clusters that have just been made; the figures are medians.
 //! What the client could do at most is measured first, against a server that answers at once.

@@ -89,7 +89,8 @@ impl Side {
         request(Method::GET, path, Vec::new())
     }
 
-    /// Whether an answer looks like one to such an operation, on values of so many bytes: cheap, because the client waits for it.
+    /// Whether an answer looks like one to such an operation, on values of so many bytes: cheap, because the client
+    /// waits for it.
     pub fn answers(self, operation: Operation, value: usize, status: StatusCode, body: &[u8]) -> bool {
         let long_enough = match (self, operation) {
             (_, Operation::Put) => true,

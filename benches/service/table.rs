@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 /// What the columns are.
-const HEAD: &str = "operation connections  side    per second   p50 ms   p99 ms  longest    fsyncs  processor µs     MB  errors   × etcd\n";
+const HEAD: &str = "operation connections  side    per second   p50 ms   p99 ms  longest    fsyncs  processor µs     \
+ MB  errors   × etcd\n";
 
 /// What they mean.
 const FOOT: &str = "\

@@ -1,6 +1,6 @@
 //! The command lines of the service.
 
-use super::keeper::Engine;
+use super::backend::Engine;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
@@ -8,17 +8,17 @@ use std::path::PathBuf;
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod init --config node.toml                          each node of a new cluster, once
-  synod init --config node.toml --join 10.0.0.1:8000     a node that joins one that runs
+  synod init --config node.toml                          once on each node of a new cluster
+  synod init --config node.toml --join 10.0.0.1:8000     add a node to a running cluster
 
-Writes once whose store it is, and who is in the cluster. A folder that holds anything is refused,
-and so is a node that the others have met with a store: one that has lost its store and starts empty
-has forgotten what it promised, which no algorithm survives.")]
+Records the store's owner and the cluster's members. The data directory must be empty, and the other
+nodes must not know this node yet: a node that lost its store and restarts empty has forgotten its
+promises, which no algorithm tolerates.")]
 pub struct Init {
-    /// The configuration of the node
+    /// The node's configuration file
     #[arg(long, value_name = "FILE")]
     pub config: PathBuf,
-    /// Joins the cluster of the node that serves there
+    /// Join a running cluster through this node's HTTP address
     #[arg(long, value_name = "HOST:PORT")]
     pub join: Option<String>,
 }
@@ -27,23 +27,23 @@ pub struct Init {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod members --at 10.0.0.1:8000                              who is there
-  synod members --at 10.0.0.1:8000 remove 2                     node 2 is no more
-  synod members --at 10.0.0.1:8000 move 1 10.0.0.9:7000         node 1 is reached elsewhere
+  synod members --at 10.0.0.1:8000                              list the members
+  synod members --at 10.0.0.1:8000 remove 2                     remove node 2
+  synod members --at 10.0.0.1:8000 move 1 10.0.0.9:7000         change node 1's address
 
-Any node of the cluster can be asked; it goes on serving meanwhile. Ids are never used again.
+Any node accepts these requests, and the cluster keeps serving meanwhile. IDs are never reused.
 
-A node joins with the next id: write its configuration, with its address at that place among the
-addresses, then on its machine:
+A new node takes the next free ID. Write its configuration, with its address at that index of
+addresses, then run on its machine:
   synod init --config node.toml --join 10.0.0.1:8000
   synod serve --config node.toml
-It learns first and votes later. Where a node is dead, or has lost its store, remove it, then let a
-new one join.")]
+It starts as a learner and votes once it has caught up. To replace a node that is dead or has lost
+its store, remove it, then add a new one.")]
 pub struct Members {
-    /// Where a node of the cluster serves
-    #[arg(long, value_name = "HOST:PORT")]
+    /// HTTP address of any node of the cluster
+    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
     pub at: String,
-    /// What is to change.
+    /// The change to make; without one, the members are listed.
     #[command(subcommand)]
     pub change: Option<MemberChange>,
 }
@@ -51,22 +51,22 @@ pub struct Members {
 /// A change of the members.
 #[derive(Debug, clap::Subcommand)]
 pub enum MemberChange {
-    /// Lets a new node in, which is then made with 'synod init --join'
+    /// Add a node; then initialize it with 'init --join'
     Add {
-        /// Where the others reach it
+        /// The node's peer address
         #[arg(value_name = "HOST:PORT")]
         address: String,
     },
-    /// Removes a node
+    /// Remove a node
     Remove {
-        /// Its id
+        /// The node's ID
         node: usize,
     },
-    /// Tells all nodes where one of them is reached now
+    /// Change a node's peer address
     Move {
-        /// Its id
+        /// The node's ID
         node: usize,
-        /// Where the others reach it
+        /// The node's peer address
         #[arg(value_name = "HOST:PORT")]
         address: String,
     },
@@ -79,13 +79,13 @@ Examples:
   synod backup --at 10.0.0.1:8000 shop.backup
   synod restore --config node.toml shop.backup     on each machine of a new cluster
 
-The file holds all keys as they were at one moment, with everything that was acknowledged before. It
-is checksummed, and read once before it gets its name.")]
+The file is a point-in-time copy of all keys, including every write acknowledged before the backup.
+Its checksums are verified before it is saved.")]
 pub struct Backup {
-    /// Where a node of the cluster serves
-    #[arg(long, value_name = "HOST:PORT")]
+    /// HTTP address of any node of the cluster
+    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
     pub at: String,
-    /// The new file
+    /// The backup file to create
     pub file: PathBuf,
 }
 
@@ -96,13 +96,13 @@ Examples:
   synod restore --config node.toml shop.backup
   synod serve --config node.toml
 
-Takes the place of 'synod init', on each node of a new cluster, with the same file. The new cluster
-wants another name than the old one.")]
+Run this instead of 'init' on each node of a new cluster, with the same file. The new cluster's name
+must differ from the old one's.")]
 pub struct Restore {
-    /// The configuration of the node
+    /// The node's configuration file
     #[arg(long, value_name = "FILE")]
     pub config: PathBuf,
-    /// The backup
+    /// The backup file to read
     pub file: PathBuf,
 }
 
@@ -113,56 +113,56 @@ Examples:
   synod init --config node.toml     once
   synod serve --config node.toml
 
-The configuration, of which each node has its own with another id:
+Each node has its own configuration file, with its own id:
 
   cluster = \"orders\"
   id = 0
   addresses = [\"10.0.0.1:7000\", \"10.0.0.2:7000\", \"10.0.0.3:7000\"]
   data = \"/var/lib/orders\"
 
-  # All that follows may be left out, but for http, and is then as it stands here. There is no seed,
-  # listen, folder of a record or transport.tls unless it is named.
-  seed = 7                          # of random choices; another at each start, unless it is named
-  batch = 256                       # steps that are made durable at once
-  listen = \"0.0.0.0:7000\"           # where it listens for its peers, if not at its own address
+  # Everything below is optional except http. The values shown are the defaults, except that seed,
+  # listen, record.folder and transport.tls are unset by default.
+  seed = 7                          # random seed; if unset, a new one at each start
+  batch = 256                       # maximum steps per disk sync
+  listen = \"0.0.0.0:7000\"           # peer listen address, if not the node's entry in addresses
   queues = { messages = 1024, requests = 1024, indications = 1024 }
-  timers = { scale = 1.0 }          # 2.0: all that the nodes wait for takes twice as long
+  timers = { scale = 1.0 }          # 2.0 doubles every protocol timeout
 
   [record]                          # for synod replay raft_key_value /var/log/orders
-  folder = \"/var/log/orders\"        # left out, nothing is recorded
-  part_bytes = 67108864             # of one file
-  parts = 16                        # files that are kept
+  folder = \"/var/log/orders\"        # if unset, nothing is recorded
+  part_bytes = 67108864             # maximum size of one file
+  parts = 16                        # number of files to keep
 
-  [transport]                       # the same on all nodes; in bytes and milliseconds
-  frame_limit = 4194304             # of one frame; larger messages are fragmented
-  queue_messages = 16384            # that wait for a peer
+  [transport]                       # must match on all nodes; in bytes and milliseconds
+  frame_limit = 4194304             # maximum frame size; larger messages are fragmented
+  queue_messages = 16384            # send queue capacity per peer
   queue_bytes = 16777216
   handshake = 5000
-  half_open = 64                    # connections that may be in their handshake
-  keep_alive = 1000                 # until a sign of life is sent
-  silence = 5000                    # until a connection without one is given up
-  stall = 10000                     # until one is given up whose peer takes nothing
-  backoff = 50                      # until a connection is made again, at first
-  backoff_limit = 2000              # and at most
+  half_open = 64                    # maximum concurrent handshakes
+  keep_alive = 1000                 # idle time before a keep-alive is sent
+  silence = 5000                    # close a connection that is silent for this time
+  stall = 10000                     # close a connection whose peer reads nothing for this time
+  backoff = 50                      # initial reconnect delay
+  backoff_limit = 2000              # maximum reconnect delay
 
-  [transport.tls]                   # left out, nodes talk in the clear: within a network you trust
-  authorities = \"authorities.pem\"   # who signs for the cluster
+  [transport.tls]                   # if unset, peer traffic is plaintext: use a trusted network
+  authorities = \"authorities.pem\"   # the cluster's CA certificates
   certificate = \"node-0.pem\"        # for the DNS name node-0.orders
   key = \"node-0.key\"
 
   [application]
   http = \"10.0.0.1:8000\"
   engine = \"raft\"                   # or \"paxos\"; or \"abd\", which cannot compare and set
-  timeout = 5.0                     # seconds until a client is told that nobody answers
-  connections = 768                 # of clients; while all are in use, others get 503
-  patience = 30.0                   # seconds that a client may take for headers, a body, an answer
+  timeout = 5.0                     # seconds until a request fails with 503 or 504
+  connections = 768                 # maximum client connections; beyond it, clients get 503
+  client_timeout = 30.0             # seconds a client may take to send or read (alias: patience)
 
 Prints http://… once it listens: PUT, GET and DELETE /kv/KEY, GET /status, /metrics and /healthz.
-With raft also GET /kv and /watch, POST /txn and /leases.
-With If-Match: \"VERSION\" or If-None-Match: *, a key is changed only if it holds that, or nothing.
-Ctrl-C ends it. SYNOD_LOG=info says more on standard error.")]
+With raft or paxos, also GET /kv and /watch, POST /txn and /leases.
+If-Match: \"VERSION\" writes only if the key has that version; If-None-Match: * only if it is absent.
+Stop it with Ctrl-C or SIGTERM. SYNOD_LOG=info logs more to standard error.")]
 pub struct Serve {
-    /// The configuration of the node
+    /// The node's configuration file
     #[arg(long, value_name = "FILE")]
     pub config: PathBuf,
 }
@@ -171,23 +171,23 @@ pub struct Serve {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod cluster                                      three nodes that keep their data until they end
+  synod cluster                                      three nodes with temporary data
   synod cluster --nodes 5 --data ./here --base-port 8000
-  synod cluster --engine abd                         a store without a leader
+  synod cluster --engine abd                         a leaderless store
 
-Prints http://… for each node, then something to try. Ctrl-C ends it; with --data, the next start
-has the data.")]
+Prints each node's URL, then a curl command to try. Stop it with Ctrl-C. With --data, the data
+survives a restart.")]
 pub struct Cluster {
-    /// So many nodes
+    /// Number of nodes
     #[arg(long, value_name = "N", default_value = "3", allow_hyphen_values = true)]
     pub nodes: NonZeroUsize,
-    /// What keeps the store
+    /// Replication engine
     #[arg(long, value_enum, default_value_t)]
     pub engine: Engine,
-    /// Keeps the data in this folder [default: one that is removed at the end]
+    /// Data directory [default: a temporary one, removed on exit]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// The nodes serve on ports from here on, and talk on the next [default: free ones]
+    /// First HTTP port; the peer ports follow [default: free ports]
     #[arg(long, value_name = "P", allow_hyphen_values = true)]
     pub base_port: Option<u16>,
 }

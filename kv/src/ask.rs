@@ -22,7 +22,7 @@ const PAUSE: Duration = Duration::from_millis(200);
 
 /// Who is in a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Roll {
+pub struct Membership {
     /// Its name.
     pub cluster: String,
     /// How many nodes have founded it.
@@ -44,7 +44,7 @@ pub struct Place {
     pub votes: bool,
 }
 
-impl Roll {
+impl Membership {
     /// Where a node is reached, if it is there.
     pub fn address(&self, id: usize) -> Option<&String> {
         self.members.iter().find(|place| place.node == id).map(|place| &place.address)
@@ -57,9 +57,10 @@ impl Roll {
 }
 
 /// Who is in the cluster of the node that serves at `place`.
-pub async fn roll(place: &str) -> Result<Roll, Refusal> {
+pub async fn roll(place: &str) -> Result<Membership, Refusal> {
     let answer = ask(place, Method::GET, "/members", None).await?;
-    serde_json::from_slice(&answer).map_err(|error| Refusal(format!("{place} does not answer as a node does: {error}")))
+    serde_json::from_slice(&answer)
+        .map_err(|error| Refusal(format!("{place} is not a key-value store node: unexpected response: {error}")))
 }
 
 /// Has a new node let in; gives what the cluster says.
@@ -96,7 +97,10 @@ async fn ask(place: &str, method: Method, path: &str, address: Option<&str>) -> 
             (StatusCode::SERVICE_UNAVAILABLE, _) if since.elapsed() < PATIENCE => sleep(PAUSE).await,
             (status, content) => {
                 let said = String::from_utf8_lossy(&content);
-                return Err(Refusal(format!("{place} says: {}", said.lines().next().unwrap_or(status.as_str()))));
+                return Err(Refusal(format!(
+                    "request to {place} failed: {}",
+                    said.lines().next().unwrap_or(status.as_str())
+                )));
             }
         }
     }
@@ -109,8 +113,8 @@ async fn ask_once(
     address: Option<&str>,
 ) -> Result<(StatusCode, Vec<u8>), Refusal> {
     let named = place.trim_start_matches("http://").trim_end_matches('/');
-    let failed = |error: &dyn std::fmt::Display| Refusal(format!("{named} cannot be asked: {error}"));
-    let late = |_| Refusal(format!("{named} does not answer within {} s", PATIENCE.as_secs()));
+    let failed = |error: &dyn std::fmt::Display| Refusal(format!("cannot reach {named}: {error}"));
+    let late = |_| Refusal(format!("{named} did not respond within {} s", PATIENCE.as_secs()));
     let body = address.map_or(Vec::new(), |address| json!({ "address": address }).to_string().into_bytes());
     let request =
         Request::builder().method(method).uri(path).header("host", named).header("content-length", body.len());

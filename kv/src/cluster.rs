@@ -1,8 +1,8 @@
 //! `synod cluster`: runs several nodes on this machine, in one program.
 
 use super::args::Cluster;
+use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::keeper::{Engine, Keeper, PaxosLog, RaftLog, Registers};
 use super::member::{Member, Store, unopened};
 use super::members::{Changes, Members};
 use super::{block_on, end, log, refusal};
@@ -26,12 +26,12 @@ pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     log::tell("error")?;
     let nodes = args.nodes.get();
     if nodes > ProcessSet::LIMIT {
-        return Err(Refusal(format!("--nodes {nodes}: at most {}", ProcessSet::LIMIT)));
+        return Err(Refusal(format!("--nodes {nodes}: a cluster can have at most {} nodes", ProcessSet::LIMIT)));
     }
     // Removed when it is dropped, after the nodes have ended.
     let temporary = if args.data.is_none() { Some(tempfile::tempdir().map_err(refusal)?) } else { None };
     let data = args.data.as_deref().or(temporary.as_ref().map(|folder| folder.path()));
-    let data = data.ok_or_else(|| Refusal("there is no folder for the data".to_string()))?;
+    let data = data.ok_or_else(|| Refusal("no data directory; pass --data DIR".to_string()))?;
     let is_new = is_new(data, nodes)?;
     match args.engine {
         Engine::Raft => block_on(serve::<RaftLog>(args, data, is_new, out)),
@@ -40,7 +40,7 @@ pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
 }
 
-async fn serve<K: Keeper>(args: &Cluster, data: &Path, is_new: bool, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+async fn serve<K: Backend>(args: &Cluster, data: &Path, is_new: bool, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let end = end::listen()?;
     let metrics = log::record()?;
     let mut ports = Vec::new();
@@ -90,12 +90,15 @@ fn announce<K>(members: &[Member<K>], out: &mut Output<'_>) {
 async fn open_ports(args: &Cluster, id: usize) -> Result<(Tcp, TcpListener), Refusal> {
     let port = |place: usize| match args.base_port {
         None => Ok(0),
-        Some(base) => u16::try_from(usize::from(base) + place)
-            .map_err(|_| Refusal(format!("--base-port {base}: there are not so many ports after it"))),
+        Some(base) => u16::try_from(usize::from(base) + place).map_err(|_| {
+            Refusal(format!(
+                "--base-port {base}: the cluster needs two ports per node, all below 65536; choose a lower port"
+            ))
+        }),
     };
     let (web, peers) = (port(id)?, port(args.nodes.get() + id)?);
     let peers = Tcp::bind(&format!("{}:{peers}", Ipv4Addr::LOCALHOST)).await.map_err(refusal)?;
-    let taken = |error| Refusal(format!("cannot serve on port {web}: {error}; --base-port P chooses another"));
+    let taken = |error| Refusal(format!("cannot listen on port {web}: {error}; choose other ports with --base-port"));
     let web = TcpListener::bind((Ipv4Addr::LOCALHOST, web)).await.map_err(taken)?;
     Ok((peers, web))
 }
@@ -106,15 +109,15 @@ fn is_new(data: &Path, nodes: usize) -> Result<bool, Refusal> {
     let wrong = |what: String| Err(Refusal(format!("{}: {what}", data.display())));
     let there = |id: &usize| folder(data, *id).exists();
     if there(&nodes) {
-        return wrong(format!("there are more than the {nodes} nodes of --nodes"));
+        return wrong(format!("contains more than the {nodes} nodes of --nodes; pass the cluster's original size"));
     }
     match (0..nodes).filter(there).count() {
         0 if fs::read_dir(data).is_ok_and(|mut entries| entries.next().is_some()) => {
-            wrong("the folder holds something else than a cluster".to_string())
+            wrong("the directory is not empty and contains no cluster; choose another --data".to_string())
         }
         0 => Ok(true),
         all if all == nodes => Ok(false),
-        some => wrong(format!("there are {some} nodes, and not the {nodes} of --nodes")),
+        some => wrong(format!("contains {some} nodes, but --nodes is {nodes}; the two must match")),
     }
 }
 

@@ -1,7 +1,7 @@
 //! What a node of the service is told by its configuration.
 
+use super::backend::{Engine, KEY_MAX, VALUE_MAX};
 use super::http::Limits;
-use super::keeper::{Engine, KEY_MAX, VALUE_MAX};
 use super::refusal;
 use crate::exit::Refusal;
 use serde::Deserialize;
@@ -40,8 +40,8 @@ struct Application {
     timeout: f64,
     #[serde(default = "connections")]
     connections: NonZeroUsize,
-    #[serde(default = "patience")]
-    patience: f64,
+    #[serde(default = "patience", alias = "patience")]
+    client_timeout: f64,
 }
 
 /// The longest value, with its key and what else is said of it, has to fit into a message between nodes.
@@ -52,7 +52,8 @@ fn timeout() -> f64 {
     5.0
 }
 
-/// How many connections clients may have, unless said otherwise: with them, a program may commonly have 1,024 open files.
+/// How many connections clients may have, unless said otherwise: with them, a program may commonly have 1,024 open
+/// files.
 fn connections() -> NonZeroUsize {
     NonZeroUsize::new(768).expect("a positive number")
 }
@@ -79,15 +80,19 @@ impl Settings {
         })?;
         let time = |key: &str, seconds: f64| {
             let time = Duration::try_from_secs_f64(seconds).ok().filter(|time| !time.is_zero());
-            time.ok_or_else(|| wrong(format!("application.{key}: {seconds} is not a time")))
+            time.ok_or_else(|| wrong(format!("application.{key}: must be a positive number of seconds, not {seconds}")))
         };
         let timeout = time("timeout", application.timeout)?;
-        let patience = time("patience", application.patience)?;
+        let patience = time("client_timeout (alias: patience)", application.client_timeout)?;
         let limits = Limits { connections: application.connections, patience, timeout };
-        let data = node.data.clone().ok_or_else(|| wrong("data: the folder of the store is missing".to_string()))?;
+        let data =
+            node.data.clone().ok_or_else(|| wrong("data: missing; set it to the node's data directory".to_string()))?;
         let data = at(file, &data);
         if node.transport.frame_limit < FRAME_MIN {
-            return Err(wrong(format!("transport.frame_limit: a value may take up {FRAME_MIN} bytes")));
+            let limit = node.transport.frame_limit;
+            return Err(wrong(format!(
+                "transport.frame_limit: must be at least {FRAME_MIN} to fit the largest value, not {limit}"
+            )));
         }
         Ok(Settings { limits, ..Settings::new(node, data, application.http, application.engine)? })
     }
@@ -113,8 +118,8 @@ impl Settings {
     }
 }
 
-/// A path in a configuration file, whole. It begins at the folder of the file; where nothing is there, but something at the folder in
-/// which the program was started, that is meant.
+/// A path in a configuration file, whole. It begins at the folder of the file; where nothing is there, but something at
+/// the folder in which the program was started, that is meant.
 fn at(file: &Path, path: &Path) -> PathBuf {
     let whole = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
     let (beside, here) = (whole(&file.parent().unwrap_or(Path::new("")).join(path)), whole(path));

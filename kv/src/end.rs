@@ -20,7 +20,8 @@ pub fn listen() -> Result<impl Future<Output = ()>, Refusal> {
     })
 }
 
-/// From now on a file that may not grow is like a disk that is full: an error of the write, and not the end of the program.
+/// From now on a file that may not grow is like a disk that is full: an error of the write, and not the end of the
+/// program.
 pub fn outlive_file_limits() -> Result<(), Refusal> {
     #[cfg(unix)]
     signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default()).map_err(refusal)?;

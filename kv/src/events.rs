@@ -1,6 +1,7 @@
-//! What operators see of a node: a line for each thing that happens to it, at the level `info`, and its state as metrics.
+//! What operators see of a node: a line for each thing that happens to it, at the level `info`, and its state as
+//! metrics.
 
-use super::keeper::{Replicated, Standing};
+use super::backend::{Replicated, Standing};
 use super::tally::{REMINDER, Tally};
 use metrics::{
     Counter, Gauge, Histogram, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram,
@@ -32,7 +33,7 @@ pub async fn measure((cluster, node): (String, usize), mut standing: watch::Rece
 
 /// Tells what happens to a node, which shows it every state, so that nothing is missed that is over soon.
 #[derive(Default)]
-pub struct Chronicle {
+pub struct EventLog {
     leader: Option<(usize, u64)>,
     /// Up to where the log is applied, and up to where it is forgotten.
     reached: Option<(u64, u64)>,
@@ -41,7 +42,7 @@ pub struct Chronicle {
     members: Option<ProcessSet>,
 }
 
-impl Chronicle {
+impl EventLog {
     /// The node is in this state now.
     pub fn tell(&mut self, now: &Standing) {
         for event in self.events(now) {
@@ -55,7 +56,7 @@ impl Chronicle {
         let leader = now.leader.zip(now.term);
         if self.leader != leader {
             events.push(match leader {
-                Some((leader, term)) => format!("node {leader} leads in term {term}"),
+                Some((leader, term)) => format!("node {leader} is the leader in term {term}"),
                 None => "there is no leader".to_string(),
             });
             self.leader = leader;
@@ -66,14 +67,14 @@ impl Chronicle {
         {
             // A node forgets only what it has applied.
             events.push(match applied < forgotten {
-                true => format!("a snapshot of the first {forgotten} entries has come"),
-                false => format!("a snapshot stands for the first {forgotten} entries of the log"),
+                true => format!("installed a snapshot of the first {forgotten} entries"),
+                false => format!("compacted the first {forgotten} entries of the log"),
             });
         }
         self.reached = reached;
         if self.lagging != now.lagging {
             let new = now.lagging.iter().filter(|other| !self.lagging.contains(other));
-            events.extend(new.map(|other| format!("node {other} lags behind the log and is sent a snapshot")));
+            events.extend(new.map(|other| format!("node {other} is behind the compacted log; sending it a snapshot")));
             self.lagging.clone_from(&now.lagging);
         }
         let replicated = now.replicated.as_ref().filter(|replicated| replicated.is_committed);
@@ -82,7 +83,7 @@ impl Chronicle {
         {
             if self.members.is_some() {
                 let ids: Vec<String> = members.iter().map(|id| usize::from(id).to_string()).collect();
-                events.push(format!("the cluster has the nodes {}", ids.join(", ")));
+                events.push(format!("cluster membership is now nodes {}", ids.join(", ")));
             }
             self.members = Some(members);
         }
@@ -166,22 +167,22 @@ impl Answers {
 
     /// Tells how many clients were not answered in time, now and then.
     pub async fn tell_of_timeouts(&self) {
-        let tell = |times, ()| tracing::info!(node = self.node, "requests that were not answered in time: {times}");
+        let tell = |times, ()| tracing::info!(node = self.node, "requests timed out since the last report: {times}");
         self.timeouts.tell(REMINDER, tell).await;
     }
 }
 
 /// Says what the metrics of the service mean, once they are recorded.
 pub fn describe() {
-    describe_gauge!("synod_leader", "1 if this node leads");
-    describe_gauge!("synod_term", "The term that this node is in");
-    describe_gauge!("synod_committed_index", "Up to here the log is known to be committed");
-    describe_gauge!("synod_applied_index", "Up to here the log is applied to the store");
-    describe_gauge!("synod_keys", "Keys that hold a value");
-    describe_gauge!("synod_held_bytes", "Bytes of all keys and values");
-    describe_gauge!("synod_client_connections", "Connections of clients");
-    describe_counter!("synod_answers_total", "Requests of clients that were answered, by status");
-    describe_histogram!("synod_answer_seconds", "Time from the headers of a request to the beginning of its answer");
+    describe_gauge!("synod_leader", "1 if this node is the leader, otherwise 0");
+    describe_gauge!("synod_term", "Current term of this node");
+    describe_gauge!("synod_committed_index", "Highest log index known to be committed");
+    describe_gauge!("synod_applied_index", "Highest log index applied to the store");
+    describe_gauge!("synod_keys", "Number of keys in the store");
+    describe_gauge!("synod_held_bytes", "Approximate size of all keys and values, in bytes");
+    describe_gauge!("synod_client_connections", "Number of open client connections");
+    describe_counter!("synod_answers_total", "Responses to client requests, by HTTP status");
+    describe_histogram!("synod_answer_seconds", "Time from receiving a request's headers to starting its response");
 }
 
 #[cfg(test)]
@@ -199,19 +200,22 @@ mod tests {
             lagging: lagging.to_vec(),
             ..Standing::REPLICA
         };
-        let mut chronicle = Chronicle::default();
+        let mut event_log = EventLog::default();
         for (now, said) in [
             (at(None, 1, 5, 2, &[]), &[][..]),
-            (at(Some(2), 1, 5, 2, &[]), &["node 2 leads in term 1"]),
+            (at(Some(2), 1, 5, 2, &[]), &["node 2 is the leader in term 1"]),
             (at(None, 2, 5, 2, &[]), &["there is no leader"]),
-            (at(None, 3, 9, 4, &[]), &["a snapshot stands for the first 4 entries of the log"]),
-            (at(Some(0), 3, 20, 12, &[]), &["node 0 leads in term 3", "a snapshot of the first 12 entries has come"]),
-            (at(Some(0), 3, 20, 12, &[1]), &["node 1 lags behind the log and is sent a snapshot"]),
+            (at(None, 3, 9, 4, &[]), &["compacted the first 4 entries of the log"]),
+            (
+                at(Some(0), 3, 20, 12, &[]),
+                &["node 0 is the leader in term 3", "installed a snapshot of the first 12 entries"],
+            ),
+            (at(Some(0), 3, 20, 12, &[1]), &["node 1 is behind the compacted log; sending it a snapshot"]),
             (at(Some(0), 3, 20, 12, &[]), &[]),
-            (at(Some(0), 3, 20, 12, &[1]), &["node 1 lags behind the log and is sent a snapshot"]),
+            (at(Some(0), 3, 20, 12, &[1]), &["node 1 is behind the compacted log; sending it a snapshot"]),
         ] {
-            assert_eq!(chronicle.events(&now), said);
-            assert!(chronicle.events(&now).is_empty(), "it is told once");
+            assert_eq!(event_log.events(&now), said);
+            assert!(event_log.events(&now).is_empty(), "it is told once");
         }
     }
 }

@@ -1,14 +1,14 @@
 //! `synod init`: makes the store of a node, once: of one that founds a cluster, or of one that joins.
 
 use super::args::Init;
-use super::ask::{self, Roll};
+use super::ask::{self, Membership};
+use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::keeper::{Engine, Keeper, PaxosLog, RaftLog, Registers};
 use super::member::{Store, is_known};
 use super::members::{Changes, Members, present};
 use super::{block_on, end, refusal};
 use crate::exit::{Exit, Refusal};
-use crate::output::Output;
+use crate::output::{Output, program};
 use std::fs;
 use synod::runtime::Store as _;
 use synod::runtime::transport::tcp::StoreNumber;
@@ -28,13 +28,16 @@ pub fn run(args: &Init, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         Engine::Abd => create::<Registers>(&settings, None, members)?,
     }
     let (owner, data, config) = (settings.owner(), settings.data.display(), args.config.display());
-    out.line(format_args!("the store of {owner} is in {data}; synod serve --config {config}"));
+    out.line(format_args!(
+        "initialized the store of {owner} in {data}; start it with: {} serve --config {config}",
+        program()
+    ));
     Ok(Exit::Fine)
 }
 
-/// Makes the store of a node, which begins with this if it is said, and notes how many have founded the cluster and what has changed
-/// since. Where one of these fails nothing is left behind.
-pub fn create<K: Keeper>(
+/// Makes the store of a node, which begins with this if it is said, and notes how many have founded the cluster and
+/// what has changed since. Where one of these fails nothing is left behind.
+pub fn create<K: Backend>(
     settings: &Settings,
     beginning: Option<&<K::Actor as Actor>::Storage>,
     members: impl FnOnce() -> Result<(usize, Changes), Refusal>,
@@ -65,24 +68,29 @@ async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
     }
     let (id, cluster) = (settings.node.id, &settings.node.cluster);
     Err(Refusal(format!(
-        "the other nodes of {cluster:?} have met node {id} with a store, and would refuse it with an empty one: start it with that; if \
-         it is lost, let a new node take its place: synod members --help"
+        "cluster {cluster:?} already knows node {id} and would reject it with an empty store: start it with its \
+         existing data directory or, if that is lost, replace the node (see '{} members --help')",
+        program()
     )))
 }
 
 /// Tells the cluster of the node, unless it knows, and asks who is there.
 async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refusal> {
     let (id, own) = (settings.node.id, &settings.node.addresses[settings.node.id]);
-    let mut roll: Roll = ask::roll(place).await?;
+    let mut roll: Membership = ask::roll(place).await?;
     if roll.cluster != settings.node.cluster {
-        return Err(Refusal(format!("{place} serves the cluster {:?}, not {:?}", roll.cluster, settings.node.cluster)));
+        return Err(Refusal(format!(
+            "{place} belongs to cluster {:?}, but the configuration has cluster = {:?}",
+            roll.cluster, settings.node.cluster
+        )));
     }
     let is_new = roll.address(id) != Some(own);
     if is_new {
         let next = roll.next;
         if id != next {
             return Err(Refusal(format!(
-                "the next node of {:?} has the id {next}, not {id}: write id = {next}, and its address at that place among the addresses",
+                "id = {id}, but the next free ID in cluster {:?} is {next}: set id = {next} and put this node's \
+                 address at that index of addresses",
                 roll.cluster
             )));
         }
@@ -91,7 +99,7 @@ async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refu
     let mut all: Vec<String> = (0..roll.next).map(|id| roll.address(id).cloned().unwrap_or_default()).collect();
     all.resize(all.len().max(id + 1), own.clone());
     if present(&all) != present(&settings.node.addresses) {
-        return Err(Refusal(format!("the configuration has to name all nodes of the cluster: addresses = {all:?}")));
+        return Err(Refusal(format!("the configuration must list every node of the cluster: set addresses = {all:?}")));
     }
     if is_new {
         ask::add(place, own).await?;
@@ -99,7 +107,7 @@ async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refu
     }
     if is_known(settings, StoreNumber::MIN).await? {
         return Err(Refusal(format!(
-            "node {id} has joined already, with another store; let a new node take its place"
+            "node {id} has already joined with another data directory; remove it and add a new node"
         )));
     }
     Ok((roll.founders, roll.changes()))

@@ -13,18 +13,20 @@ pub mod usage;
 
 mod args;
 mod ask;
+mod backend;
 mod backup;
+mod backup_file;
 mod cluster;
 mod config;
 mod end;
 mod events;
 mod http;
 mod init;
-mod keeper;
 mod log;
 mod machine;
 mod member;
 mod members;
+mod membership;
 mod serve;
 mod tally;
 
@@ -68,7 +70,7 @@ impl Command {
             Command::Init(args) => init::run(args, out),
             Command::Serve(args) => serve::run(args, out),
             Command::Cluster(args) => cluster::run(args, out),
-            Command::Members(args) => members::run(args, out),
+            Command::Members(args) => membership::run(args, out),
             Command::Backup(args) => backup::save(args, out),
             Command::Restore(args) => backup::restore(args, out),
         }

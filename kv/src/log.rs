@@ -19,8 +19,12 @@ const SECONDS: [f64; 13] = [1e-6, 1e-5, 1e-4, 2.5e-4, 5e-4, 1e-3, 2.5e-3, 5e-3, 
 /// From now on events are told on standard error: those of this level, or what the variable says.
 pub fn tell(usually: &str) -> Result<(), Refusal> {
     let wanted = env::var(VARIABLE).unwrap_or_else(|_| usually.to_string());
-    let targets = targets(&wanted)
-        .map_err(|_| Refusal(format!("{VARIABLE}=\"{}\" cannot be understood; try info", wanted.escape_debug())))?;
+    let targets = targets(&wanted).map_err(|_| {
+        Refusal(format!(
+            "{VARIABLE}=\"{}\" is not a valid log filter; use a level (info) or TARGET=LEVEL pairs",
+            wanted.escape_debug()
+        ))
+    })?;
     // Lines that cannot be written are lost; to complain about that on standard error would be a panic.
     let lines = tracing_subscriber::fmt::layer().with_writer(stderr).with_ansi(false).log_internal_errors(false);
     // Whoever embeds this may listen already.
@@ -31,7 +35,8 @@ pub fn tell(usually: &str) -> Result<(), Refusal> {
 /// Parses a log filter. The former names of this crate's targets still work.
 fn targets(wanted: &str) -> Result<Targets, ParseError> {
     let former = ["synod::service", "synod_cli::service", "synod_cli"];
-    former.iter().fold(wanted.to_string(), |wanted, name| wanted.replace(name, env!("CARGO_CRATE_NAME"))).parse()
+    let wanted = wanted.replace("::service::keeper", "::service::backend");
+    former.iter().fold(wanted, |wanted, name| wanted.replace(name, env!("CARGO_CRATE_NAME"))).parse()
 }
 
 /// From now on metrics are recorded; before any node starts.

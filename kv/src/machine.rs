@@ -1,5 +1,5 @@
-//! What a node takes of its machine: memory, open files, and disk. Of the program the system knows that, where it has `/proc`; there it has
-//! the names that Prometheus gives it for every program.
+//! What a node takes of its machine: memory, open files, and disk. Of the program the system knows that, where it has
+//! `/proc`; there it has the names that Prometheus gives it for every program.
 
 use metrics::{describe_gauge, gauge};
 use std::fs;
@@ -57,8 +57,8 @@ fn bytes_in(folder: &Path) -> u64 {
 
 /// Says what the metrics mean, once they are recorded.
 pub fn describe() {
-    describe_gauge!("synod_disk_bytes", "Bytes of the files of the store");
-    describe_gauge!("process_resident_memory_bytes", "Bytes of memory that the program has");
-    describe_gauge!("process_open_fds", "Files that the program has open, connections included");
-    describe_gauge!("process_max_fds", "Files that the program may have open");
+    describe_gauge!("synod_disk_bytes", "Size of the files in the data directory, in bytes");
+    describe_gauge!("process_resident_memory_bytes", "Resident memory size in bytes");
+    describe_gauge!("process_open_fds", "Number of open file descriptors, including connections");
+    describe_gauge!("process_max_fds", "Maximum number of open file descriptors");
 }

@@ -1,8 +1,8 @@
 //! One node of the service: its store, its transport, its clients, and HTTP in front of it.
 
+use super::backend::{Backend, Engine, Standing};
 use super::config::Settings;
-use super::events::Chronicle;
-use super::keeper::{Engine, Keeper, Standing};
+use super::events::EventLog;
 use super::members::{Members, Refused};
 use super::{events, http, machine, refusal};
 use crate::exit::Refusal;
@@ -24,9 +24,9 @@ use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::timeout;
 
 /// The store of a node: what is saved is written as what has changed.
-pub type Store<K> = Disk<<<K as Keeper>::Actor as Actor>::Storage, Changes>;
+pub type Store<K> = Disk<<<K as Backend>::Actor as Actor>::Storage, Changes>;
 
-type Wire<K> = <<K as Keeper>::Actor as Module>::Wire;
+type Wire<K> = <<K as Backend>::Actor as Module>::Wire;
 
 /// How long clients that are being answered may still take when the node ends.
 const FAREWELL: Duration = Duration::from_secs(2);
@@ -44,7 +44,7 @@ const INTRODUCTION: Duration = Duration::from_secs(2);
 pub struct Member<K> {
     /// Where.
     pub address: SocketAddr,
-    keeper: Arc<K>,
+    backend: Arc<K>,
     members: Arc<Members>,
     /// What goes on beside it for as long as it runs.
     beside: [JoinHandle<()>; 2],
@@ -52,7 +52,7 @@ pub struct Member<K> {
     serving: JoinHandle<()>,
 }
 
-impl<K: Keeper> Member<K> {
+impl<K: Backend> Member<K> {
     /// Starts the node on ports that are open already.
     pub async fn start(
         settings: &Settings,
@@ -70,7 +70,7 @@ impl<K: Keeper> Member<K> {
         );
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
-        let mut chronicle = Chronicle::default();
+        let mut event_log = EventLog::default();
         let node = Node::builder(K::actor(members.founders()))
             .config(settings.node.clone())
             .addresses(members.addresses())
@@ -80,7 +80,7 @@ impl<K: Keeper> Member<K> {
             .recorded_with(K::ENGINE.algorithm(), Saving::changes())
             .watched_by(move |state| {
                 let standing = K::standing_in(state);
-                chronicle.tell(&standing);
+                event_log.tell(&standing);
                 tell.send_replace(standing);
             });
         let node = match K::early() {
@@ -91,22 +91,22 @@ impl<K: Keeper> Member<K> {
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
         let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
-        let keeper = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
+        let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
-        let serving = tokio::spawn(http::serve(web, settings.limits, keeper.clone(), metrics, ending));
+        let serving = tokio::spawn(http::serve(web, settings.limits, backend.clone(), metrics, ending));
         let noting = tokio::spawn(note_from_time_to_time(members.clone()));
-        Ok(Member { address, keeper, members, beside: [noting, measuring], end, serving })
+        Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
     }
 
     /// Waits until the node has stopped by itself, and says why.
     pub async fn stopped(&self) -> node::Error {
-        self.keeper.node().stopped().await
+        self.backend.node().stopped().await
     }
 
     /// Waits until clients can be answered, or for so long.
     pub async fn joins(&self, at_most: Duration) {
         let joined = async {
-            while self.keeper.hindrance().is_some() {
+            while self.backend.hindrance().is_some() {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }
         };
@@ -115,11 +115,11 @@ impl<K: Keeper> Member<K> {
 
     /// The others go on without the node, which is about to end.
     pub async fn retire(&self) {
-        self.keeper.retire().await;
+        self.backend.retire().await;
     }
 
-    /// Ends it within a bounded time: clients that are being answered are answered, the node is shut down. One that its disk
-    /// keeps from ending is left as a crash would leave it.
+    /// Ends it within a bounded time: clients that are being answered are answered, the node is shut down. One that its
+    /// disk keeps from ending is left as a crash would leave it.
     pub async fn end(self) -> Result<(), Refusal> {
         self.end.send_replace(true);
         let mut serving = self.serving;
@@ -128,11 +128,12 @@ impl<K: Keeper> Member<K> {
         }
         self.beside.iter().for_each(JoinHandle::abort);
         note(self.members).await;
-        let id = self.keeper.node().status().id;
-        match timeout(ENDING, self.keeper.node().shutdown()).await {
+        let id = self.backend.node().status().id;
+        match timeout(ENDING, self.backend.node().shutdown()).await {
             Ok(ended) => ended.map_err(refusal),
             Err(_) => Err(Refusal(format!(
-                "node {id} has not ended within {} s: its disk does not answer; what it has acknowledged is there",
+                "node {id} did not shut down within {} s because its disk is unresponsive; acknowledged writes are \
+                 durable",
                 ENDING.as_secs()
             ))),
         }
@@ -150,11 +151,12 @@ async fn note_from_time_to_time(members: Arc<Members>) {
 async fn note(members: Arc<Members>) {
     let noted = tokio::task::spawn_blocking(move || members.keep_what_was_seen()).await;
     if let Ok(Err(Refused(why))) = noted {
-        tracing::error!("how far the other nodes are is not kept: {why}");
+        tracing::error!("cannot save the progress of the other nodes: {why}");
     }
 }
 
-/// Whether any of the other nodes knows this one by another store than that. Those that do not answer at once are not waited for.
+/// Whether any of the other nodes knows this one by another store than that. Those that do not answer at once are not
+/// waited for.
 pub async fn is_known(settings: &Settings, store: StoreNumber) -> Result<bool, Refusal> {
     let Config { cluster, id, addresses, transport, .. } = &settings.node;
     let others = addresses.iter().enumerate().filter(|(other, address)| other != id && !address.is_empty());
@@ -176,7 +178,7 @@ pub async fn is_known(settings: &Settings, store: StoreNumber) -> Result<bool, R
 }
 
 /// Says why a store cannot be opened; of one that the other engine has written, in words that people know.
-pub fn unopened<K: Keeper>(error: Error) -> Refusal {
+pub fn unopened<K: Backend>(error: Error) -> Refusal {
     let engine = |owner: &Owner| Engine::ALL.into_iter().find(|engine| engine.algorithm() == owner.algorithm);
     if let Fault::Foreign { found, wanted } = &error.fault
         && (&found.cluster, found.node) == (&wanted.cluster, wanted.node)
@@ -184,7 +186,8 @@ pub fn unopened<K: Keeper>(error: Error) -> Refusal {
     {
         let folder = error.folder.display();
         return Refusal(format!(
-            "the store in {folder} was written by the engine {other}, and {} cannot read it: choose {other} again, or a new store",
+            "the store in {folder} was written by the engine {other}, which {} cannot read: select {other} again or \
+             use a new data directory",
             K::ENGINE
         ));
     }

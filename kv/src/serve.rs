@@ -1,13 +1,13 @@
 //! `synod serve`: runs one node.
 
 use super::args::Serve;
+use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::keeper::{Engine, Keeper, PaxosLog, RaftLog, Registers};
 use super::member::{Member, Store, is_known, unopened};
 use super::members::Members;
 use super::{block_on, end, log, machine, refusal};
 use crate::exit::{Exit, Refusal};
-use crate::output::Output;
+use crate::output::{Output, program};
 use synod::runtime::store::disk::Fault;
 use synod::runtime::transport::tcp::{StoreNumber, Tcp};
 use tokio::net::TcpListener;
@@ -22,7 +22,7 @@ pub fn run(args: &Serve, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
 }
 
-fn serve<K: Keeper>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     log::tell("warn")?;
     let store = match Store::<K>::open(&settings.data, &settings.owner()) {
         Ok(store) => store,
@@ -39,14 +39,17 @@ async fn vanished(args: &Serve, settings: &Settings) -> Result<Refusal, Refusal>
     let (id, folder, config) = (settings.node.id, settings.data.display(), args.config.display());
     Ok(Refusal(match is_known(settings, StoreNumber::MIN).await? {
         true => format!(
-            "there is no store in {folder}, but the other nodes have met node {id} with one: say in {config} where it is (data); if it is \
-             lost, let a new node take its place: synod members --help"
+            "no store found in {folder}, but the cluster already knows node {id}: set data in {config} to its data \
+             directory or, if that is lost, replace the node (see '{} members --help')",
+            program()
         ),
-        false => format!("there is no store in {folder}; a node that has never run: synod init --config {config}"),
+        false => {
+            format!("no store found in {folder}; initialize a new node with: {} init --config {config}", program())
+        }
     }))
 }
 
-async fn run_until_told<K: Keeper>(
+async fn run_until_told<K: Backend>(
     mut settings: Settings,
     store: (Store<K>, Members),
     out: &mut Output<'_>,
@@ -57,15 +60,15 @@ async fn run_until_told<K: Keeper>(
         settings.limits = settings.limits.within(files);
         if settings.limits.connections < wanted {
             tracing::warn!(
-                "clients have {} connections and not {wanted}, because this program may have no more than {files} files open: ulimit -n \
-                 changes that, or LimitNOFILE of systemd",
+                "application.connections reduced from {wanted} to {} because the open file limit is {files}; raise it \
+                 with ulimit -n or systemd's LimitNOFILE",
                 settings.limits.connections
             );
         }
     }
     let metrics = log::record()?;
     let peers = Tcp::bind(settings.own_address()).await.map_err(refusal)?;
-    let taken = |error| Refusal(format!("cannot serve on {}: {error}", settings.http));
+    let taken = |error| Refusal(format!("application.http: cannot listen on {}: {error}", settings.http));
     let web = TcpListener::bind(&settings.http).await.map_err(taken)?;
     let member = Member::<K>::start(&settings, store, peers, web, metrics).await?;
     out.line(format_args!("http://{}", member.address));

@@ -1,5 +1,5 @@
-//! What happens many times a second is counted, and told now and then: at once when it begins, and then at most once a minute, until
-//! none is left to tell of.
+//! What happens many times a second is counted, and told now and then: at once when it begins, and then at most once a
+//! minute, until none is left to tell of.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -30,7 +30,8 @@ impl<T> Tally<T> {
         self.happened.notify_one();
     }
 
-    /// Tells how often it has happened, and what it was the last time; then waits so long before it tells again. It has no end.
+    /// Tells how often it has happened, and what it was the last time; then waits so long before it tells again. It has
+    /// no end.
     pub async fn tell(&self, pause: Duration, mut tell: impl FnMut(u64, T)) {
         loop {
             self.happened.notified().await;

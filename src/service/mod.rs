@@ -4,6 +4,6 @@
 //! | --- | --- |
 //! | key-value store | [`key_value`] |
 //!
-//! The modules use no clock, file or socket; the command-line tool puts HTTP in front of them.
+//! The modules use no clock, file or socket; the `synod-kv` package serves them over HTTP.
 
 pub mod key_value;

@@ -1,7 +1,7 @@
 //! What a request brings: a whole value as it is, or text, within a limit of bytes and of time.
 
 use super::{Refused, refuse};
-use crate::keeper::VALUE_MAX;
+use crate::backend::VALUE_MAX;
 use axum::body::{Bytes, HttpBody};
 use axum::extract::{FromRequest, Request};
 use axum::http::header::{CONTENT_ENCODING, CONTENT_RANGE, HeaderName, TRANSFER_ENCODING};
@@ -25,7 +25,7 @@ pub async fn text(request: Request, patience: Duration) -> Result<Bytes, Refused
 
 async fn whole(what: &str, request: Request, patience: Duration) -> Result<Bytes, Refused> {
     is_whole_and_plain(request.headers())?;
-    let too_long = || refuse(StatusCode::PAYLOAD_TOO_LARGE, &format!("a {what} has at most {VALUE_MAX} bytes"));
+    let too_long = || refuse(StatusCode::PAYLOAD_TOO_LARGE, &format!("the {what} must not exceed {VALUE_MAX} bytes"));
     // A client that waits for "100 Continue" is told so as soon as its body is read, so it must not be.
     if request.body().size_hint().lower() > VALUE_MAX as u64 {
         return Err(too_long());
@@ -35,23 +35,24 @@ async fn whole(what: &str, request: Request, patience: Duration) -> Result<Bytes
         Ok(Err(error)) if error.status() == StatusCode::PAYLOAD_TOO_LARGE => Err(too_long()),
         Ok(Err(error)) => Err(refuse(error.status(), &error.body_text())),
         Err(_) => {
-            let late = format!("the {what} has not arrived within {} s", patience.as_secs_f64());
+            let late = format!("the {what} did not arrive within {} s", patience.as_secs_f64());
             Err(refuse(StatusCode::REQUEST_TIMEOUT, &late))
         }
     }
 }
 
-/// Whether the body is all of a value, and nothing has to be undone to get it: otherwise other bytes would be kept than are meant.
+/// Whether the body is all of a value, and nothing has to be undone to get it: otherwise other bytes would be kept than
+/// are meant.
 fn is_whole_and_plain(headers: &HeaderMap) -> Result<(), Refused> {
     if headers.contains_key(CONTENT_RANGE) {
-        return Err(refuse(StatusCode::BAD_REQUEST, "a value is written whole, not from Content-Range on"));
+        return Err(refuse(StatusCode::BAD_REQUEST, "Content-Range is not supported: send the whole value"));
     }
     if !is_only(headers, &CONTENT_ENCODING, "identity") {
-        let why = "a value is kept as it comes: send it without Content-Encoding";
+        let why = "Content-Encoding is not supported: send the value unencoded";
         return Err(refuse(StatusCode::UNSUPPORTED_MEDIA_TYPE, why));
     }
     if !is_only(headers, &TRANSFER_ENCODING, "chunked") {
-        return Err(refuse(StatusCode::NOT_IMPLEMENTED, "the only Transfer-Encoding here is chunked"));
+        return Err(refuse(StatusCode::NOT_IMPLEMENTED, "Transfer-Encoding must be chunked"));
     }
     Ok(())
 }

@@ -1,8 +1,8 @@
-//! What a request wants its key to hold: `If-Match` and `If-None-Match`, as RFC 9110 has them (section 13). Versions are compared as
-//! text, letter for letter.
+//! What a request wants its key to hold: `If-Match` and `If-None-Match`, as RFC 9110 has them (section 13). Versions
+//! are compared as text, letter for letter.
 //!
-//! The store compares with a single version, with anything or with nothing, and does so when it writes. That is enough for any
-//! condition: who errs about what the key holds is told, and can decide again.
+//! The store compares with a single version, with anything or with nothing, and does so when it writes. That is enough
+//! for any condition: who errs about what the key holds is told, and can decide again.
 
 use super::{Refused, refuse};
 use axum::http::{HeaderMap, StatusCode};
@@ -113,7 +113,7 @@ fn tags(headers: &HeaderMap, name: &str) -> Result<Option<Tags>, Refused> {
     if lines.is_empty() {
         return Ok(None);
     }
-    let why = || format!("{name} wants a version in quotes as ETag has it, \"17\", or several with commas, or *");
+    let why = || format!("{name} must be a quoted version as in ETag (\"17\"), a comma-separated list of them, or *");
     parse(&lines.join(",")).map(Some).ok_or_else(|| refuse(StatusCode::BAD_REQUEST, &why()))
 }
 

@@ -1,9 +1,10 @@
 //! The connections of clients: so many at a time, and each of them for as long as its client does its part.
 //!
-//! Whoever sends a request too slowly, or sends none, or does not take its answer, is cut off, so that nobody can keep others out by
-//! holding connections. Whoever asks while [all places](super::places) are in use is told so at once, unless it asks how the node is.
+//! Whoever sends a request too slowly, or sends none, or does not take its answer, is cut off, so that nobody can keep
+//! others out by holding connections. Whoever asks while [all places](super::places) are in use is told so at once,
+//! unless it asks how the node is.
 
-use super::door::Door;
+use super::acceptor::Acceptor;
 use super::places::{GRACE, Places, ROOM, Seat};
 use super::stream::Stream;
 use super::turn::Turn;
@@ -32,7 +33,7 @@ use tokio::time::sleep;
 const ALWAYS: [&str; 3] = ["/healthz", "/metrics", "/status"];
 
 /// What whoever asks for anything else is told when there is no place.
-const NO_PLACE: &str = "there is no place for another connection; nothing was done";
+const NO_PLACE: &str = "too many client connections; nothing was done";
 
 /// What clients may take.
 #[derive(Clone, Copy, Debug)]
@@ -45,7 +46,8 @@ pub struct Limits {
     pub timeout: Duration,
 }
 
-/// How many files a node needs itself: its store, and connections with up to 63 others, of which each may be made twice.
+/// How many files a node needs itself: its store, and connections with up to 63 others, of which each may be made
+/// twice.
 const OWN_FILES: usize = 192;
 
 impl Limits {
@@ -57,8 +59,8 @@ impl Limits {
     }
 }
 
-/// Serves until `end`; then accepts nobody any more, answers what is on its way, and returns when all clients have left. When this is
-/// dropped, every connection is cut.
+/// Serves until `end`; then accepts nobody any more, answers what is on its way, and returns when all clients have
+/// left. When this is dropped, every connection is cut.
 pub async fn serve(
     web: TcpListener,
     (router, answers): (Router, Arc<Answers>),
@@ -67,10 +69,10 @@ pub async fn serve(
 ) {
     let (ending, ends) = watch::channel(false);
     let mut connections = JoinSet::new();
-    let (door, places) = (Door::new(web), Places::new(limits.connections));
+    let (acceptor, places) = (Acceptor::new(web), Places::new(limits.connections));
     let mut accept = async || {
         let room = places.room().await;
-        let client = Client::new(door.next().await, places.enter(room), limits.patience, ends.clone());
+        let client = Client::new(acceptor.next().await, places.enter(room), limits.patience, ends.clone());
         connections.spawn(client.converse(router.clone(), answers.clone()));
         // Forgets those that have ended.
         while connections.try_join_next().is_some() {}
@@ -84,12 +86,12 @@ pub async fn serve(
         biased;
         () = end => {}
         () = accepting => {}
-        () = door.tell_of_failures() => {}
+        () = acceptor.tell_of_failures() => {}
         () = answers.tell_of_timeouts() => {}
     }
     // Those that the system has let in already would be cut.
     while accept().now_or_never().is_some() {}
-    drop(door);
+    drop(acceptor);
     ending.send_replace(true);
     while connections.join_next().await.is_some() {}
 }
@@ -199,7 +201,7 @@ impl Client {
             }
         };
         if let Err(error) = ended {
-            tracing::debug!("a client has not done its part: {error}");
+            tracing::debug!("client connection failed: {error}");
         }
     }
 }

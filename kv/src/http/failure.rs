@@ -1,7 +1,7 @@
 //! What clients are told when the store does not do what they ask for.
 
 use super::{Refused, refuse};
-use crate::keeper::Failure;
+use crate::backend::Failure;
 use axum::http::StatusCode;
 
 /// The answer to a request that has failed.
@@ -13,12 +13,13 @@ pub fn refused(failure: Failure) -> Refused {
         Failure::Unready(node) => refuse(
             StatusCode::SERVICE_UNAVAILABLE,
             &format!(
-                "node {node} is not known to understand this: start it, with this version of synod; nothing was done"
+                "node {node} has not confirmed support for this request type: start it with this version of the \
+                 server; nothing was done"
             ),
         ),
         Failure::Unknown => refuse(
             StatusCode::GATEWAY_TIMEOUT,
-            "no majority of the nodes has answered in time; it is unknown whether it was done, or will be",
+            "timed out waiting for a majority; the request may or may not take effect",
         ),
     }
 }

@@ -1,7 +1,7 @@
 //! `Idempotency-Key`: by which a request is known that comes again.
 //!
-//! It is a text, with or without quotes. With quotes it may be followed by `;since=17`: a version that the client had seen before it made
-//! the request for the first time.
+//! It is a text, with or without quotes. With quotes it may be followed by `;since=17`: a version that the client had
+//! seen before it made the request for the first time.
 
 use super::query::number;
 use super::{Refused, refuse};
@@ -28,21 +28,21 @@ impl Named {
         let mut lines = headers.get_all(HEADER).iter();
         let Some(line) = lines.next() else { return Ok(None) };
         if lines.next().is_some() {
-            return Err(wrong("there are two"));
+            return Err(wrong("must appear only once"));
         }
-        let text = std::str::from_utf8(line.as_bytes()).map_err(|_| wrong("it is no text in UTF-8"))?.trim();
+        let text = std::str::from_utf8(line.as_bytes()).map_err(|_| wrong("must be valid UTF-8"))?.trim();
         let (name, rest) = match text.strip_prefix('"') {
-            Some(quoted) => unquoted(quoted).ok_or_else(|| wrong("a quote is missing at its end"))?,
+            Some(quoted) => unquoted(quoted).ok_or_else(|| wrong("missing closing quote"))?,
             None => (text.to_string(), ""),
         };
         if name.is_empty() || name.len() > NAME_MAX {
-            return Err(wrong(&format!("it has from 1 to {NAME_MAX} bytes")));
+            return Err(wrong(&format!("must be 1 to {NAME_MAX} bytes long")));
         }
         let since = match rest.trim() {
             "" => None,
             more => {
                 let since = more.strip_prefix(';').and_then(|more| more.trim().strip_prefix("since="));
-                let since = since.ok_or_else(|| wrong("behind its quotes only ;since=VERSION may follow"))?;
+                let since = since.ok_or_else(|| wrong("only ;since=VERSION may follow the closing quote"))?;
                 Some(number("since", since)?)
             }
         };

@@ -19,8 +19,8 @@ pub fn entry(key: &str, held: Option<&Held>) -> Value {
 pub fn value(text: Option<String>, base64: Option<String>) -> Result<Bytes, &'static str> {
     match (text, base64) {
         (Some(text), None) => Ok(Bytes::from(text)),
-        (None, Some(coded)) => STANDARD.decode(coded).map(Bytes::from).map_err(|_| "base64 has other characters"),
+        (None, Some(coded)) => STANDARD.decode(coded).map(Bytes::from).map_err(|_| "base64 is not valid Base64"),
         (None, None) => Err("a value is missing: \"value\" for text, \"base64\" for other bytes"),
-        (Some(_), Some(_)) => Err("there are both a \"value\" and \"base64\""),
+        (Some(_), Some(_)) => Err("give either \"value\" or \"base64\", not both"),
     }
 }

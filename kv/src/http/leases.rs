@@ -4,7 +4,7 @@ use super::body::text;
 use super::identity::Named;
 use super::transaction::declined;
 use super::{Context, Refused, failure, refuse};
-use crate::keeper::Keeper;
+use crate::backend::Backend;
 use axum::Json;
 use axum::extract::{Path, Request, State};
 use axum::http::StatusCode;
@@ -23,12 +23,12 @@ struct Asked {
 }
 
 /// Grants a lease.
-pub async fn grant<K: Keeper>(State(context): State<Context<K>>, request: Request) -> Result<Json<Value>, Refused> {
+pub async fn grant<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Json<Value>, Refused> {
     let named = Named::by(request.headers())?;
     let body = text(request, context.patience).await?;
     let asked = serde_json::from_slice(&body).ok().filter(|Asked { seconds }| SECONDS.contains(seconds));
     let Some(Asked { seconds }) = asked else {
-        let why = "the body says how long the lease lasts, from 1 second to a day: {\"seconds\": 10}";
+        let why = "the body must give the lease's TTL, from 1 to 86400 seconds: {\"seconds\": 10}";
         return Err(refuse(StatusCode::BAD_REQUEST, why));
     };
     let ttl = (seconds * 1000.0).round() as u64;
@@ -37,7 +37,7 @@ pub async fn grant<K: Keeper>(State(context): State<Context<K>>, request: Reques
 }
 
 /// Renews one: it lasts from now on as long as at first.
-pub async fn renew<K: Keeper>(
+pub async fn renew<K: Backend>(
     State(context): State<Context<K>>,
     Path(lease): Path<u64>,
 ) -> Result<Json<Value>, Refused> {
@@ -45,23 +45,26 @@ pub async fn renew<K: Keeper>(
 }
 
 /// Ends one, with its keys.
-pub async fn end<K: Keeper>(State(context): State<Context<K>>, Path(lease): Path<u64>) -> Result<Json<Value>, Refused> {
+pub async fn end<K: Backend>(
+    State(context): State<Context<K>>,
+    Path(lease): Path<u64>,
+) -> Result<Json<Value>, Refused> {
     act(&context, Action::End { lease, renewals: None }).await
 }
 
 /// How long one lasts from each renewal on, and which keys end with it.
-pub async fn look<K: Keeper>(
-    State(Context { keeper, .. }): State<Context<K>>,
+pub async fn look<K: Backend>(
+    State(Context { backend, .. }): State<Context<K>>,
     Path(lease): Path<u64>,
 ) -> Result<Json<Value>, Refused> {
-    let store = keeper.view().await.map_err(failure::refused)?;
+    let store = backend.view().await.map_err(failure::refused)?;
     let found = store.lease(lease).ok_or_else(|| gone(lease))?;
     let keys: Vec<&str> = found.keys.iter().map(|key| &**key).collect();
     Ok(Json(json!({ "lease": lease.to_string(), "seconds": seconds(found.ttl), "keys": keys })))
 }
 
-async fn act<K: Keeper>(context: &Context<K>, action: Action) -> Result<Json<Value>, Refused> {
-    match context.keeper.act(action).await.map_err(failure::refused)? {
+async fn act<K: Backend>(context: &Context<K>, action: Action) -> Result<Json<Value>, Refused> {
+    match context.backend.act(action).await.map_err(failure::refused)? {
         Reply::Leased { lease, ttl } => Ok(Json(json!({ "lease": lease.to_string(), "seconds": seconds(ttl) }))),
         Reply::Done { version } => Ok(Json(json!({ "version": version.to_string() }))),
         Reply::NoLease { lease } => Err(gone(lease)),
@@ -70,7 +73,7 @@ async fn act<K: Keeper>(context: &Context<K>, action: Action) -> Result<Json<Val
 }
 
 fn gone(lease: u64) -> Refused {
-    refuse(StatusCode::NOT_FOUND, &format!("there is no lease {lease}, or it has ended"))
+    refuse(StatusCode::NOT_FOUND, &format!("lease {lease} does not exist or has expired"))
 }
 
 fn seconds(milliseconds: u64) -> f64 {

@@ -3,7 +3,7 @@
 use super::json::entry;
 use super::query::{encoded, number, said};
 use super::{Context, Refused, failure, refuse};
-use crate::keeper::{Failure, Keeper};
+use crate::backend::{Backend, Failure};
 use axum::Json;
 use axum::extract::State;
 use axum::http::{StatusCode, Uri};
@@ -27,33 +27,33 @@ struct Wanted {
 }
 
 /// A page, or a number.
-pub async fn list<K: Keeper>(
-    State(Context { keeper, .. }): State<Context<K>>,
+pub async fn list<K: Backend>(
+    State(Context { backend, .. }): State<Context<K>>,
     uri: Uri,
 ) -> Result<Json<Value>, Refused> {
     let [prefix, after, limit, at, count] = said(&uri, ["prefix", "after", "limit", "at", "count"])?;
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let limit = limit.map_or(Ok(PAGE as u64), |limit| number("limit", &limit))?;
     if !(1..=PAGE_MAX as u64).contains(&limit) {
-        return Err(wrong(&format!("limit is from 1 to {PAGE_MAX}")));
+        return Err(wrong(&format!("limit must be from 1 to {PAGE_MAX}, not {limit}")));
     }
     let counts = match count.as_deref() {
         None | Some("false") => false,
         Some("" | "true") => true,
-        Some(_) => return Err(wrong("count is true or false")),
+        Some(_) => return Err(wrong("count must be true or false")),
     };
     let at = at.map(|at| number("at", &at)).transpose()?;
     let wanted = Wanted { prefix: prefix.unwrap_or_default(), after, limit: limit as usize };
-    let store = keeper.view().await.map_err(failure::refused)?;
+    let store = backend.view().await.map_err(failure::refused)?;
     // To look through many keys takes a while.
     let listed = spawn_blocking(move || {
         let now = store.map().version();
         let at = at.unwrap_or(now);
         if at > now {
-            return Err(wrong(&format!("there is no version {at} yet")));
+            return Err(wrong(&format!("version {at} does not exist yet")));
         }
         let store = store.at(at).map_err(|Gone(_)| {
-            let why = format!("too much has changed since version {at}: begin again, without at and after");
+            let why = format!("version {at} is no longer retained: restart the listing without at and after");
             refuse(StatusCode::GONE, &why)
         })?;
         Ok(if counts { counted(&store, &wanted) } else { page(&store, &wanted) })

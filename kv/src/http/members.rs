@@ -2,8 +2,8 @@
 
 use super::failure::refused;
 use super::{Context, Refused, refuse};
-use crate::ask::{Place, Roll};
-use crate::keeper::{Changed, Keeper};
+use crate::ask::{Membership, Place};
+use crate::backend::{Backend, Changed};
 use crate::members::Change;
 use axum::Json;
 use axum::body::Bytes;
@@ -21,16 +21,16 @@ struct Reached {
 }
 
 /// Who is there.
-pub async fn list<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -> Json<Roll> {
-    let (addresses, members) = (keeper.members().addresses(), keeper.members());
-    let voters = keeper.standing().replicated.map(|replicated| replicated.configuration.voters());
+pub async fn list<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Json<Membership> {
+    let (addresses, members) = (backend.members().addresses(), backend.members());
+    let voters = backend.standing().replicated.map(|replicated| replicated.configuration.voters());
     let votes = |id: usize| match voters {
         Some(voters) => voters.contains(Id::from(id)),
         None => id < members.founders(),
     };
     let there = addresses.iter().enumerate().filter(|(_, address)| !address.is_empty());
-    Json(Roll {
-        cluster: keeper.node().status().cluster,
+    Json(Membership {
+        cluster: backend.node().status().cluster,
         founders: members.founders(),
         next: addresses.len(),
         members: there.map(|(node, address)| Place { node, address: address.clone(), votes: votes(node) }).collect(),
@@ -38,25 +38,25 @@ pub async fn list<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -
 }
 
 /// Lets a new node in.
-pub async fn add<K: Keeper>(context: State<Context<K>>, body: Bytes) -> Result<String, Refused> {
+pub async fn add<K: Backend>(context: State<Context<K>>, body: Bytes) -> Result<String, Refused> {
     let address = address(&body)?;
     let Changed { node, .. } = change(context, Change::Add(address.clone())).await?;
-    Ok(format!("node {node} may join at {address}, and votes once it runs and has caught up\n"))
+    Ok(format!("node {node} added at {address}; it votes once it is running and has caught up\n"))
 }
 
 /// Tells everybody where a node is reached now.
-pub async fn relocate<K: Keeper>(
+pub async fn relocate<K: Backend>(
     context: State<Context<K>>,
     Path(id): Path<usize>,
     body: Bytes,
 ) -> Result<String, Refused> {
     let address = address(&body)?;
     change(context, Change::Move(id, address.clone())).await?;
-    Ok(format!("node {id} is reached at {address}\n"))
+    Ok(format!("node {id} now has the address {address}\n"))
 }
 
 /// Removes a node.
-pub async fn remove<K: Keeper>(context: State<Context<K>>, Path(id): Path<usize>) -> Result<String, Refused> {
+pub async fn remove<K: Backend>(context: State<Context<K>>, Path(id): Path<usize>) -> Result<String, Refused> {
     Ok(match change(context, Change::Remove(id)).await? {
         Changed { done: true, .. } => format!("node {id} is removed\n"),
         Changed { done: false, .. } => {
@@ -65,14 +65,14 @@ pub async fn remove<K: Keeper>(context: State<Context<K>>, Path(id): Path<usize>
     })
 }
 
-async fn change<K: Keeper>(State(context): State<Context<K>>, change: Change) -> Result<Changed, Refused> {
-    context.keeper.change_members(change).await.map_err(refused)
+async fn change<K: Backend>(State(context): State<Context<K>>, change: Change) -> Result<Changed, Refused> {
+    context.backend.change_members(change).await.map_err(refused)
 }
 
 /// The address in a body.
 fn address(body: &[u8]) -> Result<String, Refused> {
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let Reached { address } = serde_json::from_slice(body)
-        .map_err(|_| wrong("the body says where the node is reached: {\"address\": \"HOST:PORT\"}"))?;
+        .map_err(|_| wrong("the body must give the node's peer address: {\"address\": \"HOST:PORT\"}"))?;
     no_address(&address).map_or(Ok(address), |why| Err(wrong(&why)))
 }

@@ -1,9 +1,9 @@
 //! HTTP in front of a node.
 
+mod acceptor;
 mod body;
 mod condition;
 mod connections;
-mod door;
 mod failure;
 mod identity;
 mod json;
@@ -21,9 +21,9 @@ mod watch;
 
 pub use connections::Limits;
 
-use super::backup;
+use super::backend::{Backend, VALUE_MAX};
+use super::backup_file;
 use super::events::Answers;
-use super::keeper::{Keeper, VALUE_MAX};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{DefaultBodyLimit, State};
@@ -47,7 +47,7 @@ const NOT_KEPT: &str = "no-store";
 
 /// What handlers work with.
 struct Context<K> {
-    keeper: Arc<K>,
+    backend: Arc<K>,
     metrics: PrometheusHandle,
     /// How long a client may take to send a body.
     patience: Duration,
@@ -55,28 +55,28 @@ struct Context<K> {
 
 impl<K> Clone for Context<K> {
     fn clone(&self) -> Self {
-        Context { keeper: self.keeper.clone(), metrics: self.metrics.clone(), patience: self.patience }
+        Context { backend: self.backend.clone(), metrics: self.metrics.clone(), patience: self.patience }
     }
 }
 
 /// Serves until it is told to end; requests that have begun are answered.
-pub async fn serve<K: Keeper>(
+pub async fn serve<K: Backend>(
     web: TcpListener,
     limits: Limits,
-    keeper: Arc<K>,
+    backend: Arc<K>,
     metrics: PrometheusHandle,
     mut ending: Receiver<bool>,
 ) {
     let upkeep = tokio::spawn(keep_up(metrics.clone()));
     let end = async move { _ = ending.wait_for(|end| *end).await };
-    let status = keeper.node().status();
+    let status = backend.node().status();
     let answers = Arc::new(Answers::new(&status.cluster, status.id, limits.timeout));
-    let router = router(Context { keeper, metrics, patience: limits.patience });
+    let router = router(Context { backend, metrics, patience: limits.patience });
     connections::serve(web, (router, answers), limits, end).await;
     upkeep.abort();
 }
 
-fn router<K: Keeper>(context: Context<K>) -> Router {
+fn router<K: Backend>(context: Context<K>) -> Router {
     Router::new()
         .route("/kv/{*key}", get(store::get::<K>).put(store::put::<K>).delete(store::delete::<K>))
         .route("/kv", get(list::list::<K>))
@@ -92,10 +92,10 @@ fn router<K: Keeper>(context: Context<K>) -> Router {
         .route("/healthz", get(status::healthz::<K>))
         .fallback(|| async {
             let routes = "/kv/KEY, /kv, /txn, /watch, /leases, /members, /backup, /status, /metrics and /healthz";
-            refuse(StatusCode::NOT_FOUND, &format!("there are {routes}"))
+            refuse(StatusCode::NOT_FOUND, &format!("no such route; the routes are {routes}"))
         })
         .method_not_allowed_fallback(|| async {
-            (StatusCode::METHOD_NOT_ALLOWED, "the header Allow says which methods there are here\n")
+            (StatusCode::METHOD_NOT_ALLOWED, "method not allowed; see the Allow header\n")
         })
         .layer(DefaultBodyLimit::max(VALUE_MAX))
         .layer(map_response(not_kept))
@@ -117,10 +117,10 @@ fn refuse(status: StatusCode, why: &str) -> Refused {
 }
 
 /// All that the store holds at one moment, as a file that `synod restore` takes.
-async fn copy<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -> Result<Response, Refused> {
+async fn copy<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Result<Response, Refused> {
     // Whoever holds a lease does so in this cluster.
-    let store = keeper.view().await.map_err(failure::refused)?.lasting();
-    let sections = backup::sections(&keeper.node().status().cluster, &store);
+    let store = backend.view().await.map_err(failure::refused)?.lasting();
+    let sections = backup_file::sections(&backend.node().status().cluster, &store);
     let body = Body::from_stream(futures_util::stream::iter(sections.map(Ok::<_, Infallible>)));
     Ok(([(CONTENT_TYPE, "application/octet-stream")], body).into_response())
 }

@@ -1,11 +1,11 @@
 //! The places that clients have, so many at a time, and room for a few connections more.
 //!
-//! Whoever asks for something has a place until it is answered, and keeps it for its next request. While all places are taken, that of
-//! the connection that has asked for nothing for longest goes to whoever asks: connections that are kept in reserve must not keep out
-//! clients that want something. Only where every place is in use there is none.
+//! Whoever asks for something has a place until it is answered, and keeps it for its next request. While all places are
+//! taken, that of the connection that has asked for nothing for longest goes to whoever asks: connections that are kept
+//! in reserve must not keep out clients that want something. Only where every place is in use there is none.
 //!
-//! A connection without a place is heard all the same: it may ask how the node is, and is told why it gets nothing else. It has to go
-//! soon, so that there is room for the next.
+//! A connection without a place is heard all the same: it may ask how the node is, and is told why it gets nothing
+//! else. It has to go soon, so that there is room for the next.
 
 use std::collections::HashMap;
 use std::num::NonZeroUsize;
@@ -17,7 +17,8 @@ use tokio::time::timeout;
 /// How many connections there may be beyond those that have a place.
 pub const ROOM: usize = 64;
 
-/// How long a connection may have no place: a request that is on its way would be lost otherwise. Where many have none it is less.
+/// How long a connection may have no place: a request that is on its way would be lost otherwise. Where many have none
+/// it is less.
 pub const GRACE: Duration = Duration::from_millis(800);
 const HASTE: Duration = Duration::from_millis(200);
 

@@ -11,13 +11,13 @@ pub fn said<const N: usize>(uri: &Uri, names: [&str; N]) -> Result<[Option<Strin
     for pair in uri.query().unwrap_or("").split('&').filter(|pair| !pair.is_empty()) {
         let (name, text) = pair.split_once('=').unwrap_or((pair, ""));
         let Some(place) = names.iter().position(|known| *known == name) else {
-            return Err(wrong(format!("{name:?} means nothing here; there are {}", names.join(", "))));
+            return Err(wrong(format!("unknown query parameter {name:?}; expected one of {}", names.join(", "))));
         };
         // As forms and browsers write a space.
         let text = text.replace('+', " ");
-        let text = percent_decode_str(&text).decode_utf8().map_err(|_| wrong(format!("{name} is no text in UTF-8")))?;
+        let text = percent_decode_str(&text).decode_utf8().map_err(|_| wrong(format!("{name} must be valid UTF-8")))?;
         if said[place].replace(text.into_owned()).is_some() {
-            return Err(wrong(format!("{name} stands there twice")));
+            return Err(wrong(format!("{name} must appear only once")));
         }
     }
     Ok(said)
@@ -28,7 +28,8 @@ pub fn number(name: &str, text: &str) -> Result<u64, Refused> {
     let bare = text.strip_prefix('"').and_then(|text| text.strip_suffix('"')).unwrap_or(text);
     let is_number = !bare.is_empty() && bare.bytes().all(|byte| byte.is_ascii_digit());
     let number = bare.parse().ok().filter(|_| is_number);
-    number.ok_or_else(|| refuse(StatusCode::BAD_REQUEST, &format!("{name} is a number, and not {text:?}")))
+    number
+        .ok_or_else(|| refuse(StatusCode::BAD_REQUEST, &format!("{name} must be a non-negative integer, not {text:?}")))
 }
 
 /// Text as it stands behind `=`.

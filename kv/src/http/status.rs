@@ -1,7 +1,7 @@
 //! How the node is doing: for people, for Prometheus, and for whoever decides whether to send clients here.
 
 use super::Context;
-use crate::keeper::Keeper;
+use crate::backend::Backend;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -11,9 +11,9 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// A snapshot. A store without a leader has no term and no log.
-pub async fn status<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -> Json<Value> {
-    let status = keeper.node().status();
-    let standing = keeper.standing();
+pub async fn status<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Json<Value> {
+    let status = backend.node().status();
+    let standing = backend.standing();
     let peers: BTreeMap<usize, Value> = status
         .addresses
         .iter()
@@ -32,7 +32,7 @@ pub async fn status<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>)
         "applied": standing.applied,
         "compacted": standing.compacted,
         "peers": peers,
-        "queue": { "clients": keeper.pending(), "node": status.waiting },
+        "queue": { "clients": backend.pending(), "node": status.waiting },
         "done": status.done,
         "refused": status.traffic.refused,
         "stalled": status.stalled,
@@ -42,18 +42,18 @@ pub async fn status<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>)
 }
 
 /// What Prometheus collects, of all nodes of the program.
-pub async fn metrics<K: Keeper>(State(Context { metrics, .. }): State<Context<K>>) -> Response {
+pub async fn metrics<K: Backend>(State(Context { metrics, .. }): State<Context<K>>) -> Response {
     ([(CONTENT_TYPE, "text/plain; version=0.0.4")], metrics.render()).into_response()
 }
 
 /// 200 when requests can be answered, 503 when they cannot.
-pub async fn healthz<K: Keeper>(State(Context { keeper, .. }): State<Context<K>>) -> (StatusCode, String) {
-    let status = keeper.node().status();
+pub async fn healthz<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> (StatusCode, String) {
+    let status = backend.node().status();
     let unhealthy = |why: String| (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n"));
-    match (status.stopped, status.suspended, keeper.hindrance()) {
+    match (status.stopped, status.suspended, backend.hindrance()) {
         (Some(why), ..) => unhealthy(format!("the node has stopped: {why}")),
-        (None, Some(suspension), _) => unhealthy(format!("the node cannot save: {}", suspension.why)),
+        (None, Some(suspension), _) => unhealthy(format!("the node cannot write to disk: {}", suspension.why)),
         (None, None, Some(hindrance)) => unhealthy(hindrance.to_string()),
-        (None, None, None) => (StatusCode::OK, "a majority of the nodes can be reached\n".to_string()),
+        (None, None, None) => (StatusCode::OK, "a majority of the nodes is reachable\n".to_string()),
     }
 }

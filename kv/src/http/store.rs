@@ -7,7 +7,7 @@ use super::identity::Named;
 use super::query::number;
 use super::transaction::carry_out;
 use super::{Context, Refused, refuse};
-use crate::keeper::{Answer, KEY_MAX, Keeper};
+use crate::backend::{Answer, Backend, KEY_MAX};
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Request, State};
 use axum::http::header::{CONNECTION, CONTENT_TYPE, ETAG};
@@ -29,7 +29,7 @@ struct Special {
 }
 
 /// The value of a key: 200 and its version, 304 if the client has that, 412 if it wants another, or 404.
-pub async fn get<K: Keeper>(
+pub async fn get<K: Backend>(
     State(context): State<Context<K>>,
     key: KeyOfPath,
     uri: Uri,
@@ -51,7 +51,7 @@ pub async fn get<K: Keeper>(
 }
 
 /// Gives a key a value: 200 and the new version, or 412 if it holds something else than it should.
-pub async fn put<K: Keeper>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
+pub async fn put<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
     let brought = async {
         let (key, wanted) = asked(key, request.uri(), request.headers())?;
         let special = Special::by(request.headers())?;
@@ -69,7 +69,7 @@ pub async fn put<K: Keeper>(State(context): State<Context<K>>, key: KeyOfPath, r
 }
 
 /// Takes the value of a key away, if it has one: 200, or 412 if it holds something else than it should.
-pub async fn delete<K: Keeper>(
+pub async fn delete<K: Backend>(
     State(context): State<Context<K>>,
     key: KeyOfPath,
     uri: Uri,
@@ -79,7 +79,7 @@ pub async fn delete<K: Keeper>(
         let (key, wanted) = asked(key, &uri, &headers)?;
         match Special::by(&headers)? {
             Some(Special { lease: Some(_), .. }) => {
-                return Err(refuse(StatusCode::BAD_REQUEST, "only a value that is put ends with a lease"));
+                return Err(refuse(StatusCode::BAD_REQUEST, "the Lease header is valid only with PUT"));
             }
             Some(special) => return special.write(&context, key, &wanted, None).await,
             None => {}
@@ -99,7 +99,7 @@ impl Special {
     }
 
     /// Lets the key hold this, or nothing, if it holds what is wanted.
-    async fn write<K: Keeper>(
+    async fn write<K: Backend>(
         self,
         context: &Context<K>,
         key: Key,
@@ -122,17 +122,20 @@ fn asked(key: KeyOfPath, uri: &Uri, headers: &HeaderMap) -> Result<(Key, Wanted)
     let wrong = |why: &str| refuse(StatusCode::BAD_REQUEST, why);
     let Path(key) = key.map_err(|error| wrong(&error.body_text()))?;
     if key.len() > KEY_MAX {
-        return Err(wrong(&format!("a key has at most {KEY_MAX} bytes")));
+        return Err(wrong(&format!("a key must not exceed {KEY_MAX} bytes")));
     }
     if uri.query().is_some_and(|query| !query.is_empty()) {
-        return Err(wrong("a key has no query: conditions are headers, If-Match and If-None-Match; ? in a key is %3F"));
+        return Err(wrong(
+            "/kv/KEY takes no query string: use If-Match or If-None-Match for conditions, and encode ? in a key as %3F",
+        ));
     }
     Ok((Key::from(key), Wanted::by(headers)?))
 }
 
-/// Writes if the key holds what is wanted. What it holds is compared when the store writes, so nothing comes between the two: where
-/// the key holds something else than was guessed, and that is wanted too, this very version is the next guess.
-async fn write<K: Keeper>(
+/// Writes if the key holds what is wanted. What it holds is compared when the store writes, so nothing comes between
+/// the two: where the key holds something else than was guessed, and that is wanted too, this very version is the next
+/// guess.
+async fn write<K: Backend>(
     context: &Context<K>,
     wanted: &Wanted,
     command: impl Fn(Condition) -> Command,
@@ -143,7 +146,7 @@ async fn write<K: Keeper>(
         match perform(context, command(condition)).await? {
             Answer::Differs(version) if wanted.allows(version.as_deref()) => {
                 if Instant::now() > deadline {
-                    let why = "others write to the key all the time; nothing was done";
+                    let why = "too many concurrent writes to the key; nothing was done";
                     return Err(refuse(StatusCode::SERVICE_UNAVAILABLE, why));
                 }
                 condition = exactly(version.as_deref());
@@ -153,8 +156,8 @@ async fn write<K: Keeper>(
     }
 }
 
-async fn perform<K: Keeper>(context: &Context<K>, command: Command) -> Result<Answer, Refused> {
-    context.keeper.perform(command).await.map_err(refused)
+async fn perform<K: Backend>(context: &Context<K>, command: Command) -> Result<Answer, Refused> {
+    context.backend.perform(command).await.map_err(refused)
 }
 
 fn answered(answer: Result<Answer, Refused>) -> Response {
@@ -163,14 +166,14 @@ fn answered(answer: Result<Answer, Refused>) -> Response {
             let headers = [(ETAG, tag(&version)), (CONTENT_TYPE, "application/octet-stream".to_string())];
             (headers, value.to_vec()).into_response()
         }
-        Ok(Answer::Nothing) => refuse(StatusCode::NOT_FOUND, "the key holds nothing").into_response(),
+        Ok(Answer::Nothing) => refuse(StatusCode::NOT_FOUND, "key not found").into_response(),
         Ok(Answer::Done(version)) => [(ETAG, tag(&version))].into_response(),
         Ok(Answer::Differs(Some(version))) => {
-            let why = format!("the key holds version {}; nothing was done", tag(&version));
+            let why = format!("precondition failed: the current version is {}; nothing was done", tag(&version));
             ([(ETAG, tag(&version))], refuse(StatusCode::PRECONDITION_FAILED, &why)).into_response()
         }
         Ok(Answer::Differs(None)) => {
-            refuse(StatusCode::PRECONDITION_FAILED, "the key holds nothing; nothing was done").into_response()
+            refuse(StatusCode::PRECONDITION_FAILED, "key not found; nothing was done").into_response()
         }
         Err(why) => why.into_response(),
     }

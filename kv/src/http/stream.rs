@@ -1,8 +1,8 @@
 //! The stream of a client, as hyper sees it. It ends in two stages, so that the last answer arrives.
 //!
-//! A connection that is closed while its client still sends is reset by the system, and what the client has not read is lost. So where
-//! the client has not been heard out, the node first closes its own side alone, and reads and throws away what still comes, up to a
-//! bound and for a time, until the client has closed as well.
+//! A connection that is closed while its client still sends is reset by the system, and what the client has not read is
+//! lost. So where the client has not been heard out, the node first closes its own side alone, and reads and throws
+//! away what still comes, up to a bound and for a time, until the client has closed as well.
 
 use super::turn::Turn;
 use std::io::{self, IoSlice};

@@ -5,7 +5,7 @@ use super::identity::Named;
 use super::json::{entry, value};
 use super::query::number;
 use super::{Context, Refused, failure, refuse};
-use crate::keeper::{Failure, KEY_MAX, Keeper};
+use crate::backend::{Backend, Failure, KEY_MAX};
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
@@ -21,7 +21,7 @@ use synod::service::key_value::keyspace::{
 };
 use synod::service::key_value::{Held, Key};
 
-/// How many conditions and steps a transaction has at most, all together.
+/// How many conditions and steps a transaction must not exceed, all together.
 const STEPS_MAX: usize = 128;
 
 const EXAMPLE: &str =
@@ -68,19 +68,19 @@ fn there<'d, D: Deserializer<'d>>(deserializer: D) -> Result<Option<Value>, D::E
 }
 
 /// Carries out a transaction: 200, and what has come of it.
-pub async fn transact<K: Keeper>(State(context): State<Context<K>>, request: Request) -> Result<Response, Refused> {
+pub async fn transact<K: Backend>(State(context): State<Context<K>>, request: Request) -> Result<Response, Refused> {
     let named = Named::by(request.headers())?;
     let body = text(request, context.patience).await?;
     if !body.trim_ascii_start().starts_with(b"{") {
-        return Err(wrong(&format!("the body is a transaction in JSON, for example: {EXAMPLE}")));
+        return Err(wrong(&format!("the body must be a JSON transaction, for example: {EXAMPLE}")));
     }
     let asked: Asked = serde_json::from_slice(&body)
-        .map_err(|error| wrong(&format!("the body is no transaction: {error}; as an example: {EXAMPLE}")))?;
+        .map_err(|error| wrong(&format!("invalid transaction: {error}; example: {EXAMPLE}")))?;
     let transaction = understood(asked)?;
     let gets = [&transaction.then.gets, &transaction.otherwise.gets].map(Clone::clone);
     if named.is_some() && gets.iter().any(|gets| !gets.is_empty()) {
         // What is found would have to be kept with the answer.
-        return Err(wrong("a transaction with an Idempotency-Key gets nothing: get it in another"));
+        return Err(wrong("a transaction with an Idempotency-Key cannot contain \"get\": read in a separate request"));
     }
     let conditions: Vec<Key> = transaction.conditions.iter().map(|(key, _)| key.clone()).collect();
     let Transacted { unmet, version, found } = carry_out(&context, named, transaction).await?;
@@ -106,14 +106,14 @@ fn answer(head: String, gets: Vec<Key>, found: Vec<Option<Held>>) -> Response {
 }
 
 /// Has a transaction carried out, once if the request has a name.
-pub async fn carry_out<K: Keeper>(
+pub async fn carry_out<K: Backend>(
     context: &Context<K>,
     named: Option<Named>,
     mut transaction: Transaction,
 ) -> Result<Transacted, Refused> {
     let identity = named.map(|named| named.of(&transaction));
     transaction.identity = identity;
-    match context.keeper.act(Action::Transact(transaction)).await.map_err(failure::refused)? {
+    match context.backend.act(Action::Transact(transaction)).await.map_err(failure::refused)? {
         Reply::Transacted(done) => Ok(done),
         other => Err(declined(other)),
     }
@@ -123,23 +123,23 @@ pub async fn carry_out<K: Keeper>(
 pub fn declined(reply: Reply) -> Refused {
     match reply {
         Reply::NoLease { lease } => {
-            refuse(StatusCode::CONFLICT, &format!("there is no lease {lease}, or it has ended; nothing was done"))
+            refuse(StatusCode::CONFLICT, &format!("lease {lease} does not exist or has expired; nothing was done"))
         }
         Reply::Full { lease: Some(lease) } => {
-            let why = format!("at most {KEYS} keys end with a lease, and lease {lease} has them; nothing was done");
+            let why = format!("lease {lease} would exceed the limit of {KEYS} attached keys; nothing was done");
             refuse(StatusCode::CONFLICT, &why)
         }
         Reply::Full { lease: None } => {
-            let why = format!("there are {LEASES} leases, and no room for another; nothing was done");
+            let why = format!("the limit of {LEASES} leases is reached; nothing was done");
             refuse(StatusCode::SERVICE_UNAVAILABLE, &why)
         }
         Reply::Reused => {
-            let why = "the Idempotency-Key is that of another request; nothing was done";
+            let why = "the Idempotency-Key was already used for a different request; nothing was done";
             refuse(StatusCode::UNPROCESSABLE_ENTITY, why)
         }
         Reply::Forgotten => {
-            let why =
-                "it is not known any more whether this was done before: read, and decide anew; nothing was done now";
+            let why = "the result of any earlier attempt is no longer retained: read the key before retrying; this \
+             attempt had no effect";
             refuse(StatusCode::GONE, why)
         }
         _ => failure::refused(Failure::Unknown),
@@ -149,7 +149,7 @@ pub fn declined(reply: Reply) -> Refused {
 fn understood(asked: Asked) -> Result<Transaction, Refused> {
     let Asked { conditions, then, otherwise } = asked;
     if conditions.len() + then.len() + otherwise.len() > STEPS_MAX {
-        let why = format!("a transaction has at most {STEPS_MAX} conditions and steps");
+        let why = format!("a transaction must not exceed {STEPS_MAX} conditions and steps");
         return Err(refuse(StatusCode::PAYLOAD_TOO_LARGE, &why));
     }
     let conditions = conditions.into_iter().enumerate().map(|(place, compared)| {
@@ -157,14 +157,14 @@ fn understood(asked: Asked) -> Result<Transaction, Refused> {
         let Compared { key, version, value: text, base64 } = compared;
         let requirement = match version {
             Some(_) if text.is_some() || base64.is_some() => {
-                return Err(wrong("it compares either a version or a value"));
+                return Err(wrong("compare either a version or a value, not both"));
             }
             Some(Value::Null) => Requirement::OneOf(vec![None]),
             Some(Value::String(any)) if any == "*" => Requirement::NoneOf(vec![None]),
             Some(version) => Requirement::OneOf(vec![Some(numbered("version", &version).map_err(|why| wrong(&why))?)]),
             None if text.is_none() && base64.is_none() => {
                 return Err(wrong(
-                    "it compares a \"version\" or a \"value\"; the version null stands for nothing, \"*\" for any",
+                    "a condition needs a \"version\" or a \"value\"; version null means absent, \"*\" means any",
                 ));
             }
             None => Requirement::Value(value(text, base64).map_err(wrong)?),
@@ -183,10 +183,10 @@ fn branch(name: &str, steps: Vec<Step>) -> Result<Branch, Refused> {
         let (is_get, key) = match (get, put, delete) {
             (Some(key), None, None) => (true, key),
             (None, Some(key), None) | (None, None, Some(key)) => (false, key),
-            _ => return Err(wrong("a step is one of \"get\", \"put\" and \"delete\", with a key")),
+            _ => return Err(wrong("a step must be exactly one of \"get\", \"put\" and \"delete\", with a key")),
         };
         if !is_put && (text.is_some() || base64.is_some() || lease.is_some()) {
-            return Err(wrong("only a \"put\" has a value or a lease"));
+            return Err(wrong("only a \"put\" can have a value or a lease"));
         }
         let key = named(key).map_err(|why| wrong(&why))?;
         if is_get {
@@ -211,7 +211,7 @@ fn wrong(why: &str) -> Refused {
 fn named(key: String) -> Result<Key, String> {
     match key.len() {
         1..=KEY_MAX => Ok(Key::from(key)),
-        _ => Err(format!("a key has from 1 to {KEY_MAX} bytes")),
+        _ => Err(format!("a key must be 1 to {KEY_MAX} bytes long")),
     }
 }
 
@@ -221,7 +221,7 @@ fn numbered(name: &str, said: &Value) -> Result<u64, String> {
         Value::String(text) => number(name, text).ok(),
         other => other.as_u64(),
     };
-    number.ok_or_else(|| format!("{name} is a number, and not {said}"))
+    number.ok_or_else(|| format!("{name} must be a non-negative integer, not {said}"))
 }
 
 #[cfg(test)]
@@ -268,11 +268,11 @@ mod tests {
             (r#"{"then": [{"put": "a"}]}"#, "then[0]: a value is missing"),
             (r#"{"then": [{"put": "a", "value": "1"}, {"delete": "a"}]}"#, "then[1]: the key \"a\" is changed twice"),
             (r#"{"else": [{"get": "a", "value": "1"}]}"#, "else[0]: only a \"put\""),
-            (r#"{"else": [{"get": "a", "put": "b"}]}"#, "else[0]: a step is one of"),
-            (r#"{"if": [{"key": ""}]}"#, "if[0]: it compares a \"version\""),
-            (r#"{"if": [{"key": "", "version": 1}]}"#, "if[0]: a key has from 1"),
-            (r#"{"if": [{"key": "a", "version": "x"}]}"#, "if[0]: version is a number"),
-            (r#"{"if": [{"key": "a", "version": 1, "value": "1"}]}"#, "if[0]: it compares either"),
+            (r#"{"else": [{"get": "a", "put": "b"}]}"#, "else[0]: a step must be exactly one of"),
+            (r#"{"if": [{"key": ""}]}"#, "if[0]: a condition needs a \"version\""),
+            (r#"{"if": [{"key": "", "version": 1}]}"#, "if[0]: a key must be 1"),
+            (r#"{"if": [{"key": "a", "version": "x"}]}"#, "if[0]: version must be a non-negative integer"),
+            (r#"{"if": [{"key": "a", "version": 1, "value": "1"}]}"#, "if[0]: compare either"),
             (r#"{"then": [{"put": "a", "base64": "?"}]}"#, "then[0]: base64"),
             (r#"{"when": []}"#, "unknown field `when`"),
         ] {

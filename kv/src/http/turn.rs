@@ -1,7 +1,7 @@
 //! How far the conversation on a connection is, as hyper does not tell.
 //!
-//! - Whether a request is being answered. What cannot be read as one hyper refuses by itself, with a status and nothing else, and has no
-//!   setting for that; so what it writes while nothing is being answered gets a sentence.
+//! - Whether a request is being answered. What cannot be read as one hyper refuses by itself, with a status and nothing
+//!   else, and has no setting for that; so what it writes while nothing is being answered gets a sentence.
 //! - Whether all that the client says has been heard, or more of it may come.
 //! - Whether the client is being answered, so that it needs its place.
 
@@ -137,9 +137,9 @@ fn explained(answer: &[u8]) -> Vec<u8> {
     const EMPTY: &str = "content-length: 0\r\n";
     let answer = String::from_utf8_lossy(answer);
     let why = match answer.split(' ').nth(1) {
-        Some("414") => "a path has at most 65534 bytes\n",
-        Some("431") => "a request has at most 100 headers, and 417792 bytes before its body\n",
-        _ => "this is no request of HTTP/1.1: its first line or one of its headers is malformed\n",
+        Some("414") => "the request path must not exceed 65534 bytes\n",
+        Some("431") => "a request must not exceed 100 headers or 417792 bytes before its body\n",
+        _ => "invalid HTTP/1.1 request: malformed request line or header\n",
     };
     let length = why.len();
     let more =

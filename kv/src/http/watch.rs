@@ -1,13 +1,14 @@
-//! `GET /watch`: the changes of the keys that begin alike, as they come, without a gap: as events that `EventSource` reads.
+//! `GET /watch`: the changes of the keys that begin alike, as they come, without a gap: as events that `EventSource`
+//! reads.
 //!
-//! Nothing waits for a client but the version that it has reached. Whoever takes its events too slowly finds, as one that comes back too
-//! late, that changes are not remembered any more, and is told how to go on.
+//! Nothing waits for a client but the version that it has reached. Whoever takes its events too slowly finds, as one
+//! that comes back too late, that changes are not remembered any more, and is told how to go on.
 
 use super::connections::Leave;
 use super::json::entry;
 use super::query::{number, said};
 use super::{Context, Refused, failure, refuse};
-use crate::keeper::{Keeper, Standing};
+use crate::backend::{Backend, Standing};
 use axum::Extension;
 use axum::body::Body;
 use axum::extract::State;
@@ -30,7 +31,7 @@ const RETRY: u32 = 500;
 
 /// Someone who watches.
 struct Watcher<K> {
-    keeper: Arc<K>,
+    backend: Arc<K>,
     standing: watch::Receiver<Standing>,
     leave: Leave,
     prefix: String,
@@ -43,8 +44,8 @@ struct Watcher<K> {
 }
 
 /// Begins after the version that the client names, or now.
-pub async fn watch<K: Keeper>(
-    State(Context { keeper, .. }): State<Context<K>>,
+pub async fn watch<K: Backend>(
+    State(Context { backend, .. }): State<Context<K>>,
     Extension(leave): Extension<Leave>,
     uri: Uri,
     headers: HeaderMap,
@@ -53,20 +54,20 @@ pub async fn watch<K: Keeper>(
     // A client that comes back says by itself how far it was.
     let last = headers.get("Last-Event-ID").map(|id| String::from_utf8_lossy(id.as_bytes()).into_owned());
     let after = last.filter(|id| !id.is_empty()).or(after).map(|after| number("after", &after)).transpose()?;
-    let now = keeper.view().await.map_err(failure::refused)?.map().version();
+    let now = backend.view().await.map_err(failure::refused)?.map().version();
     if let Some(after) = after.filter(|after| *after > now) {
-        return Err(refuse(StatusCode::BAD_REQUEST, &format!("there is no version {after} yet")));
+        return Err(refuse(StatusCode::BAD_REQUEST, &format!("version {after} does not exist yet")));
     }
     leave.yields();
-    let (standing, version) = (keeper.standings(), after.unwrap_or(now));
+    let (standing, version) = (backend.standings(), after.unwrap_or(now));
     let prefix = prefix.unwrap_or_default();
     let (has_begun, is_over, sign) = (false, false, Instant::now());
-    let watcher = Watcher { keeper, standing, leave, prefix, version, has_begun, is_over, sign };
+    let watcher = Watcher { backend, standing, leave, prefix, version, has_begun, is_over, sign };
     let events = futures_util::stream::unfold(watcher, Watcher::next);
     Ok(([(CONTENT_TYPE, "text/event-stream")], Body::from_stream(events)).into_response())
 }
 
-impl<K: Keeper> Watcher<K> {
+impl<K: Backend> Watcher<K> {
     /// Waits for the next thing to say; nothing if the client is to come back.
     async fn next(mut self) -> Option<(Result<String, Infallible>, Self)> {
         if self.is_over {
@@ -87,7 +88,7 @@ impl<K: Keeper> Watcher<K> {
                 changed = self.standing.changed() => if changed.is_err() { return None },
                 () = sleep_until(self.sign) => {
                     // Another node may know more.
-                    if self.keeper.hindrance().is_some() {
+                    if self.backend.hindrance().is_some() {
                         return None;
                     }
                     return Some((Ok(format!("id: {}\n\n", self.version)), self));
@@ -104,7 +105,8 @@ impl<K: Keeper> Watcher<K> {
             Err(Gone(gone)) => {
                 self.is_over = true;
                 let why = format!(
-                    "changes up to version {gone} are not remembered any more: list the keys, and watch after the version that the list names"
+                    "changes up to version {gone} are no longer retained: list the keys, then watch after the \
+                     listing's version"
                 );
                 return Some(format!("event: gone\ndata: {}\n\n", json!({ "version": gone.to_string(), "why": why })));
             }

@@ -6,13 +6,13 @@ use super::Refused;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use synod::quorum::ProcessSet;
-use synod::service::key_value::Bytes;
+use synod::service::key_value::{Bytes, KeyValue};
 
 /// The key under which the changes are kept.
 pub const KEY: &str = "";
 
-/// Where a node is reached that was added or has moved; nothing for one that was removed. The founders that have not changed are
-/// not in it.
+/// Where a node is reached that was added or has moved; nothing for one that was removed. The founders that have not
+/// changed are not in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Changes(BTreeMap<usize, Option<String>>);
 
@@ -20,6 +20,11 @@ impl FromIterator<(usize, Option<String>)> for Changes {
     fn from_iter<I: IntoIterator<Item = (usize, Option<String>)>>(changes: I) -> Self {
         Changes(changes.into_iter().collect())
     }
+}
+
+/// What the cluster has changed about its members, if it has changed anything.
+pub fn changes_in(store: &KeyValue) -> Option<Changes> {
+    store.get(KEY).and_then(|held| Changes::read(&held.value))
 }
 
 /// One change.
@@ -65,11 +70,11 @@ impl Changes {
     pub fn make(&mut self, change: &Change, addresses: &[String]) -> Result<usize, Refused> {
         let there = |id: usize| match addresses.get(id) {
             Some(address) if !address.is_empty() => Ok(id),
-            Some(_) => Err(Refused(format!("node {id} was removed already"))),
-            None => Err(Refused(format!("there is no node {id}"))),
+            Some(_) => Err(Refused(format!("node {id} has already been removed"))),
+            None => Err(Refused(format!("node {id} does not exist"))),
         };
         let free = |wanted: &String| match addresses.iter().position(|address| address == wanted) {
-            Some(id) => Err(Refused(format!("node {id} is reached at {wanted}"))),
+            Some(id) => Err(Refused(format!("node {id} already has the address {wanted}"))),
             None => Ok(()),
         };
         let (id, address) = match change {
@@ -78,8 +83,7 @@ impl Changes {
                 if addresses.len() >= ProcessSet::LIMIT {
                     let limit = ProcessSet::LIMIT;
                     return Err(Refused(format!(
-                        "a cluster has at most {limit} nodes in its life, those that were removed included: restore a \
-                         backup as a new cluster"
+                        "all {limit} node IDs are used (removed nodes count); restore a backup into a new cluster"
                     )));
                 }
                 (addresses.len(), Some(address.clone()))
@@ -90,7 +94,7 @@ impl Changes {
                 (there(*id)?, Some(address.clone()))
             }
             Change::Remove(id) if addresses.iter().filter(|address| !address.is_empty()).count() == 1 => {
-                return Err(Refused(format!("node {} is the last one", there(*id)?)));
+                return Err(Refused(format!("node {} is the last member and cannot be removed", there(*id)?)));
             }
             Change::Remove(id) => (there(*id)?, None),
         };
@@ -113,14 +117,14 @@ mod tests {
             (made, changes.applied_to(&founders).join(" "))
         };
         let add = |address: &str| Change::Add(address.to_string());
-        assert_eq!(make(Change::Remove(0)).0, Err("node 0 is the last one".to_string()));
+        assert_eq!(make(Change::Remove(0)).0, Err("node 0 is the last member and cannot be removed".to_string()));
         assert_eq!(make(add("b:1")), (Ok(1), "a:1 b:1".to_string()));
-        assert_eq!(make(add("a:1")).0, Err("node 0 is reached at a:1".to_string()));
+        assert_eq!(make(add("a:1")).0, Err("node 0 already has the address a:1".to_string()));
         assert_eq!(make(Change::Remove(1)), (Ok(1), "a:1 ".to_string()));
-        assert_eq!(make(Change::Remove(1)).0, Err("node 1 was removed already".to_string()));
+        assert_eq!(make(Change::Remove(1)).0, Err("node 1 has already been removed".to_string()));
         assert_eq!(make(add("b:1")), (Ok(2), "a:1  b:1".to_string()));
         assert_eq!(make(Change::Move(0, "c:1".to_string())), (Ok(0), "c:1  b:1".to_string()));
-        assert_eq!(make(Change::Move(3, "d:1".to_string())).0, Err("there is no node 3".to_string()));
+        assert_eq!(make(Change::Move(3, "d:1".to_string())).0, Err("node 3 does not exist".to_string()));
         assert_eq!(Changes::read(&changes.write()), Some(changes));
     }
 }

@@ -1,19 +1,16 @@
 //! Who is in the cluster, as a node knows it: a file beside its store, and not whatever the configuration says today.
 //!
-//! The configuration names the founders. From then on members are changed while the cluster runs, and each node keeps what it has
-//! learned. So a configuration that somebody edits cannot change what a majority is; it may only say where nodes are reached
-//! that have not moved otherwise.
+//! The configuration names the founders. From then on members are changed while the cluster runs, and each node keeps
+//! what it has learned. So a configuration that somebody edits cannot change what a majority is; it may only say where
+//! nodes are reached that have not moved otherwise.
 //!
-//! The file also has the number of the store, and those of the stores of the others, with the moments at which they were seen last: a
-//! node that starts with an empty store, or an old copy, has forgotten what it promised, and is refused by them.
+//! The file also has the number of the store, and those of the stores of the others, with the moments at which they
+//! were seen last: a node that starts with an empty store, or an old copy, has forgotten what it promised, and is
+//! refused by them.
 
 mod changes;
-mod command;
-mod steward;
 
-pub use changes::{Change, Changes, KEY};
-pub use command::run;
-pub use steward::{Steward, changes_in, is_settled};
+pub use changes::{Change, Changes, KEY, changes_in};
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -42,14 +39,14 @@ pub struct Refused(pub String);
 #[derive(Debug)]
 pub struct Members {
     file: PathBuf,
-    book: Mutex<Book>,
+    book: Mutex<MembersFile>,
     /// At which moments the stores of the others were seen last.
     seen: Mutex<BTreeMap<usize, Moment>>,
     /// Whether another node refuses this one for its store.
     refused: AtomicBool,
 }
 
-impl Book {
+impl MembersFile {
     /// Where each node is reached, with these changes.
     fn addresses_with(&self, changes: &Changes) -> Vec<String> {
         let mut addresses = changes.applied_to(&self.configured);
@@ -76,7 +73,7 @@ impl Book {
 
 /// What the file holds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Book {
+struct MembersFile {
     format: u32,
     /// The number of the store.
     store: StoreNumber,
@@ -86,8 +83,8 @@ struct Book {
     configured: Vec<String>,
     /// What the cluster has changed about that.
     changes: Changes,
-    /// Where nodes are reached by what the configuration has said since: without it, nobody could tell the cluster of a move that
-    /// costs it its majority.
+    /// Where nodes are reached by what the configuration has said since: without it, nobody could tell the cluster of a
+    /// move that costs it its majority.
     edited: BTreeMap<usize, String>,
     /// The numbers of the others' stores.
     stores: BTreeMap<usize, StoreNumber>,
@@ -97,20 +94,20 @@ struct Book {
 }
 
 impl Members {
-    /// The members of a new cluster with these founders, for a node that has a new store in `folder`; or, of a node that joins, what
-    /// it was told by the others.
+    /// The members of a new cluster with these founders, for a node that has a new store in `folder`; or, of a node
+    /// that joins, what it was told by the others.
     pub fn create(folder: &Path, founders: usize, configured: &[String], changes: Changes) -> Result<Self, Refused> {
         let store = new_store_number();
         let configured = configured.to_vec();
         let (edited, stores, seen) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        let book = Book { format: FORMAT, store, founders, configured, changes, edited, stores, seen };
+        let book = MembersFile { format: FORMAT, store, founders, configured, changes, edited, stores, seen };
         let members = Members::new(folder.join(FILE), book);
         members.save(&members.book())?;
         Ok(members)
     }
 
-    /// The members that the node in `folder` knows. The configuration has to name the same nodes; a store of an earlier version
-    /// knows none, and takes these.
+    /// The members that the node in `folder` knows. The configuration has to name the same nodes; a store of an earlier
+    /// version knows none, and takes these.
     pub fn open(folder: &Path, configured: &[String]) -> Result<Self, Refused> {
         let file = folder.join(FILE);
         let unreadable = |error: &dyn std::fmt::Display| Refused(format!("{}: {error}", file.display()));
@@ -121,17 +118,17 @@ impl Members {
             }
             Err(error) => return Err(unreadable(&error)),
         };
-        let mut book: Book = serde_json::from_slice(&text).map_err(|error| unreadable(&error))?;
+        let mut book: MembersFile = serde_json::from_slice(&text).map_err(|error| unreadable(&error))?;
         if book.format != FORMAT {
-            let why = format!("its format is {}, and this version of synod knows {FORMAT}", book.format);
+            let why = format!("the file format is {}, but this version supports only format {FORMAT}", book.format);
             return Err(unreadable(&why));
         }
         let known = book.addresses_with(&book.changes);
         let founders = (0..book.founders).collect();
         if ![founders, present(&book.configured), present(&known)].contains(&present(configured)) {
             return Err(Refused(format!(
-                "addresses: the configuration names {}, but the cluster of this store has {}; write those again, and change \
-                 members while the cluster runs: synod members --help",
+                "addresses: the configuration lists {}, but the cluster of this store has {}; restore the list, and \
+                 change membership while the cluster runs (see 'synod members --help')",
                 in_words(&present(configured)),
                 in_words(&present(&known))
             )));
@@ -145,7 +142,7 @@ impl Members {
         Ok(members)
     }
 
-    fn new(file: PathBuf, book: Book) -> Self {
+    fn new(file: PathBuf, book: MembersFile) -> Self {
         Members { file, seen: Mutex::new(book.seen.clone()), book: Mutex::new(book), refused: AtomicBool::new(false) }
     }
 
@@ -154,7 +151,7 @@ impl Members {
         let mut book = self.book();
         let seen = self.seen().clone();
         if book.seen != seen {
-            let keeping = Book { seen, ..book.clone() };
+            let keeping = MembersFile { seen, ..book.clone() };
             self.save(&keeping)?;
             *book = keeping;
         }
@@ -188,7 +185,7 @@ impl Members {
         if book.changes == changes {
             return Ok(());
         }
-        let mut learned = Book { changes, ..book.clone() };
+        let mut learned = MembersFile { changes, ..book.clone() };
         learned.edited.retain(|id, _| learned.changes.of(*id) == book.changes.of(*id));
         self.save(&learned)?;
         *book = learned;
@@ -200,7 +197,7 @@ impl Members {
         self.refused.load(Relaxed)
     }
 
-    fn book(&self) -> MutexGuard<'_, Book> {
+    fn book(&self) -> MutexGuard<'_, MembersFile> {
         self.book.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -209,7 +206,7 @@ impl Members {
     }
 
     /// Puts the file in place of the one before; after a crash there is one or the other.
-    fn save(&self, book: &Book) -> Result<(), Refused> {
+    fn save(&self, book: &MembersFile) -> Result<(), Refused> {
         let folder = self.file.parent().unwrap_or(Path::new("."));
         let saved = || -> io::Result<()> {
             let mut new = NamedTempFile::new_in(folder)?;
@@ -223,7 +220,7 @@ impl Members {
             }
             Ok(())
         };
-        saved().map_err(|error| Refused(format!("{} cannot be written: {error}", self.file.display())))
+        saved().map_err(|error| Refused(format!("cannot write {}: {error}", self.file.display())))
     }
 }
 
@@ -245,7 +242,7 @@ impl Acquaintances for Members {
                 true
             }
             Err(Refused(why)) => {
-                tracing::error!("node {} is not talked to: {why}", usize::from(peer));
+                tracing::error!("rejecting node {}: {why}", usize::from(peer));
                 false
             }
         }
@@ -281,7 +278,7 @@ fn in_words(members: &[usize]) -> String {
     match &names[..] {
         [] => "no node".to_string(),
         [one] => format!("node {one}"),
-        [all @ .., last] => format!("the nodes {} and {last}", all.join(", ")),
+        [all @ .., last] => format!("nodes {} and {last}", all.join(", ")),
     }
 }
 
@@ -302,7 +299,7 @@ mod tests {
         assert_eq!(open(&[1, 2, 4]).expect("node 2 has moved").addresses(), addresses(&[1, 2, 4]));
         for other in [&[1][..], &[1, 2, 3, 4], &[1, 2, 0]] {
             let Refused(why) = open(other).expect_err("it is another cluster");
-            assert!(why.contains("has the nodes 0, 1 and 2; write those again"), "{why}");
+            assert!(why.contains("has nodes 0, 1 and 2; restore the list"), "{why}");
         }
         let mut changes = Changes::default();
         changes.make(&Change::Add("a:9".to_string()), &members.addresses()).expect("it is free");

@@ -51,13 +51,13 @@ fn fill_and_make_room(engine: Engine) {
 
     // The first that finds no room is not answered in time; from then on they are refused.
     let refused = write_until(address, 503, &mut written);
-    assert_eq!(refused.text(), "this node cannot save at the moment, /status says why; nothing was done\n");
+    assert_eq!(refused.text(), "this node cannot write to disk (see /status); nothing was done\n");
     let reading = Client::connect(address).and_then(|mut client| client.get("/kv/0")).expect("an answer");
     assert_eq!(reading.status, 503, "a node that cannot save can do nothing");
     let unwell = health(address);
     assert_eq!(unwell.status, 503);
     assert!(
-        unwell.text().starts_with("the node cannot save: ") && unwell.text().contains("its file may not grow"),
+        unwell.text().starts_with("the node cannot write to disk: ") && unwell.text().contains("its file may not grow"),
         "{}",
         unwell.text()
     );

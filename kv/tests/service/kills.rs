@@ -1,9 +1,9 @@
-//! Nodes are killed at random moments while clients are at work: nothing that was acknowledged is lost, and all that clients
-//! have seen can be explained.
+//! Nodes are killed at random moments while clients are at work: nothing that was acknowledged is lost, and all that
+//! clients have seen can be explained.
 //!
-//! Each node tells in its log when what it saves is durable, and when what rests on it begins to leave. A kill after the one and
-//! before the other is the most delicate: what is durable then, nobody has heard of. To meet such moments, some
-//! kills are aimed: the node is stopped at random moments until its log shows that it is in one, and killed then.
+//! Each node tells in its log when what it saves is durable, and when what rests on it begins to leave. A kill after
+//! the one and before the other is the most delicate: what is durable then, nobody has heard of. To meet such moments,
+//! some kills are aimed: the node is stopped at random moments until its log shows that it is in one, and killed then.
 
 use crate::load::{Load, Places, Worked, locked};
 use crate::nodes::{Engine, Nodes, tail};
@@ -63,7 +63,8 @@ fn kill(engine: Engine) -> Worked {
     }
     let worked = load.end();
     println!(
-        "{engine:?}: {kills} kills in {:.1} s, {delicate} of them after a save and before its first send; {} operations, \
+        "{engine:?}: {kills} kills in {:.1} s, {delicate} of them after a save and before its first send; {} \
+         operations, \
          {:.0} a second, {} comparisons that succeeded",
         worked.took.as_secs_f64(),
         worked.operations,

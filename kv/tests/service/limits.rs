@@ -170,8 +170,8 @@ fn what_cannot_be_read_as_a_request_is_refused_in_a_sentence() {
     let address = nodes.addresses()[0];
     let (long, many) = ("k".repeat(70_000), "A: b\r\n".repeat(101));
     let wrong = [
-        ("milk, please\r\n\r\n".to_string(), 400, "no request of HTTP/1.1"),
-        ("GET /kv/milk HTTP/1.1\r\nno header\r\n\r\n".to_string(), 400, "no request of HTTP/1.1"),
+        ("milk, please\r\n\r\n".to_string(), 400, "invalid HTTP/1.1 request"),
+        ("GET /kv/milk HTTP/1.1\r\nno header\r\n\r\n".to_string(), 400, "invalid HTTP/1.1 request"),
         (format!("GET /kv/{long} HTTP/1.1\r\n\r\n"), 414, "65534 bytes"),
         (format!("GET /kv/milk HTTP/1.1\r\n{many}\r\n"), 431, "100 headers"),
         (format!("GET /kv/milk HTTP/1.1\r\nA: {}\r\n\r\n", long.repeat(20)), 431, "417792 bytes"),
@@ -270,7 +270,7 @@ fn while_all_places_are_in_use_a_node_says_how_it_is_and_others_are_refused() {
         for path in ["/healthz", "/metrics", "/status"] {
             assert_eq!(ask(path).0, 200, "{path}");
         }
-        let refused = (503, "there is no place for another connection; nothing was done\n".to_string());
+        let refused = (503, "too many client connections; nothing was done\n".to_string());
         assert_eq!(ask("/kv/milk"), refused);
     }
     drop(silent);
@@ -301,5 +301,5 @@ fn there_are_no_more_connections_than_files_that_may_be_open() {
     let asked = |path| Client::connect(address).and_then(|mut client| client.get(path)).expect("an answer").status;
     assert_eq!((asked("/kv/milk"), asked("/healthz")), (503, 200));
     let said = std::fs::read_to_string(&log).expect("it is there");
-    assert!(said.contains("clients have 8 connections and not 768") && said.lines().count() == 1, "{said}");
+    assert!(said.contains("reduced from 768 to 8") && said.lines().count() == 1, "{said}");
 }

@@ -78,7 +78,8 @@ fn pages_are_of_one_moment_whatever_happens_meanwhile() {
     }
 }
 
-/// Who lists and then follows knows all that there is, though it is cut off again and again, and asks another node each time.
+/// Who lists and then follows knows all that there is, though it is cut off again and again, and asks another node each
+/// time.
 #[test]
 fn who_follows_misses_nothing() {
     const WRITES: usize = 200;

@@ -1,5 +1,5 @@
-//! Clients at work: each makes one request after the other, of any node, on any of sixteen keys, and all is written down. Where the
-//! store can, they also compare and set, with the version that they have seen last.
+//! Clients at work: each makes one request after the other, of any node, on any of sixteen keys, and all is written
+//! down. Where the store can, they also compare and set, with the version that they have seen last.
 
 use crate::http::{Answer, Client};
 use crate::nodes::Engine;

@@ -84,7 +84,7 @@ fn one_node_becomes_five_and_one_again_while_clients_write() {
         assert_eq!(read(addresses[0], &key.to_string()), Some(key.to_string()));
     }
     let said = refused(members(addresses[0]).args(["remove", "0"]));
-    assert!(said.contains("node 0 is the last one"), "{said}");
+    assert!(said.contains("node 0 is the last member and cannot be removed"), "{said}");
 }
 
 #[test]
@@ -139,9 +139,9 @@ fn a_node_that_has_lost_its_store_is_refused_for_good() {
         fs::remove_dir_all(&data).expect("it was there");
         // Where somebody can say that it had one, it gets no other.
         let said = refused(synod(["serve", "--config"]).arg(&config));
-        assert!(said.contains("have met node 2 with one") && !said.contains("synod init"), "{said}");
+        assert!(said.contains("already knows node 2") && !said.contains("init --config"), "{said}");
         let said = refused(synod(["init", "--config"]).arg(&config));
-        assert!(said.contains("have met node 2 with a store") && !data.exists(), "{said}");
+        assert!(said.contains("already knows node 2") && !data.exists(), "{said}");
         // Where nobody can, it is refused when they are back, after each restart, theirs included.
         (0..2).for_each(|id| nodes.kill(id));
         done(synod(["init", "--config"]).arg(&config));
@@ -155,7 +155,7 @@ fn a_node_that_has_lost_its_store_is_refused_for_good() {
             until("the node is told", || {
                 let answer = Client::connect(addresses[2]).and_then(|mut client| client.get("/healthz")).ok()?;
                 assert_eq!(answer.status, 503, "{}", answer.text());
-                answer.text().contains("the other nodes refuse this one").then_some(())
+                answer.text().contains("the other nodes reject this node").then_some(())
             });
             (0..3).for_each(|id| nodes.kill(id));
         }
@@ -178,8 +178,8 @@ fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
         let store = nodes.data(2);
         let [copy, last] = ["copy", "last"].map(|name| store.with_extension(name));
         assert!(write(addresses[0], "milk", "2 pints"));
-        // All files as they were at one moment, as a snapshot of a disk has them. (While a node writes, a copy made file by file may have
-        // an old log beside a new mark, which is refused as damage.)
+        // All files as they were at one moment, as a snapshot of a disk has them. (While a node writes, a copy made
+        // file by file may have an old log beside a new mark, which is refused as damage.)
         nodes.kill(2);
         copy_files(&store, &copy);
         nodes.restart(2);
@@ -198,7 +198,7 @@ fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
             let address = nodes.address(2);
             until("the node is told", || {
                 let answer = Client::connect(address).and_then(|mut client| client.get("/healthz")).ok()?;
-                let is_refused = answer.text().contains("the other nodes refuse this one");
+                let is_refused = answer.text().contains("the other nodes reject this node");
                 is_refused.then(|| assert_eq!(answer.status, 503))
             });
             assert_eq!(read(addresses[0], "milk").as_deref(), Some("3 pints"));
@@ -225,7 +225,7 @@ fn a_node_that_moves_is_told_to_the_others_once() {
     let new = format!("127.0.0.1:{}", free_port());
     fs::write(&config, text.replace(old, &new)).expect("a file");
     let taken = refused(members(addresses[0]).args(["move", "2", before]));
-    assert!(taken.contains("node 0 is reached at"), "{taken}");
+    assert!(taken.contains("node 0 already has the address"), "{taken}");
     done(members(addresses[0]).args(["move", "2", &new]));
     nodes.restart(2);
     let address = nodes.address(2);
@@ -294,8 +294,8 @@ fn back_up_and_restore(engine: Engine) {
         command.arg(&file);
         command
     };
-    assert!(done(&mut backup()).starts_with("3 keys of \"test\" are in "));
-    assert!(refused(&mut backup()).contains("there is such a file already"));
+    assert!(done(&mut backup()).starts_with("saved 3 keys of cluster \"test\" to "));
+    assert!(refused(&mut backup()).contains("the file already exists; choose another name"));
 
     let config = nodes.config(0);
     let text = fs::read_to_string(&config).expect("it was written");
@@ -308,7 +308,7 @@ fn back_up_and_restore(engine: Engine) {
         command.arg(config).arg(&file);
         command
     };
-    assert!(refused(&mut restore(&new)).contains("wants a name of its own"));
+    assert!(refused(&mut restore(&new)).contains("must differ from the backup's"));
     let own = new.replace("cluster = \"test\"", "cluster = \"other\"");
     let addresses_at = own.find("addresses").expect("they are there");
     let end = addresses_at + own[addresses_at..].find('\n').expect("a line");
@@ -319,7 +319,7 @@ fn back_up_and_restore(engine: Engine) {
     let bytes = fs::read(&file).expect("it was written");
     fs::write(&file, &bytes[..bytes.len() / 2]).expect("it is there");
     fs::remove_dir_all(&restored).expect("it was there");
-    assert!(refused(&mut restore(&alone)).contains("it is cut off") && !restored.exists());
+    assert!(refused(&mut restore(&alone)).contains("the backup is truncated") && !restored.exists());
 }
 
 /// A node with this configuration has these values.
@@ -338,7 +338,8 @@ fn paths_begin_at_the_configuration_wherever_the_program_is_started() {
     let config = folder.path().join("node.toml");
     let port = free_port();
     let text = format!(
-        "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:{port}\"]\ndata = \"data\"\n[application]\nhttp = \"127.0.0.1:0\"\n"
+        "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:{port}\"]\ndata = \"data\"\n[application]\nhttp = \
+         \"127.0.0.1:0\"\n"
     );
     fs::write(&config, text).expect("a file");
     let said = done(synod(["init", "--config", "node.toml"]).current_dir(folder.path()));

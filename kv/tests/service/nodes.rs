@@ -147,7 +147,8 @@ impl Nodes {
         Self::start_as((engine, TIMEOUT), &vec![own; count], more)
     }
 
-    /// Nodes of which each has its own view of the ports of all; its own is where it listens. Clients wait for so many seconds.
+    /// Nodes of which each has its own view of the ports of all; its own is where it listens. Clients wait for so many
+    /// seconds.
     pub fn start_with(engine: Engine, views: &[Vec<u16>], timeout: f64) -> Self {
         Self::start_as((engine, timeout), views, |_| String::new())
     }

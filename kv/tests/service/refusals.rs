@@ -34,7 +34,7 @@ fn a_store_is_made_once_and_never_by_accident() {
     // It has vanished.
     fs::remove_dir_all(&data).expect("it was there");
     let text = serve(&config);
-    assert!(text.contains("synod init --config"), "{text}");
+    assert!(text.contains("synod-kv init --config"), "{text}");
     assert!(!data.exists());
 }
 
@@ -62,9 +62,7 @@ fn a_store_that_the_other_engine_has_written_is_refused() {
         fs::write(&config, text.replace(engine.name(), other.name())).expect("a file");
         let line = refused(synod(["serve", "--config"]).arg(&config));
         let (engine, other) = (engine.name(), other.name());
-        let said = format!(
-            "was written by the engine {engine}, and {other} cannot read it: choose {engine} again, or a new store"
-        );
+        let said = format!("was written by the engine {engine}, which {other} cannot read: select {engine} again");
         assert!(line.contains(&said), "{line}");
     }
 }
@@ -73,7 +71,8 @@ fn a_store_that_the_other_engine_has_written_is_refused() {
 fn a_configuration_that_is_wrong_is_refused_with_the_key() {
     let folder = tempfile::tempdir().expect("a folder");
     let (config, data) = (folder.path().join("node.toml"), folder.path().join("data"));
-    let good = "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:0\"]\ndata = \"data\"\n[application]\nhttp = \"127.0.0.1:0\"\n";
+    let good = "cluster = \"c\"\nid = 0\naddresses = [\"127.0.0.1:0\"]\ndata = \"data\"\n[application]\nhttp = \
+     \"127.0.0.1:0\"\n";
     let wrong = [
         (good.replace("id = 0", "id = 7"), "id"),
         (good.replace("data = \"data\"\n", ""), "data"),
@@ -82,7 +81,8 @@ fn a_configuration_that_is_wrong_is_refused_with_the_key() {
         (format!("{good}engine = \"chain\"\n"), "expected one of `raft`, `abd`, `paxos`"),
         (format!("{good}[transport]\nframe_limit = 1000000\n"), "transport.frame_limit"),
         (format!("{good}connections = 0\n"), "connections"),
-        (format!("{good}patience = 0.0\n"), "patience"),
+        (format!("{good}patience = 0.0\n"), "patience): must be a positive"),
+        (format!("{good}client_timeout = 0.0\n"), "client_timeout (alias"),
         (format!("{good}tiemout = 1.0\n"), "tiemout"),
         (good.replace("cluster", "clutser"), "clutser"),
     ];

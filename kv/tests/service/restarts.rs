@@ -1,5 +1,5 @@
-//! Nodes end and start again, one after the other, as for a new version. Clients that go to the next node where one lets nobody in, as a load
-//! balancer does for them, do not notice.
+//! Nodes end and start again, one after the other, as for a new version. Clients that go to the next node where one
+//! lets nobody in, as a load balancer does for them, do not notice.
 
 use crate::http::Client;
 use crate::load::locked;

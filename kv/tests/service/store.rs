@@ -55,7 +55,7 @@ fn a_key_is_changed_only_if_it_holds_what_it_should() {
         let answer = clients[turn % 3].ask(method, "/kv/milk", &[header], body.as_bytes()).expect("an answer");
         (answer.status, answer.headers.get("etag").cloned().unwrap_or_default(), answer.text())
     };
-    let nothing = "the key holds nothing; nothing was done\n";
+    let nothing = "key not found; nothing was done\n";
     assert_eq!(ask("PUT", ("If-Match", "*"), "1"), (412, String::new(), nothing.to_string()));
     assert_eq!(ask("PUT", ("If-Match", "\"17\""), "1").0, 412);
     let (status, first, _) = ask("PUT", ("If-None-Match", "*"), "1");
@@ -100,7 +100,7 @@ fn registers_do_not_compare() {
         for method in ["PUT", "DELETE"] {
             let (status, text) = ask(address, method, "/kv/milk", Some(header), b"1");
             assert_eq!(status, 501);
-            assert!(text.contains("registers cannot compare and set") && text.lines().count() == 1, "{text}");
+            assert!(text.contains("cannot compare and set") && text.lines().count() == 1, "{text}");
         }
     }
     assert_eq!(ask(address, "GET", "/kv/milk", None, b"").0, 404, "nothing was done");
@@ -221,8 +221,8 @@ fn nodes_that_all_lost_power_have_what_they_acknowledged() {
     }
 }
 
-/// Values of the largest size go through messages and logs as any other; the log is forgotten behind them; and who was away so long
-/// that the others have forgotten what it lacks is sent the store.
+/// Values of the largest size go through messages and logs as any other; the log is forgotten behind them; and who was
+/// away so long that the others have forgotten what it lacks is sent the store.
 #[test]
 fn a_log_of_large_values_is_bounded_and_a_node_that_was_away_catches_up() {
     catch_up(Engine::Raft);
@@ -258,8 +258,8 @@ fn catch_up(engine: Engine) {
         assert_eq!((read.status, read.body == vec![number as u8; 1 << 20]), (200, true));
     }
     assert!(compacted(address).is_some(), "it was sent the store, not the log");
-    nodes.tell(&[0], "a snapshot stands for the first ");
-    nodes.tell(&[0, 1], "node 2 lags behind the log and is sent a snapshot");
+    nodes.tell(&[0], "compacted the first ");
+    nodes.tell(&[0, 1], "node 2 is behind the compacted log; sending it a snapshot");
     nodes.tell(&[2], "a snapshot of the first ");
     nodes.node(2).signal(Signal::TERM);
     assert_eq!(nodes.node(2).ended().code(), Some(0), "{}", tail(&nodes.log(2)));

@@ -1,4 +1,5 @@
-//! What operators see of nodes: metrics that the dashboard and the alerts of the manual can use, and a line for each thing that happens.
+//! What operators see of nodes: metrics that the dashboard and the alerts of the manual can use, and a line for each
+//! thing that happens.
 
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, is_healthy, synod};
@@ -92,13 +93,13 @@ fn a_node_tells_what_happens_to_it() {
         status["leader"].as_u64().map(|leader| leader as usize)
     };
     let first = until("there is a leader", || leader(addresses[0]));
-    (0..3).for_each(|id| nodes.tell(&[id], &format!("node {first} leads in term ")));
+    (0..3).for_each(|id| nodes.tell(&[id], &format!("node {first} is the leader in term ")));
 
     nodes.kill(first);
     let other = (first + 1) % 3;
     let second = until("there is another leader", || leader(addresses[other]).filter(|leader| *leader != first));
     nodes.tell(&[other], "there is no leader");
-    nodes.tell(&[other], &format!("node {second} leads in term "));
+    nodes.tell(&[other], &format!("node {second} is the leader in term "));
 
     nodes.restart(first);
     addresses[first] = nodes.address(first);
@@ -107,10 +108,10 @@ fn a_node_tells_what_happens_to_it() {
     let removed = synod(["members", "--at", &addresses[second].to_string(), "remove", &third.to_string()]).output();
     assert!(removed.expect("the program starts").status.success());
     let [one, two] = [first.min(second), first.max(second)];
-    nodes.tell(&[second], &format!("the cluster has the nodes {one}, {two}"));
+    nodes.tell(&[second], &format!("cluster membership is now nodes {one}, {two}"));
 
     nodes.kill(first);
     let written = Client::connect(addresses[second]).and_then(|mut client| client.put("/kv/milk", b"1"));
     assert!([503, 504].contains(&written.expect("an answer").status));
-    nodes.tell(&[second], "requests that were not answered in time: ");
+    nodes.tell(&[second], "requests timed out since the last report: ");
 }

@@ -58,7 +58,8 @@ pub enum Withdrawn {
     Unknown,
 }
 
-/// The queue in front of one process, for callers that are known as `C`.
+/// The request queue in front of one replica. `C` identifies a caller.
+#[doc(alias = "RequestQueue")]
 #[derive(Clone, Debug)]
 pub struct Desk<C> {
     writer: Id,
@@ -93,8 +94,8 @@ struct Waiting<C> {
 }
 
 impl<C> Desk<C> {
-    /// Creates an empty queue. The process, `writer`, is in the incarnation of this number: no other queue ever names
-    /// writes by both.
+    /// Creates an empty queue. The pair of `writer` and `incarnation` identifies its writes, and must not be used by
+    /// any other queue.
     pub fn new(writer: Id, incarnation: u64) -> Self {
         Desk { writer, incarnation, submitted: 0, requests: 0, pending: 0, lines: BTreeMap::new() }
     }
@@ -104,7 +105,7 @@ impl<C> Desk<C> {
         self.pending
     }
 
-    /// Adds an operation; returns its name and, if its turn has come, the request to be made to the process.
+    /// Adds an operation; returns its ticket and, if the key is idle, the request to send to the replica.
     pub fn submit(&mut self, key: Key, operation: Operation, caller: C) -> (Ticket, Option<Request>) {
         self.submitted += 1;
         self.pending += 1;
@@ -141,7 +142,7 @@ impl<C> Desk<C> {
         (answers, next)
     }
 
-    /// Withdraws an operation, whose caller stops waiting; returns its fate.
+    /// Withdraws an operation, whose caller stops waiting. Returns whether it may still take effect.
     pub fn withdraw(&mut self, Ticket { key, number }: &Ticket) -> Withdrawn {
         let Some(line) = self.lines.get_mut(key) else { return Withdrawn::Unknown };
         if let Some(place) = line.waiting.iter().position(|waiting| waiting.number == *number) {

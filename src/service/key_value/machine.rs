@@ -1,14 +1,12 @@
 //! The key-value store as a state machine, which consensus replicates.
 
+use super::held::{BESIDE, Held, weight};
 use super::parts::{Part, Parts};
 use super::{Bytes, Key};
 use crate::consensus::replicated_log::StateMachine;
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
-
-/// The memory that a command or a key takes in addition to its bytes.
-const BESIDE: u64 = 256;
 
 /// A key-value store as a [`StateMachine`], with conditional writes (compare and set).
 ///
@@ -34,15 +32,6 @@ pub struct KeyValue {
     writes: u64,
     /// The weight of all keys with their values, in bytes.
     size: u64,
-}
-
-/// A value and its version.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Held {
-    /// The number of the write that set the value.
-    pub version: u64,
-    /// The value.
-    pub value: Bytes,
 }
 
 /// A command for the store.
@@ -233,11 +222,6 @@ impl StateMachine for KeyValue {
             self.entries.extend(part.entries.iter().cloned());
         }
     }
-}
-
-/// Returns the weight of a key with its value, in bytes.
-pub(super) fn weight(key: &Key, value: &[u8]) -> u64 {
-    (key.len() + value.len()) as u64 + BESIDE
 }
 
 #[cfg(test)]

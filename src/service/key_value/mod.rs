@@ -13,6 +13,7 @@
 //! of the clients of one process.
 
 mod desk;
+mod held;
 pub mod keyspace;
 mod machine;
 mod parts;
@@ -23,7 +24,8 @@ mod version;
 
 pub use crate::bytes::Bytes;
 pub use desk::{Answer, Desk, Operation, Outcome, Ticket, Withdrawn};
-pub use machine::{Command, Condition, Held, KeyValue, Output};
+pub use held::Held;
+pub use machine::{Command, Condition, KeyValue, Output};
 pub use parts::{PART, Part};
 pub use server::{KeyspaceServer, PaxosServer, Server, keyspace_server, paxos_server, server};
 pub use version::Version;

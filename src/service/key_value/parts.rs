@@ -1,9 +1,10 @@
 //! Divides the snapshot of a store into parts, which are created one by one.
 //!
-//! The end of a part depends on its keys, and the number of writes is in the last part alone, which has no keys. So if few keys are written
-//! between two snapshots, most parts of the two are equal, and need not be written to a disk again.
+//! The end of a part depends on its keys, and the number of writes is in the last part alone, which has no keys. So if
+//! few keys are written between two snapshots, most parts of the two are equal, and need not be written to a disk
+//! again.
 
-use super::machine::weight;
+use super::held::weight;
 use super::{Held, Key};
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
@@ -19,7 +20,8 @@ const LAST: u64 = 16;
 /// Some keys of a snapshot, of about [`PART`] bytes at most.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Part {
-    /// The number of writes, if this is the last part. Earlier versions of synod have it in all parts, and read that of the last.
+    /// The number of writes, if this is the last part. Earlier versions of synod have it in all parts, and read that of
+    /// the last.
     pub(super) writes: u64,
     pub(super) entries: Vec<(Key, Held)>,
 }
@@ -67,7 +69,8 @@ impl Iterator for Parts {
     }
 }
 
-/// Returns whether a part that is long enough ends with this key. Another version may choose other keys: then fewer parts stay the same.
+/// Returns whether a part that is long enough ends with this key. Another version may choose other keys: then fewer
+/// parts stay the same.
 fn is_last(key: &Key) -> bool {
     let mut hasher = DefaultHasher::new();
     key.hash(&mut hasher);

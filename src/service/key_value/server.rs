@@ -37,7 +37,7 @@ const LOG: u64 = 16 << 20;
 /// The number of bytes of commands that are kept after a snapshot: twice what may be on the way to a follower.
 const KEPT: u64 = 2 * FLIGHT as u64 * MESSAGE;
 
-/// Creates a server of a store with this number of servers.
+/// Creates a Raft server for a key-value store replicated on `count` servers.
 ///
 /// A message carries a single command or part of a snapshot, or several of up to about 1 MiB together. The log has at
 /// most some 16 MiB more than a third of the store, or 48 MiB where that is more.
@@ -64,7 +64,7 @@ const KEPT: u64 = 2 * FLIGHT as u64 * MESSAGE;
 ///
 /// # Panics
 ///
-/// Without servers, and with more than [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
+/// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
 pub fn server(count: usize) -> Server {
     with_settings(count, KeyValue::default())
 }
@@ -73,7 +73,7 @@ pub fn server(count: usize) -> Server {
 ///
 /// # Panics
 ///
-/// The same as for [`server`].
+/// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
 pub fn keyspace_server(count: usize) -> KeyspaceServer {
     with_settings(count, Keyspace::default())
 }
@@ -82,7 +82,7 @@ pub fn keyspace_server(count: usize) -> KeyspaceServer {
 ///
 /// # Panics
 ///
-/// The same as for [`server`].
+/// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
 pub fn paxos_server(count: usize) -> PaxosServer {
     MultiPaxos::new(Majority::new(count), Keyspace::default())
         .election_timeout(ELECTION_TIMEOUT)
@@ -92,7 +92,7 @@ pub fn paxos_server(count: usize) -> PaxosServer {
 }
 
 fn with_settings<M>(count: usize, machine: M) -> Raft<M> {
-    let voters = Configuration::new(processes(count).collect()).expect("a store is kept by at least one process");
+    let voters = Configuration::new(processes(count).collect()).expect("a store needs at least one server");
     Raft::new(voters, machine)
         .election_timeout(ELECTION_TIMEOUT)
         .heartbeat_interval(HEARTBEAT_INTERVAL)

@@ -39,7 +39,7 @@ pub enum Action {
     Grant {
         /// The identity of the request, if it has one.
         identity: Option<Identity>,
-        /// The time from each renewal to the end of the lease, in milliseconds.
+        /// The time to live (TTL), counted from each renewal, in milliseconds.
         ttl: u64,
     },
     /// Renews a lease.
@@ -51,7 +51,7 @@ pub enum Action {
     End {
         /// The lease.
         lease: u64,
-        /// The number of renewals at which the lease ends; with another number nothing is done.
+        /// If set, the lease ends only if its renewal count equals this value.
         renewals: Option<u64>,
     },
 }
@@ -100,7 +100,7 @@ pub struct Change {
     pub lease: Option<u64>,
 }
 
-/// The identity of a request, by which a retry is recognised.
+/// An idempotency key: identifies a request, so that a retry is recognized.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Identity {
     /// The name of the request, which is unique.
@@ -122,7 +122,7 @@ pub enum Reply {
         /// The number of the write.
         version: u64,
     },
-    /// The key does not hold what it has to, and nothing was changed.
+    /// The condition was not met, and nothing was changed.
     Differs {
         /// The version of what it holds, if it holds anything.
         version: Option<u64>,
@@ -173,7 +173,7 @@ pub struct Unmet {
 }
 
 impl Action {
-    /// Whether the action only reads.
+    /// Returns `true` if the action is read-only.
     pub fn changes_nothing(&self) -> bool {
         match self {
             Action::Get { .. } => true,
@@ -184,8 +184,8 @@ impl Action {
         }
     }
 
-    /// Whether every version of synod can deserialise the action. Any other action must not be proposed while a node
-    /// runs an earlier version.
+    /// Returns `true` if every version of Synod can deserialize the action. Any other action must not be proposed while
+    /// a node runs an earlier version.
     pub fn is_known_everywhere(&self) -> bool {
         matches!(self, Action::Get { .. } | Action::Put { .. } | Action::Delete { .. })
     }
@@ -202,7 +202,7 @@ impl From<Command> for Action {
 }
 
 impl Requirement {
-    /// Whether a key that holds `held` meets the condition.
+    /// Returns `true` if a key that holds `held` meets the condition.
     pub fn is_met(&self, held: Option<&Held>) -> bool {
         let version = held.map(|held| held.version);
         match self {

@@ -3,7 +3,7 @@
 //! The history does not belong to the replicated state: snapshots leave it out, and two stores that differ in it alone
 //! are equal. Its values are shared with the log, which keeps the last commands anyway.
 
-use super::super::machine::weight;
+use super::super::held::weight;
 use super::super::{Held, Key};
 use imbl::OrdMap;
 use std::cmp::Ordering;
@@ -28,7 +28,7 @@ pub struct Changed {
 /// All changes with the same version.
 pub type Changes = Arc<[Changed]>;
 
-/// The error for a version whose later changes are not all in the history: it has none up to this one.
+/// The error returned when the requested history is no longer retained. Holds the newest discarded version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gone(pub u64);
 

@@ -19,7 +19,7 @@ pub const KEYS: usize = 1_000;
 /// A lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lease {
-    /// The time from each renewal to the end of the lease, in milliseconds.
+    /// The time to live (TTL), counted from each renewal, in milliseconds.
     pub ttl: u64,
     /// The number of renewals.
     pub renewals: u64,
@@ -32,7 +32,7 @@ pub struct Lease {
 pub struct Term {
     /// The number of the lease.
     pub lease: u64,
-    /// The time from each renewal to the end of the lease, in milliseconds.
+    /// The time to live (TTL), counted from each renewal, in milliseconds.
     pub ttl: u64,
     /// The number of renewals.
     pub renewals: u64,

@@ -15,7 +15,7 @@ pub use history::{Changed, Changes, Gone, HISTORY};
 pub use leases::{KEYS, LEASES, Lease, Term};
 pub use portion::{Beside, Portion};
 
-use super::machine::weight;
+use super::held::weight;
 use super::{Bytes, Condition, Held, Key, KeyValue};
 use crate::consensus::replicated_log::StateMachine;
 use answers::Answers;
@@ -37,7 +37,8 @@ const CHUNK: usize = 512;
 /// // Sells the last pint, if it is still there.
 /// let mut store = Keyspace::default();
 /// let change = |key: &str, value: &str| Change { key: key.into(), value: Some(value.into()), lease: None };
-/// let stock = Transaction { then: Branch { changes: vec![change("milk", "1")], gets: vec![] }, ..Transaction::default() };
+/// let then = Branch { changes: vec![change("milk", "1")], gets: vec![] };
+/// let stock = Transaction { then, ..Transaction::default() };
 /// store.apply(&Action::Transact(stock));
 /// let sell = Transaction {
 ///     conditions: vec![("milk".into(), Requirement::OneOf(vec![Some(1)]))],
@@ -60,12 +61,12 @@ pub struct Keyspace {
 }
 
 impl Keyspace {
-    /// All keys, with their values.
+    /// Returns the current keys and values.
     pub fn map(&self) -> &KeyValue {
         &self.map
     }
 
-    /// All keys that are not attached to a lease, for a backup.
+    /// Returns the keys that are not attached to a lease, for a backup.
     pub fn lasting(&self) -> KeyValue {
         let mut map = self.map.clone();
         for (key, _) in self.leases.keys() {
@@ -74,11 +75,11 @@ impl Keyspace {
         map
     }
 
-    /// All keys, with the values that they had at an earlier version.
+    /// Returns the keys and values as they were at `version`.
     ///
     /// # Errors
     ///
-    /// When the history does not reach back to this version.
+    /// Returns [`Gone`] if the history does not reach back to `version`.
     pub fn at(&self, version: u64) -> Result<KeyValue, Gone> {
         let mut map = self.map.clone();
         for (_, changes) in self.history.since(version)?.rev() {
@@ -89,26 +90,26 @@ impl Keyspace {
         Ok(map.with_version(version))
     }
 
-    /// All changes after this version, each with its own. Changes of the empty key are left out.
+    /// Returns the changes after `version`, each paired with its version. Changes to the empty key are omitted.
     ///
     /// # Errors
     ///
-    /// When the history does not reach back to this version.
+    /// Returns [`Gone`] if the history does not reach back to `version`.
     pub fn changes_since(&self, version: u64) -> Result<impl DoubleEndedIterator<Item = (u64, &Changes)>, Gone> {
         self.history.since(version)
     }
 
-    /// The current leases with their numbers, in the order in which they were granted.
+    /// Returns the active leases with their IDs, in the order in which they were granted.
     pub fn leases(&self) -> impl Iterator<Item = (u64, &Lease)> {
         self.leases.iter()
     }
 
-    /// A current lease.
+    /// Returns the lease with this ID, if it is active.
     pub fn lease(&self, number: u64) -> Option<&Lease> {
         self.leases.get(number)
     }
 
-    /// Whether an action was applied that earlier versions of synod cannot read. Then they cannot read the store
+    /// Returns `true` if an action has been applied that older builds cannot decode. They cannot read the store
     /// either.
     pub fn is_extended(&self) -> bool {
         self.is_extended

@@ -197,7 +197,8 @@ proptest! {
             prop_assert_eq!(&before.clone().apply(action), &reply);
             let mut map = plain(&before.map);
             if let (Action::Transact(transaction), Reply::Transacted(told)) = (action, &reply) {
-                let is_answered = transaction.identity.as_ref().is_some_and(|identity| before.answers.find(identity).is_some());
+                let identity = transaction.identity.as_ref();
+                let is_answered = identity.is_some_and(|identity| before.answers.find(identity).is_some());
                 if !is_answered {
                     let (is_met, found) = transact(&mut map, transaction, told.version);
                     prop_assert_eq!((told.unmet.is_none(), &told.found), (is_met, &found));

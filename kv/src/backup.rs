@@ -1,20 +1,18 @@
-//! `synod backup` keeps in one file what a cluster holds at one moment; `synod restore` makes the stores of a new cluster from it.
+//! `synod backup` keeps in one file what a cluster holds at one moment; `synod restore` makes the stores of a new
+//! cluster from it.
 //!
-//! The new cluster has a name of its own, so that nodes of the old one, which go on from another past, never talk to it.
-
-mod file;
-
-pub use file::sections;
+//! The new cluster has a name of its own, so that nodes of the old one, which go on from another past, never talk to
+//! it.
 
 use super::args::{Backup, Restore};
+use super::backend::{Backend, Engine, PaxosLog, RaftLog};
+use super::backup_file::{self, Copy};
 use super::config::Settings;
 use super::init::create;
-use super::keeper::{Engine, Keeper, PaxosLog, RaftLog};
 use super::members::{Changes, KEY};
 use super::{ask, block_on, end};
 use crate::exit::{Exit, Refusal};
-use crate::output::Output;
-use file::Copy;
+use crate::output::{Output, program};
 use std::fs::File;
 use std::io::{Read, Write};
 use std::path::Path;
@@ -33,10 +31,10 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let file = &args.file;
     let wrong = |error: &dyn std::fmt::Display| Refusal(format!("{}: {error}", file.display()));
     if file.exists() {
-        return Err(wrong(&"there is such a file already"));
+        return Err(wrong(&"the file already exists; choose another name"));
     }
     let bytes = block_on(ask::backup(&args.at))?;
-    let copy = file::read(&bytes).map_err(|error| wrong(&error))?;
+    let copy = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
     let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let written = || -> std::io::Result<()> {
         let mut new = NamedTempFile::new_in(folder)?;
@@ -46,24 +44,29 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         Ok(())
     };
     written().map_err(|error| wrong(&error))?;
-    out.line(format_args!("{} keys of {:?} are in {}", keys(&copy.store), copy.cluster, file.display()));
+    out.line(format_args!("saved {} keys of cluster {:?} to {}", keys(&copy.store), copy.cluster, file.display()));
     Ok(Exit::Fine)
 }
 
-/// Makes the store of one node of a new cluster, which begins with what the file holds. Each of its nodes does the same.
+/// Makes the store of one node of a new cluster, which begins with what the file holds. Each of its nodes does the
+/// same.
 pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     end::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
     let wrong = |error: &dyn std::fmt::Display| Refusal(format!("{}: {error}", args.file.display()));
     let mut bytes = Vec::new();
     File::open(&args.file).and_then(|mut file| file.read_to_end(&mut bytes)).map_err(|error| wrong(&error))?;
-    let Copy { cluster, store } = file::read(&bytes).map_err(|error| wrong(&error))?;
+    let Copy { cluster, store } = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
     if settings.engine == Engine::Abd {
-        return Err(Refusal(format!("{}: only the engines raft and paxos take a backup", args.config.display())));
+        return Err(Refusal(format!(
+            "{}: application.engine: abd cannot restore a backup; use raft or paxos",
+            args.config.display()
+        )));
     }
     if cluster == settings.node.cluster {
         return Err(Refusal(format!(
-            "{}: cluster: the new cluster wants a name of its own, so that the nodes of the old {cluster:?} never talk to it",
+            "{}: cluster: must differ from the backup's cluster name {cluster:?}, so that the old nodes cannot \
+             connect to the new cluster",
             args.config.display()
         )));
     }
@@ -75,7 +78,10 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         create::<RaftLog>(&settings, Some(&beginning), members)?;
     }
     let (owner, data, config) = (settings.owner(), settings.data.display(), args.config.display());
-    out.line(format_args!("the store of {owner}, with {keys} keys, is in {data}; synod serve --config {config}"));
+    out.line(format_args!(
+        "restored the store of {owner} with {keys} keys in {data}; start it with: {} serve --config {config}",
+        program()
+    ));
     Ok(Exit::Fine)
 }
 
@@ -83,7 +89,7 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 fn beginning(
     mut store: KeyValue,
     founders: usize,
-) -> <<RaftLog as Keeper>::Actor as synod::stateright::actor::Actor>::Storage {
+) -> <<RaftLog as Backend>::Actor as synod::stateright::actor::Actor>::Storage {
     // The members of the old cluster are not those of the new one.
     store.apply(&Command::Delete { key: KEY.into(), condition: Condition::Always });
     let configuration = Configuration::new(processes(founders).collect()).expect("a configuration names its own node");

@@ -1,18 +1,19 @@
 //! A log that Raft or Multi-Paxos replicates. Any node is asked: one that does not lead passes on what is written, and
 //! asks the leader how far it must be to read.
 //!
-//! What the node refuses, because there is no leader or no room, is never done, and so is asked for again for as long as the
-//! client waits. What it has taken in will be done as soon as it can, at most once, whether the client waits or not; and may never
-//! be, if the node ends before. So nobody knows what becomes of a write that is not answered in time, unless it has an identity, and is
-//! asked for again.
+//! What the node refuses, because there is no leader or no room, is never done, and so is asked for again for as long
+//! as the client waits. What it has taken in will be done as soon as it can, at most once, whether the client waits or
+//! not; and may never be, if the node ends before. So nobody knows what becomes of a write that is not answered in
+//! time, unless it has an identity, and is asked for again.
 
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
+use super::reconciler::{Reconciler, is_settled};
 use super::{
-    Answer, CROWDED, Changed, Engine, Failure, KEY_MAX, Keeper, NO_MEMBER, REFUSED, Replicated, SUSPENDED, Standing,
+    Answer, Backend, CROWDED, Changed, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, Replicated, SUSPENDED, Standing,
     VALUE_MAX,
 };
 use super::{clock, readers};
-use crate::members::{Change, Changes, KEY, Members, Refused, Steward, is_settled};
+use crate::members::{Change, Changes, KEY, Members, Refused};
 use std::marker::PhantomData;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
@@ -33,7 +34,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 /// How many bytes of commands may be under way, by their weight: all of them fit into what may wait for the leader.
 const ROOM: usize = 8 * (VALUE_MAX + KEY_MAX);
 
-/// An algorithm that replicates the log. Its functions are those of a [`Keeper`].
+/// An algorithm that replicates the log. Its functions are those of a [`Backend`].
 pub trait Consensus:
     Runnable<Storage: Patch> + Module<Request = Request<Action>, Indication = Indication<Reply>>
 {
@@ -77,7 +78,7 @@ type Room = OwnedSemaphorePermit;
 /// How long a node that ends waits until another leads.
 const HANDOVER: Duration = Duration::from_secs(1);
 
-impl<A: Consensus> Keeper for Log<A> {
+impl<A: Consensus> Backend for Log<A> {
     const ENGINE: Engine = A::ENGINE;
     const NODES_MAX: usize = if A::CHANGES_MEMBERS { ProcessSet::LIMIT } else { 0 };
     type Actor = A;
@@ -104,10 +105,10 @@ impl<A: Consensus> Keeper for Log<A> {
         let reach = Reach::new(counters, Id::from(node.status().id));
         let (room, requests) = (Arc::new(Semaphore::new(ROOM)), Arc::new(AtomicU64::new(0)));
         let (node_too, standing_too) = (node.clone(), standing.clone());
-        let steward =
-            Steward { node: node_too, standing: standing_too, members: members.clone(), requests: requests.clone() };
+        let reconciler =
+            Reconciler { node: node_too, standing: standing_too, members: members.clone(), requests: requests.clone() };
         if A::CHANGES_MEMBERS {
-            tokio::spawn(steward.work());
+            tokio::spawn(reconciler.work());
         }
         tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone()));
         tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone()));
@@ -146,11 +147,12 @@ impl<A: Consensus> Keeper for Log<A> {
         &self.members
     }
 
-    /// The change is data like any other; whoever leads sees to the rest. Waits for it, but not for a node that is yet to come.
+    /// The change is data like any other; whoever leads sees to the rest. Waits for it, but not for a node that is yet
+    /// to come.
     async fn change_members(self: &Arc<Self>, change: Change) -> Result<Changed, Failure> {
         if !A::CHANGES_MEMBERS {
             return Err(Failure::Impossible(
-                "this engine keeps the members that founded it: restore a backup into a new cluster",
+                "the paxos engine cannot change membership: restore a backup into a new cluster",
             ));
         }
         let deadline = Instant::now() + self.timeout;
@@ -161,7 +163,9 @@ impl<A: Consensus> Keeper for Log<A> {
                 _ => (Some(Changes::default()), Ok(Condition::Absent)),
             };
             let (Some(changes), Ok(condition)) = (&mut changes, condition) else {
-                return Err(Failure::Impossible("a later version of synod has changed the members: use that"));
+                return Err(Failure::Impossible(
+                    "the membership was changed by a newer version of the server: use that version",
+                ));
             };
             // Of an attempt that was not answered it shows here what came of it.
             if let Some((node, _)) = tried.take_if(|(_, made)| made == changes) {
@@ -210,7 +214,7 @@ impl<A: Consensus> Keeper for Log<A> {
         let request = Request::Transfer { number: self.requests.fetch_add(1, Relaxed), to };
         let transferred = timeout(HANDOVER, self.node.call(request, Request::is_answered_by)).await;
         if !matches!(transferred, Ok(Ok(Indication::Transferred { .. }))) {
-            tracing::info!("nobody leads yet in place of this node");
+            tracing::info!("leadership transfer did not complete before shutdown");
         }
     }
 
@@ -236,8 +240,8 @@ impl<A: Consensus> Keeper for Log<A> {
 }
 
 impl<A: Consensus> Log<A> {
-    /// Asks the node. What it has taken in takes up room until it is answered, also when the client has left: so this is a task of
-    /// its own, which nobody cuts off.
+    /// Asks the node. What it has taken in takes up room until it is answered, also when the client has left: so this
+    /// is a task of its own, which nobody cuts off.
     async fn ask(self: Arc<Self>, action: Action, room: Room) -> (Result<Indication<Reply>, node::Error>, Room) {
         let number = self.requests.fetch_add(1, Relaxed);
         let request = match action.changes_nothing() {
@@ -263,7 +267,7 @@ impl<A: Consensus> Log<A> {
             unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
             let asked = tokio::spawn(self.clone().ask(action.clone(), room));
             let late = match action.changes_nothing() {
-                true => Failure::NothingDone("the leader has not answered in time"),
+                true => Failure::NothingDone("timed out waiting for the leader"),
                 false => Failure::Unknown,
             };
             let Ok(Ok((answer, back))) = timeout_at(deadline, asked).await else { return Err(late) };
@@ -278,7 +282,8 @@ impl<A: Consensus> Log<A> {
         }
     }
 
-    /// Makes sure that all nodes can read what earlier versions cannot. Waits for it only where they may have just started.
+    /// Makes sure that all nodes can read what earlier versions cannot. Waits for it only where they may have just
+    /// started.
     async fn all_can_read(&self, deadline: Instant) -> Result<(), Failure> {
         unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
         let until = deadline.min(self.started + SETTLING);

@@ -7,6 +7,7 @@ mod paxos;
 mod quorum;
 mod raft;
 mod readers;
+mod reconciler;
 
 pub use abd::Registers;
 
@@ -27,10 +28,10 @@ use synod::stateright::actor::Actor;
 use synod::step::MayPrecedeSave;
 use tokio::sync::watch;
 
-/// The keeper of the engine `raft`.
+/// The backend of the engine `raft`.
 pub type RaftLog = log::Log<KeyspaceServer>;
 
-/// The keeper of the engine `paxos`.
+/// The backend of the engine `paxos`.
 pub type PaxosLog = log::Log<PaxosServer>;
 
 /// How many bytes a key has at most.
@@ -39,16 +40,16 @@ pub const KEY_MAX: usize = 1024;
 /// The longest value: 1 MiB.
 pub const VALUE_MAX: usize = 1 << 20;
 
-/// Which keeper a node has.
+/// Which backend a node has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum Engine {
-    /// Raft replicates a log: keys can be compared and set
+    /// Raft: a replicated log, with compare-and-set and membership changes
     #[default]
     Raft,
-    /// A register for each key: there is no leader
+    /// ABD: a leaderless register per key, without compare-and-set
     Abd,
-    /// Multi-Paxos replicates a log: as raft, but the members stay
+    /// Multi-Paxos: a replicated log, with compare-and-set and fixed membership
     Paxos,
 }
 
@@ -77,7 +78,7 @@ impl Display for Engine {
 }
 
 /// Serves the clients of a node.
-pub trait Keeper: Send + Sync + 'static {
+pub trait Backend: Send + Sync + 'static {
     /// Which it is.
     const ENGINE: Engine;
 
@@ -141,8 +142,8 @@ pub trait Keeper: Send + Sync + 'static {
     fn pending(&self) -> usize;
 }
 
-/// The node of a keeper.
-pub type NodeOf<K> = Handle<<<K as Keeper>::Actor as Module>::Request, <<K as Keeper>::Actor as Module>::Indication>;
+/// The node of a backend.
+pub type NodeOf<K> = Handle<<<K as Backend>::Actor as Module>::Request, <<K as Backend>::Actor as Module>::Indication>;
 
 /// What has become of a change of the members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -181,7 +182,8 @@ pub struct Replicated {
     pub configuration: Configuration,
     /// Whether that is committed, so that nobody needs those who are not in it.
     pub is_committed: bool,
-    /// Whether the node leads, and has applied all that others have committed before: then nobody knows more than `machine`.
+    /// Whether the node leads, and has applied all that others have committed before: then nobody knows more than
+    /// `machine`.
     pub leads: bool,
     /// What the log has made of the store.
     pub machine: Keyspace,
@@ -232,7 +234,7 @@ pub enum Failure {
     NothingDone(&'static str),
     /// It may have been done, or be done later, or never.
     Unknown,
-    /// This keeper cannot do that.
+    /// This backend cannot do that.
     Impossible(&'static str),
     /// It makes no sense.
     Senseless(String),
@@ -242,13 +244,13 @@ pub enum Failure {
 
 /// What clients are told of a node that the others know by another store, or by a later state of it.
 const REFUSED: &str =
-    "the other nodes refuse this one, whose store is a new one or an old copy: remove it, and add a new node";
+    "the other nodes reject this node because its store is empty or a stale copy: remove it and add a new node";
 
 /// What clients of a node are told that is not in the cluster.
-const NO_MEMBER: &str = "this node is not in the cluster: it has not caught up yet, or was removed";
+const NO_MEMBER: &str = "this node is not a cluster member: it has not caught up yet, or was removed";
 
 /// What clients of a node are told that cannot save.
-const SUSPENDED: Failure = Failure::NothingDone("this node cannot save at the moment, /status says why");
+const SUSPENDED: Failure = Failure::NothingDone("this node cannot write to disk (see /status)");
 
 /// What clients are told when there is no room for them.
-const CROWDED: Failure = Failure::NothingDone("too many requests are under way");
+const CROWDED: Failure = Failure::NothingDone("too many requests in flight");

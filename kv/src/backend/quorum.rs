@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep_until};
 pub const LOOK_AGAIN: Duration = Duration::from_millis(20);
 
 /// What clients are told when they cannot.
-pub const NO_MAJORITY: &str = "no majority of the nodes can be reached";
+pub const NO_MAJORITY: &str = "cannot reach a majority of the nodes";
 
 /// The nodes that a node can reach.
 pub struct Reach {

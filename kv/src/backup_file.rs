@@ -6,8 +6,8 @@
 //! | 4 | the number of the format |
 //! | … | sections: the [`Head`], then the parts of the store |
 //!
-//! A section is the length of its content (4 bytes), the content in postcard's format, and the checksum of both (4 bytes). Numbers
-//! have their least significant byte first.
+//! A section is the length of its content (4 bytes), the content in postcard's format, and the checksum of both (4
+//! bytes). Numbers have their least significant byte first.
 
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use synod::consensus::raft::StateMachine;
@@ -46,11 +46,11 @@ pub fn sections(cluster: &str, store: &KeyValue) -> impl Iterator<Item = Vec<u8>
 
 /// Reads a file, all of it; or says what is wrong with it.
 pub fn read(file: &[u8]) -> Result<Copy, String> {
-    let rest = file.strip_prefix(MAGIC).ok_or("it is no backup of synod")?;
+    let rest = file.strip_prefix(MAGIC).ok_or("not a Synod backup file")?;
     let (format, mut rest) = rest.split_first_chunk().ok_or(CUT)?;
     let format = u32::from_le_bytes(*format);
     if format != FORMAT {
-        return Err(format!("its format is {format}, and this version of synod knows {FORMAT}"));
+        return Err(format!("the backup format is {format}, but this version supports only format {FORMAT}"));
     }
     let Head { cluster, parts } = next(&mut rest)?;
     let mut read: Vec<Part> = Vec::new();
@@ -58,14 +58,14 @@ pub fn read(file: &[u8]) -> Result<Copy, String> {
         read.push(next(&mut rest)?);
     }
     if !rest.is_empty() {
-        return Err("there is more in it than a backup".to_string());
+        return Err("unexpected data after the end of the backup".to_string());
     }
     let mut store = KeyValue::default();
     store.restore(read.iter());
     Ok(Copy { cluster, store })
 }
 
-const CUT: &str = "it is cut off";
+const CUT: &str = "the backup is truncated";
 
 fn section(content: &impl Serialize) -> Vec<u8> {
     let content = postcard::to_extend(content, vec![0; 4]).expect("it is written as it is in the store");
@@ -88,10 +88,10 @@ fn next<T: DeserializeOwned>(rest: &mut &[u8]) -> Result<T, String> {
     let (section, after) = rest.split_at_checked(end).ok_or(CUT)?;
     let (checksum, after) = after.split_first_chunk().ok_or(CUT)?;
     if crc32fast::hash(section) != u32::from_le_bytes(*checksum) {
-        return Err("it is damaged: a checksum is wrong".to_string());
+        return Err("the backup is damaged: checksum mismatch".to_string());
     }
     *rest = after;
-    postcard::from_bytes(&section[4..]).map_err(|error| format!("it cannot be read: {error}"))
+    postcard::from_bytes(&section[4..]).map_err(|error| format!("cannot decode the backup: {error}"))
 }
 
 #[cfg(test)]
@@ -119,7 +119,8 @@ mod tests {
     /// Written by a version without transactions.
     #[test]
     fn a_backup_of_an_earlier_version_is_read() {
-        let file = b"synod backup\n\x01\0\0\0\x07\0\0\0\x05synod\x01\x01\xe4\x14\x87\"\0\0\0\x04\x02\tbreakfast\x01\x04milk\x08\
+        let file = b"synod backup\n\x01\0\0\0\x07\0\0\0\x05synod\x01\x01\xe4\x14\x87\"\0\0\0\x04\x02\
+            \tbreakfast\x01\x04milk\x08\
             greeting\x03\x05helloq\xeeq\xc9";
         let Copy { cluster, store } = read(file).expect("it is whole");
         let value = |key: &str| store.get(key).map(|held| (held.version, held.value.to_vec()));
@@ -133,7 +134,7 @@ mod tests {
         let file: Vec<u8> = sections("shop", &store(2)).flatten().collect();
         let refused = |file: &[u8], why: &str| assert!(read(file).is_err_and(|said| said.contains(why)), "{why}");
         for length in [0, 5, MAGIC.len() + 2, MAGIC.len() + 6, 700_000, file.len() - 1] {
-            refused(&file[..length], if length < MAGIC.len() { "no backup" } else { "cut off" });
+            refused(&file[..length], if length < MAGIC.len() { "not a Synod backup" } else { "truncated" });
         }
         for at in (MAGIC.len() + 8..file.len()).step_by(100_003) {
             let mut file = file.clone();
@@ -142,7 +143,7 @@ mod tests {
             let why = read(&file).expect_err("it is damaged");
             assert!(why.contains("damaged") || why == CUT, "{at}: {why}");
         }
-        refused(&[&file[..], b"x"].concat(), "more in it");
+        refused(&[&file[..], b"x"].concat(), "unexpected data");
         let mut later = file;
         later[MAGIC.len()] = 2;
         refused(&later, "format is 2");

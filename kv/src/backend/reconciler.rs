@@ -1,18 +1,17 @@
 //! Sees to it that the cluster has the members that it is to have.
 //!
-//! What they are to be is replicated data, which any node can change. Each node follows that with its transport and its file; the one
-//! that leads also has the log's configuration changed, until that names the same nodes. So a change that has begun is gone on with
-//! by whoever leads next.
+//! What they are to be is replicated data, which any node can change. Each node follows that with its transport and its
+//! file; the one that leads also has the log's configuration changed, until that names the same nodes. So a change that
+//! has begun is gone on with by whoever leads next.
 
-use super::{Changes, KEY, Members, Refused};
-use crate::keeper::{Replicated, Standing};
+use super::{Replicated, Standing};
+use crate::members::{Changes, Members, Refused, changes_in};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::{Configuration, Indication, Request};
 use synod::quorum::ProcessSet;
 use synod::runtime::Handle;
-use synod::service::key_value::KeyValue;
 use synod::service::key_value::keyspace::{Action, Reply};
 use synod::stateright::actor::Id;
 use tokio::sync::watch;
@@ -21,8 +20,8 @@ use tokio::time::sleep;
 /// How long to wait before something is looked at, or tried, again.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// What the steward of a node works with.
-pub struct Steward {
+/// What the reconciler of a node works with.
+pub struct Reconciler {
     /// The node.
     pub node: Handle<Request<Action>, Indication<Reply>>,
     /// What it is at the moment.
@@ -44,7 +43,7 @@ fn wanted(addresses: &[String]) -> Option<Configuration> {
     Configuration::new(there.map(Id::from).collect::<ProcessSet>()).ok()
 }
 
-impl Steward {
+impl Reconciler {
     /// Works until the node stops.
     pub async fn work(mut self) {
         let mut asked: Option<(Configuration, tokio::task::JoinHandle<()>)> = None;
@@ -69,7 +68,7 @@ impl Steward {
     /// Lets the node talk to those who are there now.
     fn follow(&self, changes: Changes, replicated: &Replicated) {
         if let Err(Refused(why)) = self.members.learn(changes) {
-            tracing::error!("the members are not kept: {why}");
+            tracing::error!("cannot save the membership: {why}");
             return;
         }
         let peers = self.node.peers();
@@ -92,15 +91,10 @@ impl Steward {
                 None => peers.add(id, address.clone()),
             };
             if let Err(error) = followed {
-                tracing::error!("node {id} cannot be reached at {address}: {error}");
+                tracing::error!("cannot set the address of node {id} to {address}: {error}");
             }
         }
     }
-}
-
-/// What the cluster has changed about its members, if it has changed anything.
-pub fn changes_in(store: &KeyValue) -> Option<Changes> {
-    store.get(KEY).and_then(|held| Changes::read(&held.value))
 }
 
 async fn reconfigure(
@@ -112,10 +106,10 @@ async fn reconfigure(
     let request = Request::Reconfigure { number, configuration };
     match node.call(request, Request::is_answered_by).await {
         Ok(Indication::Refused { reason, .. }) => {
-            tracing::debug!("the members are not changed yet: {reason:?}");
+            tracing::debug!("membership change deferred: {reason:?}");
             sleep(PAUSE).await;
         }
-        Ok(_) => tracing::info!("the members are changed: {configuration:?}"),
-        Err(error) => tracing::debug!("the members are not changed: {error}"),
+        Ok(_) => tracing::info!("membership changed: {configuration:?}"),
+        Err(error) => tracing::debug!("membership change failed: {error}"),
     }
 }

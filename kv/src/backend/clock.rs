@@ -1,7 +1,8 @@
 //! Ends the leases whose time is up, on the node that leads.
 //!
-//! The time of a lease counts from when this node has seen its last renewal, or from when it leads, whichever is later; so no change of
-//! the leader ends one early. What it proposes then ends the lease only if nobody has renewed it meanwhile.
+//! The time of a lease counts from when this node has seen its last renewal, or from when it leads, whichever is later;
+//! so no change of the leader ends one early. What it proposes then ends the lease only if nobody has renewed it
+//! meanwhile.
 
 use super::Standing;
 use std::collections::BTreeMap;

@@ -1,8 +1,9 @@
-//! Which nodes can read what earlier versions of the program cannot. None of that may come into the log before all of them can: a node
-//! that cannot read an entry stops there.
+//! Which nodes can read what earlier versions of the program cannot. None of that may come into the log before all of
+//! them can: a node that cannot read an entry stops there.
 //!
-//! Each node says it once, in a way that every version understands and keeps: it opens a session in the log, as clients of Raft may, and
-//! has something done there that changes nothing, under a number that says who it is and what it can read.
+//! Each node says it once, in a way that every version understands and keeps: it opens a session in the log, as clients
+//! of Raft may, and has something done there that changes nothing, under a number that says who it is and what it can
+//! read.
 
 use super::Standing;
 use super::quorum::LOOK_AGAIN;

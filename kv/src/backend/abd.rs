@@ -1,8 +1,8 @@
-//! A register for each key, which a majority keeps. A client waits at the [`Desk`] until the node has answered, or for as long as
-//! clients wait.
+//! A register for each key, which a majority keeps. A client waits at the [`Desk`] until the node has answered, or for
+//! as long as clients wait.
 
 use super::quorum::{NO_MAJORITY, Reach, unhindered};
-use super::{Answer, CROWDED, Changed, Engine, Failure, Keeper, REFUSED, SUSPENDED, Standing};
+use super::{Answer, Backend, CROWDED, Changed, Engine, Failure, REFUSED, SUSPENDED, Standing};
 use crate::members::{Change, Members};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -25,20 +25,21 @@ pub struct Registers {
     node: Handle<Request, Indication>,
     reach: Reach,
     members: Arc<Members>,
-    desk: Arc<Mutex<Line>>,
+    queue: Arc<Mutex<Line>>,
     standing: watch::Receiver<Standing>,
     timeout: Duration,
 }
 
 /// What clients are told who ask for more than single keys.
 const SINGLE: Failure = Failure::Impossible(
-    "registers know each key by itself: for transactions, lists, watches, leases and Idempotency-Key there is the engine raft",
+    "the abd engine supports only single-key requests: transactions, listings, watches, leases, backups and \
+     Idempotency-Key need the engine raft or paxos",
 );
 
-/// The desk, in front of which clients wait.
+/// The queue, in front of which clients wait.
 type Line = Desk<oneshot::Sender<Outcome>>;
 
-impl Keeper for Registers {
+impl Backend for Registers {
     const ENGINE: Engine = Engine::Abd;
     const NODES_MAX: usize = 0;
     type Actor = Replica;
@@ -59,9 +60,9 @@ impl Keeper for Registers {
         timeout: Duration,
     ) -> Self {
         let status = node.status();
-        let desk = Arc::new(Mutex::new(Desk::new(Id::from(status.id), status.incarnation)));
-        tokio::spawn(dispatch(node.clone(), desk.clone()));
-        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, desk, standing, timeout }
+        let queue = Arc::new(Mutex::new(Desk::new(Id::from(status.id), status.incarnation)));
+        tokio::spawn(dispatch(node.clone(), queue.clone()));
+        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, queue, standing, timeout }
     }
 
     fn node(&self) -> &Handle<Request, Indication> {
@@ -88,7 +89,7 @@ impl Keeper for Registers {
         match answer {
             Some(outcome) => Ok(outcome.into()),
             None => Err(match waiting.leave() {
-                Withdrawn::WithoutEffect => Failure::NothingDone("no majority of the nodes has answered in time"),
+                Withdrawn::WithoutEffect => Failure::NothingDone("timed out waiting for a majority"),
                 Withdrawn::Unknown => Failure::Unknown,
             }),
         }
@@ -103,9 +104,7 @@ impl Keeper for Registers {
     }
 
     async fn change_members(self: &Arc<Self>, _: Change) -> Result<Changed, Failure> {
-        Err(Failure::Impossible(
-            "registers cannot change their members: that needs consensus, as the engine raft has it",
-        ))
+        Err(Failure::Impossible("the abd engine cannot change membership: that needs consensus; use the engine raft"))
     }
 
     async fn view(self: &Arc<Self>) -> Result<Keyspace, Failure> {
@@ -127,21 +126,21 @@ impl Keeper for Registers {
     }
 
     fn pending(&self) -> usize {
-        locked(&self.desk).pending()
+        locked(&self.queue).pending()
     }
 }
 
 impl Registers {
     fn submit(&self, key: Key, operation: Operation, caller: oneshot::Sender<Outcome>) -> Result<Waiting, Failure> {
         let (ticket, request) = {
-            let mut desk = locked(&self.desk);
-            if desk.pending() >= PENDING_MAX {
+            let mut queue = locked(&self.queue);
+            if queue.pending() >= PENDING_MAX {
                 return Err(CROWDED);
             }
-            desk.submit(key, operation, caller)
+            queue.submit(key, operation, caller)
         };
         ask(&self.node, request);
-        Ok(Waiting { desk: self.desk.clone(), ticket: Some(ticket) })
+        Ok(Waiting { queue: self.queue.clone(), ticket: Some(ticket) })
     }
 }
 
@@ -152,7 +151,7 @@ fn operation(command: Command) -> Result<(Key, Operation), Failure> {
         Command::Put { key, value, condition: Condition::Always } => Ok((key, Operation::Write(Some(value)))),
         Command::Delete { key, condition: Condition::Always } => Ok((key, Operation::Write(None))),
         Command::Put { .. } | Command::Delete { .. } => Err(Failure::Impossible(
-            "registers cannot compare and set: that needs consensus, as the engine raft has it",
+            "the abd engine cannot compare and set: that needs consensus; use the engine raft or paxos",
         )),
     }
 }
@@ -168,10 +167,10 @@ impl From<Outcome> for Answer {
 }
 
 /// Tells the clients what the node indicates, until it stops.
-async fn dispatch(node: Handle<Request, Indication>, desk: Arc<Mutex<Line>>) {
+async fn dispatch(node: Handle<Request, Indication>, queue: Arc<Mutex<Line>>) {
     let mut indications = node.indications();
     while let Some(indication) = indications.next().await {
-        let (answers, next) = locked(&desk).take(indication);
+        let (answers, next) = locked(&queue).take(indication);
         ask(&node, next);
         for answer in answers {
             // The client may have left.
@@ -184,8 +183,8 @@ async fn dispatch(node: Handle<Request, Indication>, desk: Arc<Mutex<Line>>) {
 fn ask(node: &Handle<Request, Indication>, request: Option<Request>) {
     if let Some(request) = request {
         let node = node.clone();
-        // A node that has stopped answers nobody, and everybody who waits looks after that. One that cannot save just now is
-        // asked again: those in line behind the request have nobody else to make it.
+        // A node that has stopped answers nobody, and everybody who waits looks after that. One that cannot save just
+        // now is asked again: those in line behind the request have nobody else to make it.
         tokio::spawn(async move {
             while let Err(node::Error::Suspended(_)) = node.request(request.clone()).await {
                 node.resumed().await;
@@ -194,26 +193,26 @@ fn ask(node: &Handle<Request, Indication>, request: Option<Request>) {
     }
 }
 
-fn locked(desk: &Mutex<Line>) -> MutexGuard<'_, Line> {
-    desk.lock().unwrap_or_else(PoisonError::into_inner)
+fn locked(queue: &Mutex<Line>) -> MutexGuard<'_, Line> {
+    queue.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// A client in line, who leaves it when this is dropped: connections end at any time.
 struct Waiting {
-    desk: Arc<Mutex<Line>>,
+    queue: Arc<Mutex<Line>>,
     ticket: Option<Ticket>,
 }
 
 impl Waiting {
     fn leave(mut self) -> Withdrawn {
-        self.ticket.take().map_or(Withdrawn::Unknown, |ticket| locked(&self.desk).withdraw(&ticket))
+        self.ticket.take().map_or(Withdrawn::Unknown, |ticket| locked(&self.queue).withdraw(&ticket))
     }
 }
 
 impl Drop for Waiting {
     fn drop(&mut self) {
         if let Some(ticket) = self.ticket.take() {
-            locked(&self.desk).withdraw(&ticket);
+            locked(&self.queue).withdraw(&ticket);
         }
     }
 }

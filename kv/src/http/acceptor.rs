@@ -10,14 +10,14 @@ use tokio::time::sleep;
 const BREATH: Duration = Duration::from_millis(100);
 
 /// Accepts clients.
-pub struct Door {
+pub struct Acceptor {
     web: TcpListener,
     failures: Tally<io::Error>,
 }
 
-impl Door {
+impl Acceptor {
     pub fn new(web: TcpListener) -> Self {
-        Door { web, failures: Tally::default() }
+        Acceptor { web, failures: Tally::default() }
     }
 
     /// The next client.
@@ -40,7 +40,7 @@ impl Door {
     /// Tells why clients could not be accepted, now and then.
     pub async fn tell_of_failures(&self) {
         let tell = |times, error| {
-            tracing::warn!("clients cannot be accepted: {error} (failures since last told: {times})");
+            tracing::warn!("cannot accept client connections: {error} (failures since the last report: {times})");
         };
         self.failures.tell(REMINDER, tell).await;
     }

@@ -13,7 +13,8 @@ pub fn run(args: &Members, out: &mut Output<'_>) -> Result<Exit, Refusal> {
             None => {
                 let roll = ask::roll(place).await?;
                 for member in roll.members {
-                    let votes = if member.votes { "" } else { "  not yet: it has to run and catch up" };
+                    let votes =
+                        if member.votes { "" } else { "  learner (votes once it is running and has caught up)" };
                     out.line(format_args!("{:>2}  {}{votes}", member.node, member.address));
                 }
             }
