@@ -128,7 +128,7 @@ fn who_sends_too_much_is_told_so_all_the_same() {
     let address = nodes.addresses()[0];
     let value = vec![b'x'; TOO_LONG];
     let refused = Client::connect(address).and_then(|mut client| client.put("/kv/milk", &value)).expect("an answer");
-    assert_eq!((refused.status, refused.text().as_str()), (413, "a value has at most 1048576 bytes\n"));
+    assert_eq!((refused.status, refused.text().as_str()), (413, "the value must not exceed 1048576 bytes\n"));
 
     // Nobody knows beforehand how long this one is.
     let mut client = Client::connect(address).expect("it serves");
@@ -206,7 +206,8 @@ fn a_node_without_descriptors_says_so_once_and_goes_on_when_there_are_some() {
     let allow = |limit| prlimit(Some(node.pid()), Resource::Nofile, limit).expect("limits can be set");
     allow(Rlimit { current: Some(1), maximum: usual.maximum });
     let mut client = Client::connect(address).expect("the system lets clients in");
-    let told = || std::fs::read_to_string(&log).expect("it is there").matches("clients cannot be accepted: ").count();
+    let told =
+        || std::fs::read_to_string(&log).expect("it is there").matches("cannot accept client connections: ").count();
     until("the node says so", || (told() > 0).then_some(()));
     allow(usual);
     assert_eq!(client.get("/kv/milk").expect("an answer").status, 404);

@@ -83,7 +83,8 @@ fn what_not_all_nodes_are_known_to_read_waits_for_them() {
     until("two of three are enough", || is_healthy(first).then_some(()));
     let lease = |address| ask(address, "POST", "/leases", &[], "{\"seconds\": 60}");
     let refused = lease(first);
-    let why = "node 2 is not known to understand this: start it, with this version of synod; nothing was done\n";
+    let why = "node 2 has not confirmed support for this request type: \
+               start it with this version of the server; nothing was done\n";
     assert_eq!((refused.status, refused.text().as_str()), (503, why));
     assert_eq!(ask(second, "PUT", "/kv/milk", &[], "1").status, 200, "what all can read goes on");
     nodes.restart(2);

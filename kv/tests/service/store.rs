@@ -61,7 +61,10 @@ fn a_key_is_changed_only_if_it_holds_what_it_should() {
     let (status, first, _) = ask("PUT", ("If-None-Match", "*"), "1");
     assert_eq!(status, 200);
     let (status, _, text) = ask("PUT", ("If-None-Match", "*"), "2");
-    assert_eq!((status, text), (412, format!("the key holds version {first}; nothing was done\n")));
+    assert_eq!(
+        (status, text),
+        (412, format!("precondition failed: the current version is {first}; nothing was done\n"))
+    );
     let (status, second, _) = ask("PUT", ("If-Match", &first), "2");
     assert!(status == 200 && second != first);
     assert_eq!(ask("PUT", ("If-Match", &first), "3").0, 412);
@@ -82,7 +85,7 @@ fn what_cannot_be_done_is_refused_in_a_sentence() {
         let largest = vec![b'x'; 1 << 20];
         assert_eq!(ask(address, "PUT", "/kv/large", None, &largest).0, 200);
         let (status, text) = ask(address, "PUT", "/kv/large", None, &[&largest[..], b"x"].concat());
-        assert_eq!((status, text.as_str()), (413, "a value has at most 1048576 bytes\n"));
+        assert_eq!((status, text.as_str()), (413, "the value must not exceed 1048576 bytes\n"));
         assert_eq!(ask(address, "GET", "/kv/large", None, b"").1.len(), 1 << 20, "the value is as it was");
 
         assert_eq!(ask(address, "PUT", &format!("/kv/{}", "k".repeat(1025)), None, b"1").0, 400);
