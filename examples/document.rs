@@ -1,6 +1,7 @@
 //! A text of the CRDT library yrs on three servers, each a process of its own, which are killed and started again.
 //!
-//! A server saves nothing itself. It gives its updates to the logged broadcast, applies what that delivers, and gives a snapshot when asked.
+//! A server saves nothing itself. It gives its updates to the logged broadcast, applies what that delivers, and gives a
+//! snapshot when asked.
 
 use std::error::Error;
 use std::io::{BufRead, BufReader, Lines, Write, stdin};

@@ -1,4 +1,5 @@
-//! A type of one's own: a counter that three servers raise without waiting for one another, and that survives their restarts.
+//! A type of one's own: a counter that three servers raise without waiting for one another, and that survives their
+//! restarts.
 
 use std::error::Error;
 use synod::broadcast::logged::Logged;

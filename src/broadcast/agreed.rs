@@ -1,29 +1,34 @@
-//! Total order by Raft: messages are the entries of a replicated log, and everyone delivers what is committed, in the order of the log.
+//! Total order broadcast (atomic broadcast) on Raft: each message is an entry in a replicated log, and every process
+//! delivers the committed entries in log order.
 //!
-//! **Guarantees** no duplication, no creation, and total order, which is also FIFO order and causal order. While a majority is up, also
-//! validity and uniform agreement.
+//! **Guarantees** no duplication, no creation, total order, FIFO order and causal order. While a majority is up, it
+//! also guarantees validity and uniform agreement.
 //!
-//! **After a restart** a process delivers everything again, from the first message on: so a layer above, which has lost its state, makes it
-//! again. What the process had broadcast and nobody had heard of is lost.
+//! **After a restart** a process delivers all messages again from the first, so that a layer above can rebuild its
+//! state. Messages that the process broadcast before the crash are lost if they had reached no other process.
 //!
-//! **Model**: processes that crash and recover with what they saved; a network that loses, duplicates and reorders messages. Order depends
-//! on no time. Progress does, as in [Raft](crate::consensus::raft). Of 2f+1 processes f may be down.
+//! **Model**: crash-recovery processes with stable storage, and a network that loses, duplicates and reorders messages.
+//! The order does not depend on timing. Progress does, as in [Raft](crate::consensus::raft). Of 2f+1 processes, f may
+//! be down.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, slides 105 and 106: consensus and total order broadcast are
-//! equivalent. This is the direction from consensus to the broadcast.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.1, slides 105 and 106: consensus and
+//! total order broadcast are equivalent. This module builds the broadcast from consensus.
 //!
-//! **Cost** of a broadcast among n processes: that of a command of Raft, 2(n-1) messages and a write at each process. The leader delivers
-//! after a round trip, and another sender two message delays later. The rest deliver with the leader's next message, which is a heartbeat
-//! at the latest.
+//! **Cost** of a broadcast among n processes: that of one Raft command, 2(n-1) messages and one write at each process.
+//! The leader delivers after one round trip, and a sender that is not the leader two message delays later. The other
+//! processes deliver on the leader's next message, at the latest on its next heartbeat.
 //!
-//! **Bounds.** By default the log keeps all messages, for whoever needs them. Processes that [forget](Agreed::forgetting) keep the last ones.
-//! Who needs others then, because it was away or starts again, is told how many it has missed.
+//! **Bounds.** By default the log keeps all messages. With [log compaction](Agreed::forgetting) it keeps only recent
+//! ones. A process that needs discarded messages, after an outage or a restart, gets the number of messages that it has
+//! missed.
 //!
-//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; what they deliver against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/agreed.md` shows what it does not
-//! guarantee.
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/agreed.md` has counterexamples for
+//! the properties that it does not guarantee.
+
+#![doc(alias("total order broadcast", "atomic broadcast"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::consensus::raft::{
@@ -38,10 +43,10 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-/// A process that broadcasts payloads `P` in total order, and makes indications `I`: [`Deliver`], or [`Indication`] where messages are
-/// forgotten.
+/// A process that broadcasts payloads `P` in total order. Its indications `I` are [`Deliver`], or [`Indication`] if the
+/// log is compacted.
 ///
-/// Whatever stands on total order stands on it. Here two processes decide:
+/// Any layer that needs total order can run on it. Here two processes use it for consensus:
 ///
 /// ```
 /// use std::time::Duration;
@@ -52,8 +57,8 @@ use std::time::Duration;
 /// use synod::system::{Observation, Script, System, Timing};
 ///
 /// let milliseconds = Duration::from_millis;
-/// let process = |patience| {
-///     let timeout = milliseconds(patience)..milliseconds(patience);
+/// let process = |wait| {
+///     let timeout = milliseconds(wait)..milliseconds(wait);
 ///     Stack::new(FirstDelivered::new(), Agreed::new(2).election_timeout(timeout).heartbeat_interval(milliseconds(4)))
 /// };
 /// let system = System::new([process(8), process(16)])
@@ -69,6 +74,7 @@ use std::time::Duration;
 ///     .eventually("tea for all, or coffee").history(|decided| *decided == ["tea"; 2] || *decided == ["coffee"; 2]);
 /// check(&system).verified();
 /// ```
+#[doc(alias("TotalOrderBroadcast", "AtomicBroadcast"))]
 #[derive(Clone, Debug)]
 pub struct Agreed<P, I = Deliver<P>> {
     raft: Raft<Order<P>>,
@@ -76,12 +82,12 @@ pub struct Agreed<P, I = Deliver<P>> {
     missed: Option<fn(u64) -> I>,
 }
 
-/// Indication of processes that [forget](Agreed::forgetting) messages.
+/// An indication of a process that [compacts](Agreed::forgetting) its log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Indication<P> {
-    /// The next message of the order.
+    /// The next message in the total order.
     Deliver(Deliver<P>),
-    /// So many messages come next in the order, and nobody has them any more.
+    /// This number of messages come next in the total order, but were discarded by log compaction.
     Missed(u64),
 }
 
@@ -91,12 +97,12 @@ impl<P> From<Deliver<P>> for Indication<P> {
     }
 }
 
-/// The state machine that Raft replicates: what is committed, and only counted once it is delivered.
+/// The state machine that Raft replicates. It counts the committed messages, and holds each one until it is delivered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Order<P> {
-    /// The number of messages that are committed.
+    /// The number of committed messages.
     pub committed: u64,
-    /// The last of them, which this step commits and is about to deliver.
+    /// The messages that the current step has committed and is about to deliver.
     pub news: Vec<Deliver<P>>,
 }
 
@@ -120,23 +126,24 @@ impl<P: Data> StateMachine for Order<P> {
 }
 
 impl<P: Data> Agreed<P> {
-    /// Creates one of `processes` processes, which keep all messages.
+    /// Creates one of `processes` processes. Its log keeps all messages.
     ///
     /// # Panics
     ///
-    /// When there are none, or more than [`ProcessSet::LIMIT`].
+    /// Panics if `processes` is 0 or exceeds [`ProcessSet::LIMIT`].
     pub fn new(processes: usize) -> Self {
         Agreed { raft: raft(processes), missed: None }
     }
 }
 
 impl<P: Data> Agreed<P, Indication<P>> {
-    /// Creates one of `processes` processes, which forget messages: whenever `after` are committed since the last time, all but the last
-    /// `keep`.
+    /// Creates one of `processes` processes, with log compaction: each time `after` more entries are committed, it
+    /// discards all but the last `keep`.
     ///
     /// # Panics
     ///
-    /// When there are no processes, or more than [`ProcessSet::LIMIT`], or when `after` is 0.
+    /// Panics if `processes` is 0 or exceeds [`ProcessSet::LIMIT`], or if `after` is 0.
+    #[doc(alias = "log compaction")]
     pub fn forgetting(processes: usize, after: u64, keep: u64) -> Self {
         Agreed { raft: raft(processes).snapshots(after, keep), missed: Some(Indication::Missed) }
     }
@@ -144,17 +151,17 @@ impl<P: Data> Agreed<P, Indication<P>> {
 
 /// Raft, which takes any number of messages and sends so many at a time.
 fn raft<P: Data>(processes: usize) -> Raft<Order<P>> {
-    let configuration = Configuration::new(ProcessSet::all(processes)).expect("there are processes");
+    let configuration = Configuration::new(ProcessSet::all(processes)).expect("processes must be at least 1");
     Raft::new(configuration, Order { committed: 0, news: Vec::new() }).window(usize::MAX).batch_weight(BATCH)
 }
 
 impl<P, I> Agreed<P, I> {
-    /// Sets the time to wait for a leader, as [`Raft::election_timeout`] does.
+    /// Sets the election timeout. See [`Raft::election_timeout`].
     pub fn election_timeout(self, range: Range<Duration>) -> Self {
         Agreed { raft: self.raft.election_timeout(range), ..self }
     }
 
-    /// Sets the time between two heartbeats of a leader, as [`Raft::heartbeat_interval`] does.
+    /// Sets the interval between the leader's heartbeats. See [`Raft::heartbeat_interval`].
     pub fn heartbeat_interval(self, interval: Duration) -> Self {
         Agreed { raft: self.raft.heartbeat_interval(interval), ..self }
     }

@@ -1,21 +1,24 @@
-//! Best-effort broadcast: the sender sends the message to everyone, and that is all.
+//! Best-effort broadcast: the sender sends the message directly to every process.
 //!
-//! **Guarantees** validity, no duplication and no creation. Not agreement: a sender that crashes while it sends reaches
-//! some and not others.
+//! **Guarantees** validity, no duplication and no creation. It does not guarantee agreement: a sender that crashes
+//! during a broadcast may reach only some processes.
 //!
-//! **Model**: asynchronous processes that crash, and may restart; perfect links (they lose nothing that a correct process sends
-//! to a correct one, and duplicate nothing). Any number of processes may crash.
+//! **Model**: asynchronous processes that crash and may restart, and [perfect links](crate::link::perfect). Any number
+//! of processes may crash.
 //!
 //! **Faults**: crash, restart, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §7.2.
 //!
-//! **Cost** of a broadcast among n processes: n-1 messages, one message delay. No state, nothing saved.
+//! **Cost** of a broadcast among n processes: n-1 messages and one message delay. There is no state, and nothing is
+//! saved.
 //!
-//! **Checked by** systems of two to four processes, with crashes, losses, duplicates and partitions; its steps
-//! against `tla/broadcast/BestEffort.tla`; errors put into its source, each of which must be noticed.
-//! `docs/runs/best_effort.md` shows what it does not guarantee.
+//! **Checked by** systems of two to four processes, with crashes, losses, duplicates and partitions; conformance of its
+//! steps to `tla/broadcast/BestEffort.tla`; and mutation testing. `docs/runs/best_effort.md` has counterexamples for
+//! the properties that it does not guarantee.
+
+#![doc(alias("BEB", "basic broadcast"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::event::{Data, Emit, Event, processes};
@@ -25,7 +28,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
-/// A process that broadcasts payloads `P` by best effort.
+/// A process that runs best-effort broadcast for payloads `P`.
 #[derive(Clone, Debug)]
 pub struct BestEffort<P> {
     processes: usize,

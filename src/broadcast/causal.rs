@@ -1,33 +1,35 @@
-//! Causal order, as a layer on any broadcast: a message that happened before another is delivered before it.
+//! Causal broadcast with vector clocks, as a layer on any broadcast: if one message happened before another, it is
+//! delivered first.
 //!
-//! A message happened before every later broadcast of its sender, before every broadcast of a process that had
-//! delivered it, and before all that happened after those.
+//! A message happened before every later broadcast of its sender, and before every broadcast that a process makes after
+//! delivering it. The relation is transitive.
 //!
-//! **Guarantees** causal order: a process that delivers a message has delivered every message that happened before it,
-//! the earlier ones of the same sender included. Of validity, no duplication, no creation, agreement and uniform
-//! agreement, the layer keeps what the broadcast below has. A message that the broadcast below delivers twice is
-//! delivered once.
+//! **Guarantees** causal order: a process delivers a message only after every message that happened before it,
+//! including the earlier ones of the same sender. The layer preserves the validity, no duplication, no creation,
+//! agreement and uniform agreement of the broadcast below. If the broadcast below delivers a message twice, the layer
+//! delivers it once.
 //!
-//! **Model**: that of the broadcast below. Where processes crash, the broadcast below needs agreement: without it, a
-//! message may wait for one that never comes ([`best_effort`](crate::broadcast::best_effort) is enough where no process
-//! crashes). Processes crash for good.
+//! **Model**: crash-stop processes, and the model of the broadcast below. If processes can crash, that broadcast must
+//! guarantee agreement; otherwise a message may wait forever for a predecessor. Without crashes,
+//! [`best_effort`](crate::broadcast::best_effort) is enough.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 85; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §§7.7 and 8.2.
 //!
-//! **Cost** of a broadcast: that of the broadcast below, whose messages carry one number for each process. Nothing is
-//! saved. A process buffers a message until all that happened before it have arrived.
+//! **Cost** of a broadcast: that of the broadcast below, plus one counter per process in each message. Nothing is
+//! saved. A process buffers a message until all its causal predecessors have arrived.
 //!
-//! **Deviations.** Where the broadcast below delivers a message again, the first source does so too, and counts it
-//! twice; here the duplicate is dropped. The second source writes the sender's own number into its own clock instead of
-//! that of the message, and delivers one message that is ready where others may be ready too; here both are as in the
-//! first.
+//! **Deviations.** If the broadcast below delivers a duplicate, the first source delivers and counts it again; here it
+//! is dropped. The second source writes the sender's sequence number into the sender's own clock instead of the
+//! message's, and delivers only one message when several are ready. Here both follow the first source.
 //!
-//! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates; its
-//! steps against `tla/broadcast/Causal.tla`; the harness `proofs/broadcast/causal.rs`; errors put into its source,
-//! each of which must be noticed. `docs/runs/causal.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates;
+//! conformance of its steps to `tla/broadcast/Causal.tla`; the harness `proofs/broadcast/causal.rs`; and mutation
+//! testing. `docs/runs/causal.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("causal broadcast", "causal order"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::event::Data;
@@ -38,7 +40,7 @@ use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
 
-/// The layer of causal order, on any broadcast of `Clocked<P>`.
+/// The causal order layer. It runs on any broadcast of `Clocked<P>`.
 ///
 /// A reply that overtakes its question waits for the question:
 ///
@@ -86,11 +88,11 @@ impl<P> Default for Causal<P> {
     }
 }
 
-/// A payload as the broadcast below carries it: with what happened before it.
+/// A payload with its causal dependencies, as sent on the broadcast below.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Clocked<P> {
-    /// The number of messages of each process that happened before this one. The sender's own entry is this message's
-    /// number, counted from 0.
+    /// For each process, the number of its messages that happened before this one. The sender's own entry is this
+    /// message's sequence number, starting at 0.
     pub dependencies: VectorClock,
     /// The payload that was broadcast.
     pub payload: P,
@@ -103,7 +105,7 @@ pub struct State<P> {
     pub broadcast: u64,
     /// The number of messages that the process has delivered, by sender.
     pub delivered: VectorClock,
-    /// The messages that have arrived and wait for others that happened before them.
+    /// The received messages that wait for their causal predecessors.
     pub buffer: BTreeSet<Deliver<Clocked<P>>>,
 }
 
@@ -162,15 +164,15 @@ impl<P: Data> State<P> {
     }
 }
 
-/// Returns whether every message that happened before this one has been delivered: of each process as many as the
-/// message depends on.
+/// Returns `true` if every message that happened before this one has been delivered, that is, if `dependencies` is at
+/// most `delivered` in every entry.
 pub fn is_ready(dependencies: &VectorClock, delivered: &VectorClock) -> bool {
     // Without this: mutant waits_for_nothing.
     dependencies.at_most(delivered)
 }
 
-/// Returns whether a message of `sender` has been delivered already: the messages of a sender are delivered in the
-/// order of their numbers.
+/// Returns `true` if this message from `sender` has already been delivered. The messages of a sender are delivered in
+/// the order of their sequence numbers.
 pub fn is_delivered(sender: Id, dependencies: &VectorClock, delivered: &VectorClock) -> bool {
     dependencies.get(sender) < delivered.get(sender)
 }

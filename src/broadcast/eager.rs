@@ -1,25 +1,28 @@
-//! Eager reliable broadcast: a process that receives a message for the first time sends it to everyone.
+//! Eager reliable broadcast: a process that receives a message for the first time relays it to all others.
 //!
-//! **Guarantees** validity, no duplication, no creation, and agreement among correct processes. Not uniform agreement: a
-//! process may deliver a message and crash before any of its relays has arrived.
+//! **Guarantees** validity, no duplication, no creation, and agreement among correct processes. It does not guarantee
+//! uniform agreement: a process may deliver a message and crash before any of its relays arrives.
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links (they lose nothing that a correct process sends
-//! to a correct one, and duplicate nothing; duplicates would do no harm). Any number of processes may crash.
+//! **Model**: asynchronous crash-stop processes and [perfect links](crate::link::perfect). Duplicates are tolerated
+//! too. Any number of processes may crash.
 //!
 //! **Faults**: crash, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §7.5.
 //!
-//! **Cost** of a broadcast among n processes: n(n-1) messages, one message delay where nothing fails. Nothing is saved.
+//! **Cost** of a broadcast among n processes: n(n-1) messages, and one message delay without failures. Nothing is
+//! saved.
 //!
-//! **Deviations.** The source tells messages apart by their content; here the sender numbers them. In the source the
-//! sender sends each message to all twice, once for the broadcast and once for receiving it from itself; here the
+//! **Deviations.** The source identifies messages by their content; here the sender numbers them. In the source the
+//! sender sends each message twice, once when it broadcasts it and once when it receives it from itself. Here the
 //! broadcast counts as the sender's first receipt.
 //!
-//! **Checked by** systems of two to six processes, with crashes, losses, duplicates and partitions; its steps against
-//! `tla/broadcast/Eager.tla`; errors put into its source, each of which must be noticed. `docs/runs/eager.md` shows
-//! what it does not guarantee.
+//! **Checked by** systems of two to six processes, with crashes, losses, duplicates and partitions; conformance of its
+//! steps to `tla/broadcast/Eager.tla`; and mutation testing. `docs/runs/eager.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("reliable broadcast", "flooding"))]
 
 use crate::broadcast::{Broadcast, Deliver, Message};
 use crate::crash_stop;
@@ -31,7 +34,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// A process that broadcasts payloads `P` reliably, by relaying eagerly.
+/// A process that runs eager reliable broadcast for payloads `P`.
+#[doc(alias = "ReliableBroadcast")]
 #[derive(Clone, Debug)]
 pub struct Eager<P> {
     processes: usize,

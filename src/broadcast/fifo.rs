@@ -1,28 +1,30 @@
-//! FIFO order, as a layer on any broadcast: the messages of a process are delivered in the order in which it broadcast
-//! them.
+//! FIFO broadcast, as a layer on any broadcast: the messages of each sender are delivered in the order in which it
+//! broadcast them.
 //!
-//! **Guarantees** FIFO order: a process that delivers a message has delivered all earlier messages of the same sender.
-//! Of validity, no duplication, no creation, agreement and uniform agreement, the layer keeps what the broadcast below
-//! has. A message that the broadcast below delivers twice is delivered once.
+//! **Guarantees** FIFO order: a process delivers a message only after all earlier messages of the same sender. The
+//! layer preserves the validity, no duplication, no creation, agreement and uniform agreement of the broadcast below.
+//! If the broadcast below delivers a message twice, the layer delivers it once.
 //!
-//! **Model**: that of the broadcast below; processes crash for good. Unlike for
-//! [causal order](crate::broadcast::causal), the broadcast below needs no agreement: a message waits for earlier ones
-//! of its own sender alone, and those of a correct sender arrive. Where the broadcast below keeps FIFO order already,
-//! as every broadcast of this library does on FIFO links, the layer changes nothing.
+//! **Model**: crash-stop processes, and the model of the broadcast below. Unlike [causal
+//! order](crate::broadcast::causal), it does not need agreement: a message waits only for earlier messages of its own
+//! sender, and those of a correct sender arrive. If the broadcast below already has FIFO order, as the best-effort,
+//! eager and uniform broadcasts do on FIFO links, the layer changes nothing.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 84; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §7.7.1.
 //!
-//! **Cost** of a broadcast: that of the broadcast below, whose messages carry a number. Nothing is saved. A process
-//! buffers a message until all earlier ones of its sender have arrived.
+//! **Cost** of a broadcast: that of the broadcast below, plus a sequence number. Nothing is saved. A process buffers a
+//! message until all earlier messages of its sender have arrived.
 //!
-//! **Deviations.** The source keeps delivered messages for ever; here they leave the buffer.
+//! **Deviations.** The source keeps delivered messages forever; here they are removed from the buffer.
 //!
-//! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates; what
-//! they deliver against `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; errors put into its source,
-//! each of which must be noticed. `docs/runs/fifo.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates;
+//! conformance of the deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation
+//! testing. `docs/runs/fifo.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias = "FIFO broadcast")]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::event::Data;
@@ -34,7 +36,7 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// The layer of FIFO order, on any broadcast of `Numbered<P>`.
+/// The FIFO order layer. It runs on any broadcast of `Numbered<P>`.
 ///
 /// ```
 /// use synod::broadcast::{Broadcast, Deliver, best_effort::BestEffort, fifo::Fifo};
@@ -72,10 +74,10 @@ impl<P> Default for Fifo<P> {
     }
 }
 
-/// A payload as the broadcast below carries it: with its number.
+/// A payload with its sequence number, as sent on the broadcast below.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Numbered<P> {
-    /// The number of the message among those of its sender, counted from 0.
+    /// The sender's sequence number, starting at 0.
     pub sequence: u64,
     /// The payload that was broadcast.
     pub payload: P,
@@ -86,7 +88,7 @@ pub struct Numbered<P> {
 pub struct State<P> {
     /// The number of messages that the process has broadcast.
     pub broadcast: u64,
-    /// The messages of each process, from the first undelivered one on.
+    /// The buffered messages of each sender, starting at the first undelivered one.
     pub received: BTreeMap<Id, InOrder<P>>,
 }
 

@@ -1,26 +1,28 @@
-//! Gossip: a process that receives a message for the first time tells a few others, chosen at random.
+//! Gossip (epidemic broadcast): a process that receives a message for the first time forwards it to a few random peers.
 //!
-//! **Guarantees** no duplication and no creation; and that everyone delivers a message with a probability that depends on how
-//! many processes there are, and how many each tells. Among four that tell two others each it is 8/9 while nobody stops, and 4/9 if
-//! one stops that did not broadcast, at the worst moment. Neither validity nor agreement: it may be that nobody thinks of somebody.
-//! (Who tells all others relays [eagerly](super::eager).)
+//! **Guarantees** no duplication and no creation. Validity and agreement hold only with a probability, because a
+//! process may never be chosen. The probability that all processes deliver a message depends on their number and on the
+//! fanout. With four processes and a fanout of two, it is 8/9 without crashes, and 4/9 if a process other than the
+//! sender crashes at the worst moment. With a fanout of n-1 this is [eager reliable broadcast](super::eager).
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links (they lose nothing that a correct process sends
-//! to a correct one, and duplicate nothing; duplicates would do no harm).
+//! **Model**: asynchronous crash-stop processes and [perfect links](crate::link::perfect). Duplicates are tolerated
+//! too.
 //!
 //! **Faults**: crash, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3.
 //!
-//! **Cost** of a broadcast among n processes that tell k others each: nk messages at most, and n-1 message delays at most. Nothing is
+//! **Cost** of a broadcast among n processes with fanout k: at most nk messages and n-1 message delays. Nothing is
 //! saved.
 //!
-//! **Deviations.** The source leaves open how others are chosen. Here they are chosen one after the other, so that each choice is one of
-//! fewer than n.
+//! **Deviations.** The source leaves open how peers are chosen. Here they are chosen one at a time, so that each random
+//! choice has fewer than n outcomes.
 //!
-//! **Checked by** systems of three and four processes, with crashes, losses and duplicates; its steps against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/gossip.md` shows what it does
-//! not guarantee.
+//! **Checked by** systems of three and four processes, with crashes, losses and duplicates; conformance of its steps to
+//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/gossip.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("epidemic broadcast", "probabilistic broadcast"))]
 
 use crate::broadcast::{Broadcast, Deliver, Message};
 use crate::crash_stop;
@@ -41,7 +43,9 @@ pub struct Gossip<P> {
 }
 
 impl<P> Gossip<P> {
-    /// Creates one of `processes` processes, which tells each message to so many others, or to all if there are fewer.
+    /// Creates one of `processes` processes. `listeners` is the fanout: the process forwards each message to that
+    /// number of peers, or to all peers if there are fewer.
+    #[doc(alias = "fanout")]
     pub fn new(processes: usize, listeners: usize) -> Self {
         Gossip { processes, listeners: listeners.min(processes - 1), payloads: PhantomData }
     }
@@ -54,16 +58,17 @@ pub struct State<P> {
     pub broadcast: u64,
     /// The messages that the process has delivered, by sender.
     pub delivered: BTreeMap<Id, Received>,
-    /// The messages that the process is telling others, by sender and number, each with those who were told.
+    /// The messages that the process is still forwarding, by sender and sequence number, each with the peers that it
+    /// was sent to.
     pub telling: BTreeMap<(Id, u64), (Message<P>, BTreeSet<Id>)>,
 }
 
-/// A random choice: who is told of a message next.
+/// A random choice: the next peer to which a message is forwarded.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Listener {
-    /// The process that is told.
+    /// The chosen peer.
     pub id: Id,
-    /// The sender of the message, and its number.
+    /// The sender and sequence number of the message.
     pub message: (Id, u64),
 }
 

@@ -1,15 +1,15 @@
-//! The message of those broadcasts that relay.
+//! The message type of the broadcasts that relay messages.
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// A broadcast message, perhaps relayed. Sender and number identify it, whatever its payload.
+/// A broadcast message, which may have been relayed. Its sender and sequence number identify it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Message<P> {
     /// The process that broadcast the message.
     pub sender: Id,
-    /// The number of the message among those of its sender, counted from 0.
+    /// The sender's sequence number, starting at 0.
     pub sequence: u64,
     /// The payload that was broadcast.
     pub payload: P,

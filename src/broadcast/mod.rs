@@ -1,21 +1,49 @@
-//! Broadcast: a process sends a message to all, itself included.
+//! Broadcast: a process sends a message to all processes, including itself.
 //!
-//! | property | meaning | best effort | eager | gossip | uniform | FIFO, on B | causal, on B | sequencer | stamped | agreed | rounds, on B |
-//! | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |
-//! | validity | what a correct process broadcasts, every correct process delivers | yes | yes | with a probability | yes | yes | on eager, uniform | if the sequencer is correct | if all are up | while a majority is up | while consensus ends |
-//! | no duplication | a message is delivered at most once | yes | yes | yes | yes | yes | yes | yes | yes | until a restart | yes |
-//! | no creation | what is delivered with sender s was broadcast by s | yes | yes | yes | yes | yes | yes | yes | yes | yes | yes |
-//! | agreement | what one correct process delivers, every correct process delivers | no | yes | with a probability | yes | as B | as B | if the sequencer is correct | if all are up | while a majority is up | while consensus ends |
-//! | uniform agreement | what any process delivers, every correct process delivers | no | no | no | yes | as B | as B | if the sequencer is correct | if all are up | while a majority is up | while consensus ends |
-//! | FIFO order | a process that delivers a message has delivered all earlier ones of its sender | on FIFO links | on FIFO links | no | on FIFO links | yes | yes | on FIFO links | on FIFO links | yes | as B |
-//! | causal order | a process that delivers a message has delivered all that happened before it | no | no | no | no | no | yes | on FIFO links | on FIFO links | yes | no |
-//! | total order | of what two processes have delivered, one sequence begins with the other | no | no | no | no | no | no | yes | on FIFO links | yes | yes |
-//! | crashes tolerated | | any number | any number | any number | a minority | as B | as B | all but the sequencer | none | a minority, and recoveries | as the consensus |
+//! | property | meaning |
+//! | --- | --- |
+//! | validity | if a correct process broadcasts a message, every correct process delivers it |
+//! | no duplication | a message is delivered at most once |
+//! | no creation | a message that is delivered with sender s was broadcast by s |
+//! | agreement | if a correct process delivers a message, every correct process delivers it |
+//! | uniform agreement | if any process delivers a message, every correct process delivers it |
+//! | FIFO order | a message is delivered only after all earlier messages of its sender |
+//! | causal order | a message is delivered only after all messages that happened before it |
+//! | total order | of the sequences that any two processes deliver, one is a prefix of the other |
 //!
-//! [`logged`] has causal order and agreement where any number of processes crash and recover, on links that lose.
+//! Every algorithm guarantees no creation and no duplication; [`agreed`] and [`logged`] redeliver messages after a
+//! restart. In the tables, B is the broadcast below a layer.
+//!
+//! | algorithm | validity | agreement | crashes tolerated |
+//! | --- | --- | --- | --- |
+//! | [`best_effort`] | yes | no | any number |
+//! | [`eager`] | yes | yes, not uniform | any number |
+//! | [`gossip`] | probabilistic | probabilistic, not uniform | any number |
+//! | [`uniform`] | yes | uniform | a minority |
+//! | [`fifo`] | yes | as B | as B |
+//! | [`causal`] | on `eager` or `uniform` | as B | as B |
+//! | [`sequencer`] | if the sequencer is correct | uniform, if the sequencer is correct | all but the sequencer |
+//! | [`stamped`] | if all are up | uniform, if all are up | none |
+//! | [`agreed`] | while a majority is up | uniform, while a majority is up | a minority, with recovery |
+//! | [`rounds`] | while consensus terminates | uniform, while consensus terminates | as the consensus |
+//!
+//! | algorithm | FIFO order | causal order | total order |
+//! | --- | --- | --- | --- |
+//! | [`best_effort`], [`eager`], [`uniform`] | on FIFO links | no | no |
+//! | [`gossip`] | no | no | no |
+//! | [`fifo`] | yes | no | no |
+//! | [`causal`] | yes | yes | no |
+//! | [`sequencer`] | on FIFO links | on FIFO links | yes |
+//! | [`stamped`] | on FIFO links | on FIFO links | on FIFO links |
+//! | [`agreed`] | yes | yes | yes |
+//! | [`rounds`] | as B | no | yes |
+//!
+//! [`logged`] guarantees causal order and agreement on lossy links, while any number of processes crash and recover.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui and
 //! Rodrigues (Bern 2020), §7.
+
+#![doc(alias = "multicast")]
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

@@ -1,29 +1,35 @@
-//! Total order by consensus in rounds, as a layer on a broadcast and any consensus: each round decides which messages come next.
+//! Consensus-based total order broadcast, as a layer on a broadcast and any consensus: each round of consensus decides
+//! the next batch of messages.
 //!
-//! **Guarantees** no duplication, no creation and total order. While the consensus below terminates, also validity and uniform agreement.
-//! On a broadcast in FIFO order, FIFO order too.
+//! **Guarantees** no duplication, no creation and total order. While the consensus below terminates, it also guarantees
+//! validity and uniform agreement. On a FIFO broadcast it also guarantees FIFO order.
 //!
-//! **Model**: that of the modules below; processes crash for good. The broadcast needs agreement where the consensus waits for the
-//! proposals of several processes, or where the news of a decision can end with its sender, as in Paxos.
+//! **Model**: crash-stop processes, and the models of the modules below. The broadcast must guarantee agreement if the
+//! consensus waits for proposals from several processes, or if the announcement of a decision can be lost when its
+//! sender crashes, as in Paxos.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.5.
 //!
-//! **Cost** of a message: a broadcast, and a consensus, which it shares with the messages that have arrived during the
-//! round before.
+//! **Cost** of a message: one broadcast, and one consensus instance, which it shares with the other messages that
+//! arrived during the previous round.
 //!
-//! **Bounds.** A round orders at most [`BATCH_BYTES`] of messages, or one message if that is larger. When more are
-//! waiting, the senders take turns to go first, so none starves.
+//! **Bounds.** A round orders at most [`BATCH_BYTES`] of messages, or a single larger message. When more are waiting,
+//! the senders take turns to go first, so none starves.
 //!
-//! Every so many rounds a process broadcasts how far it is, and the rounds that all have delivered are forgotten. Once
-//! a process has stopped, all later ones are kept. [`agreed`](super::agreed) forgets also then, and survives restarts.
+//! Once per [period](Rounds::period) a process broadcasts its current round, and the rounds that all processes have
+//! delivered are garbage-collected. After a process crashes, all later rounds are kept. [`agreed`](super::agreed) can
+//! discard old messages in that case too, and tolerates restarts.
 //!
-//! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It waits for its turn.
+//! **Deviations.** A decision may arrive before that of an earlier round, or before the process has proposed. It is
+//! buffered until its turn.
 //!
-//! **Checked by** systems of two and three processes on an arbiter and on Paxos, with stops; what they deliver against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/rounds.md` shows what it does not
-//! guarantee.
+//! **Checked by** systems of two and three processes, on an arbiter and on Paxos, with crashes; conformance of the
+//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/rounds.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("total order broadcast", "atomic broadcast"))]
 
 use crate::broadcast::fifo::Numbered;
 use crate::broadcast::{Broadcast, Deliver};
@@ -38,7 +44,8 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
-/// The layer of total order of payloads `P`: `Stack::new(Rounds::new(n), Both::new(broadcast, Many::new(consensus).forgetting()))`.
+/// The total order layer for payloads `P`: `Stack::new(Rounds::new(n), Both::new(broadcast,
+/// Many::new(consensus).forgetting()))`.
 #[derive(Clone, Debug)]
 pub struct Rounds<P> {
     processes: usize,
@@ -48,12 +55,13 @@ pub struct Rounds<P> {
 }
 
 impl<P> Rounds<P> {
-    /// Creates the layer of one of so many processes.
+    /// Creates the layer for one of `processes` processes.
     pub fn new(processes: usize) -> Self {
         Rounds { processes, period: PERIOD, batch_bytes: BATCH_BYTES, payloads: PhantomData }
     }
 
-    /// Sets the number of rounds after which a process says how far it is. With 0 it never does, and nothing is forgotten.
+    /// Sets the number of rounds between a process's progress reports. With 0 it never reports, and no round is
+    /// garbage-collected.
     pub fn period(self, period: u64) -> Self {
         Rounds { period, ..self }
     }
@@ -73,13 +81,13 @@ pub const PERIOD: u64 = 64;
 /// A payload of the broadcast below.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<P> {
-    /// A payload that is to be ordered.
+    /// A payload to be ordered.
     Order(Numbered<P>),
-    /// The sender has delivered the rounds before this one.
+    /// The sender has delivered all rounds before this one.
     Reached(u64),
 }
 
-/// The messages of a round, in the order of delivery: by sender, and then by number.
+/// The messages of a round, in delivery order: by sender, and then by sequence number.
 pub type Batch<P> = BTreeSet<Deliver<Numbered<P>>>;
 
 /// The state of a process.
@@ -87,15 +95,15 @@ pub type Batch<P> = BTreeSet<Deliver<Numbered<P>>>;
 pub struct State<P> {
     /// The number of messages that the process has broadcast.
     pub broadcast: u64,
-    /// The messages that have arrived, and are not delivered yet.
+    /// The messages that are received but not yet delivered.
     pub unordered: Batch<P>,
-    /// The numbers of each sender's delivered messages.
+    /// The sequence numbers delivered from each sender.
     pub delivered: BTreeMap<Id, Received>,
-    /// The current round, and the decisions of later ones.
+    /// The current round, and the buffered decisions of later rounds.
     pub rounds: InOrder<Batch<P>>,
     /// Whether the process has proposed in the current round.
     pub has_proposed: bool,
-    /// The round that each process has said it has reached.
+    /// The last round that each process has reported.
     pub reached: Vec<u64>,
 }
 

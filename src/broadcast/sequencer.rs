@@ -1,35 +1,37 @@
-//! Total order by a sequencer: a process sends its message to the sequencer, which numbers it and sends it to everyone.
-//! All processes, the sender included, deliver in the order of the numbers.
+//! Total order broadcast with a fixed sequencer: a process sends its message to the sequencer, which numbers it and
+//! sends it to all processes. Every process, including the sender, delivers in the order of these numbers.
 //!
-//! **Guarantees** no duplication, no creation, and total order: of what two processes have delivered, one sequence begins with
-//! the other. On FIFO links also FIFO order, and with it causal order. As long as the sequencer does not crash, also validity
-//! and uniform agreement, however many others crash.
+//! **Guarantees** no duplication, no creation and total order: of the sequences that any two processes deliver, one is
+//! a prefix of the other. On FIFO links it also guarantees FIFO order, and therefore causal order. As long as the
+//! sequencer does not crash, it guarantees validity and uniform agreement, however many other processes crash.
 //!
-//! Once the sequencer has crashed, only messages that it had sent before are still delivered. The last of them may
-//! reach some processes and not others, and the sequencer may have delivered one that reaches nobody.
+//! After the sequencer crashes, only messages that it has already sent are delivered. The last of them may reach only
+//! some processes, and the sequencer may have delivered a message that reaches no other process.
 //!
-//! **Model**: asynchronous processes that crash for good; FIFO links that lose and duplicate nothing, on any network
-//! `linked(Sequencer::new(n), PerfectLinks::new().in_order())`. On links that reorder, a later message of a sender may
-//! get the smaller number, which breaks FIFO order and not total order. All processes name the same sequencer, for
-//! ever: two sequencers would give one number to different messages, and break total order.
+//! **Model**: asynchronous crash-stop processes and FIFO perfect links. On any other network, use
+//! `linked(Sequencer::new(n), PerfectLinks::new().in_order())`. On links that reorder, a sender's later message may get
+//! the smaller number, which violates FIFO order but not total order. All processes must always use the same sequencer:
+//! two sequencers would give one number to different messages, and violate total order.
 //!
 //! **Faults**: crash.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 86; for total order also lecture notes
-//! after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.3.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3, slide 86; for total order also
+//! lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §8.3.
 //!
-//! **Cost** of a broadcast among n processes: n messages and two message delays; if the sequencer is the sender, n-1
-//! messages and one. Nothing is saved. Where links reorder, a process buffers a message until those with smaller
-//! numbers have arrived.
+//! **Cost** of a broadcast among n processes: n messages and two message delays, or n-1 messages and one delay if the
+//! sender is the sequencer. Nothing is saved. On links that reorder, a process buffers a message until those with
+//! smaller numbers have arrived.
 //!
-//! **Deviations.** The first source has the sequencer use FIFO broadcast, which keeps the order of its messages; here their
-//! numbers do. The second source compares only messages that two processes have both delivered. That would allow one to deliver
-//! a message and crash while all others deliver another one before it; the sentence that follows there does not, and is the one
-//! that holds here.
+//! **Deviations.** In the first source the sequencer uses FIFO broadcast to keep its messages in order; here the
+//! sequence numbers do that. The second source defines total order only on messages that two processes have both
+//! delivered. That would let a process deliver a message and crash, while all others deliver a different message first.
+//! The next sentence of that source rules this out, and that stronger property holds here.
 //!
-//! **Checked by** systems of three processes, with crashes, losses and duplicates; what they deliver against
-//! `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; errors put into its source, each of which must be
-//! noticed. `docs/runs/sequencer.md` shows what it does not guarantee.
+//! **Checked by** systems of three processes, with crashes, losses and duplicates; conformance of the deliveries to
+//! `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing. `docs/runs/sequencer.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("total order broadcast", "fixed sequencer"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::crash_stop;
@@ -72,12 +74,12 @@ pub struct Sequencer<P> {
 }
 
 impl<P> Sequencer<P> {
-    /// Creates one of `processes` processes, of which number 0 is the sequencer.
+    /// Creates one of `processes` processes. Process 0 is the sequencer.
     pub fn new(processes: usize) -> Self {
         Sequencer { processes, sequencer: Id::from(0), payloads: PhantomData }
     }
 
-    /// Makes another process the sequencer. All processes have to name the same one.
+    /// Sets the sequencer. All processes must use the same one.
     pub fn sequencer(self, sequencer: Id) -> Self {
         Sequencer { sequencer, ..self }
     }
@@ -86,13 +88,13 @@ impl<P> Sequencer<P> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message<P> {
-    /// To the sequencer: a payload that its sender broadcasts.
+    /// To the sequencer: a payload to broadcast.
     Submitted(P),
-    /// From the sequencer to everyone: a message, and its place in the total order.
+    /// From the sequencer to all processes: a message with its position in the total order.
     Numbered {
-        /// The place of the message in the total order, counted from 0.
+        /// The position in the total order, starting at 0.
         number: u64,
-        /// The message to be delivered there.
+        /// The message to deliver at that position.
         message: Deliver<P>,
     },
 }
@@ -100,9 +102,9 @@ pub enum Message<P> {
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct State<P> {
-    /// The number of messages that the process has numbered, as the sequencer.
+    /// At the sequencer: the number of messages that it has ordered.
     pub numbered: u64,
-    /// The numbered messages, from the first undelivered one on.
+    /// The buffered messages, starting at the first undelivered one.
     pub received: InOrder<Deliver<P>>,
 }
 

@@ -1,27 +1,30 @@
-//! Total order by Lamport stamps: a message carries the time of its broadcast, everyone acknowledges it to everyone, and all
-//! deliver in the order of the times.
+//! Total order broadcast with Lamport timestamps: each message carries the logical time of its broadcast, every process
+//! acknowledges it to all others, and all deliver in timestamp order.
 //!
-//! **Guarantees** validity, no duplication, no creation, uniform agreement, and total order, which is also FIFO order and causal
-//! order. No process is special, and none is asked for the place of a message. In return, all have to be up: once a process has
-//! crashed, nobody delivers a message that it has not acknowledged.
+//! **Guarantees** validity, no duplication, no creation, uniform agreement, total order, FIFO order and causal order.
+//! There is no leader or sequencer. In return, all processes must be up: after a process crashes, messages that it has
+//! not acknowledged are never delivered.
 //!
-//! **Model**: asynchronous processes that do not crash; FIFO links that lose and duplicate nothing, on any network
-//! `linked(Stamped::new(n), PerfectLinks::new().in_order())`. Total order survives crashes. It does not survive links that reorder: a
-//! process takes the last time that it has heard of another for a promise that nothing earlier will come.
+//! **Model**: asynchronous processes that do not crash, and FIFO perfect links. On any other network, use
+//! `linked(Stamped::new(n), PerfectLinks::new().in_order())`. Total order still holds after a crash. It does not hold
+//! on links that reorder, because a process takes the last timestamp from a peer as a promise that no earlier one will
+//! follow.
 //!
 //! **Faults**: crash.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3 and exercise 16.
 //!
-//! **Cost** of a broadcast among n processes: n(n-1) messages and two message delays. Nothing is saved. A process buffers a message
-//! until all others have acknowledged it.
+//! **Cost** of a broadcast among n processes: n(n-1) messages and two message delays. Nothing is saved. A process
+//! buffers a message until all others have acknowledged it.
 //!
-//! **Deviations.** The source waits for a later message from every process, and lets the application wait for ever where one of them has
-//! nothing to say. Here each process acknowledges what it receives.
+//! **Deviations.** The source waits for a later message from every process, so delivery blocks forever if one process
+//! has nothing to broadcast. Here every process acknowledges each message.
 //!
-//! **Checked by** systems of two and three processes, with losses and duplicates below the links; what they deliver against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/stamped.md` shows what it does
-//! not guarantee.
+//! **Checked by** systems of two and three processes, with losses and duplicates below the links; conformance of the
+//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/stamped.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("total order broadcast", "Lamport total order"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::crash_stop;
@@ -71,20 +74,20 @@ impl<P> Stamped<P> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Message<P> {
-    /// The time at which the message was sent.
+    /// The Lamport time at which the message was sent.
     pub time: u64,
-    /// What the sender broadcasts; `None` where the sender acknowledges what another has broadcast.
+    /// The payload, or `None` if the message acknowledges another process's broadcast.
     pub payload: Option<P>,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<P> {
-    /// The time of the last event of the process.
+    /// The Lamport clock: the time of the process's last event.
     pub clock: u64,
-    /// The time of the last message from each process, by its id.
+    /// The time of the last message from each process, indexed by ID.
     pub heard: Vec<u64>,
-    /// The messages that are not delivered yet, in the order in which they will be.
+    /// The undelivered messages, in delivery order.
     pub waiting: BTreeMap<Timestamp, P>,
 }
 

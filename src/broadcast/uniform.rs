@@ -1,32 +1,34 @@
-//! Uniform reliable broadcast: a process that receives a message for the first time sends it to everyone, and delivers
-//! it once a majority is known to have sent it.
+//! Uniform reliable broadcast (majority-ack): a process relays each new message to all others, and delivers it once a
+//! majority is known to have relayed it.
 //!
-//! **Guarantees** validity, no duplication, no creation, and uniform agreement: what any process delivers, be it one
-//! that crashes right afterwards, every correct process delivers. In the majority that has sent the message, one
-//! process is correct, and what a correct process sends to everyone arrives. On FIFO links the messages of a sender are
-//! delivered in its order.
+//! **Guarantees** validity, no duplication, no creation and uniform agreement: if any process delivers a message, even
+//! one that crashes right afterward, every correct process delivers it. This holds because the majority that relayed
+//! the message contains a correct process, whose relays arrive. On FIFO links it also guarantees FIFO order.
 //!
-//! **Model**: asynchronous processes, of which a minority crashes for good; perfect links (they lose nothing that a
-//! correct process sends to a correct one, and duplicate nothing; duplicates would do no harm). With any other quorum
-//! system, the correct processes have to hold a read quorum, which shares a process with the acknowledging write
-//! quorum, and a write quorum, without which nothing is delivered.
+//! **Model**: asynchronous crash-stop processes, of which only a minority crash, and [perfect
+//! links](crate::link::perfect). Duplicates are tolerated too. With another quorum system, the correct processes must
+//! include a read quorum, which intersects the write quorum that acknowledged, and a write quorum, without which
+//! nothing is delivered.
 //!
 //! **Faults**: crash, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §7.6.
 //!
-//! **Cost** of a broadcast among n processes: n(n-1) messages; where nothing fails, two message delays (one, where the
-//! sender and one more are a quorum, for all but the sender). Nothing is saved. A process keeps a message, payload
-//! included, until it delivers it; afterwards it recognises late acknowledgements by the message's number.
+//! **Cost** of a broadcast among n processes: n(n-1) messages and, without failures, two message delays. If the sender
+//! and one other process form a quorum, all processes but the sender deliver after one delay. Nothing is saved. A
+//! process keeps a message with its payload until it delivers it, and then recognizes late acknowledgements by the
+//! sequence number.
 //!
-//! **Deviations.** The source tells messages apart by their content; here the sender numbers them. The source keeps
-//! each message and its acknowledgements for ever. It assigns the set of pending messages anew when it receives one;
-//! here, as it must be, the message is added.
+//! **Deviations.** The source identifies messages by their content; here the sender numbers them. The source keeps each
+//! message and its acknowledgements forever. It also overwrites the set of pending messages on each receipt; here the
+//! message is added to the set, as correctness requires.
 //!
-//! **Checked by** systems of two to five processes, with crashes, losses, duplicates and partitions; its steps
-//! against `tla/broadcast/Uniform.tla`; errors put into its source, each of which must be noticed.
-//! `docs/runs/uniform.md` shows what it does not guarantee.
+//! **Checked by** systems of two to five processes, with crashes, losses, duplicates and partitions; conformance of its
+//! steps to `tla/broadcast/Uniform.tla`; and mutation testing. `docs/runs/uniform.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("URB", "uniform reliable broadcast", "majority-ack"))]
 
 use crate::broadcast::{Broadcast, Deliver, Message};
 use crate::crash_stop;
@@ -39,7 +41,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// A process that broadcasts payloads `P` uniformly, and delivers what a write quorum of `Q` has acknowledged.
+/// A process that runs uniform reliable broadcast for payloads `P`. It delivers a message once a write quorum of `Q`
+/// has acknowledged it.
 #[derive(Clone, Debug)]
 pub struct Uniform<P, Q = Majority> {
     quorums: Q,
@@ -58,8 +61,8 @@ impl<P, Q: Quorums> Uniform<P, Q> {
 pub struct State<P> {
     /// The number of messages that the process has broadcast.
     pub broadcast: u64,
-    /// The messages that the process has sent to everyone and not delivered yet, each with the processes that are known
-    /// to have sent it to everyone too.
+    /// The messages that the process has relayed but not yet delivered, each with the processes that are known to have
+    /// relayed it.
     pub pending: BTreeMap<Message<P>, ProcessSet>,
     /// The messages that the process has delivered, by sender.
     pub delivered: BTreeMap<Id, Received>,

@@ -1,23 +1,27 @@
-//! Atomic commitment by total order, as a layer on a failure detector and a broadcast: all votes are broadcast, and so is a no in the name
-//! of each participant that is suspected. Of the votes of a participant, the first that is delivered counts.
+//! Atomic commit by total order broadcast, as a layer on a failure detector and a broadcast. All votes are broadcast,
+//! as is a no on behalf of each suspected participant. Only the first delivered vote of a participant counts.
 //!
-//! **Guarantees** atomicity, validity and stability, whatever the detector says: a false suspicion may abort a transaction. Everyone decides
-//! while the broadcast delivers, whoever stops.
+//! **Guarantees** atomicity, validity and stability, whatever the detector says: a false suspicion may abort a
+//! transaction. Everyone decides while the broadcast delivers, whoever stops.
 //!
-//! **Model**: processes that crash for good; a broadcast in FIFO-total order; a detector that suspects all who have stopped.
+//! **Model**: crash-stop processes; a broadcast in FIFO-total order; a detector that suspects all who have stopped.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, slides 126 and 127.
 //!
-//! **Cost** with k participants: k+1 broadcasts, two of them one after the other. A transaction is forgotten when its votes decide it.
+//! **Cost** with k participants: k+1 broadcasts, two of them one after the other. A transaction is forgotten when its
+//! votes decide it.
 //!
-//! **Deviations.** The source sends the request to prepare over links, and a process ignores votes until it has that request. Then one may
-//! count a later vote than the others, and abort what they commit. Here the request is broadcast, so it comes before all votes.
+//! **Deviations.** The source sends the request to prepare over links, and a process ignores votes until it has that
+//! request. Then one may count a later vote than the others, and abort what they commit. Here the request is broadcast,
+//! so it comes before all votes.
 //!
-//! **Checked by** systems of two and three processes on a sequencer, with stops and false suspicions; what their applications see
-//! against `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed. `docs/runs/first_vote.md` shows what it
-//! does not guarantee.
+//! **Checked by** systems of two and three processes on a sequencer, with crashes and false suspicions; conformance of
+//! the indications to `tla/commit/Commit.tla`; and mutation testing. `docs/runs/first_vote.md` has counterexamples for
+//! the properties that it does not guarantee.
+
+#![doc(alias("fault-tolerant two-phase commit"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::commit::{Decision, Indication, Request, Transaction, Vote, Voter};

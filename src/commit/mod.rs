@@ -1,4 +1,4 @@
-//! Atomic commitment: the parts of a transaction at several processes are all committed, or all aborted.
+//! Atomic commit: the parts of a transaction at several processes either all commit or all abort.
 //!
 //! | property | meaning |
 //! | --- | --- |
@@ -15,13 +15,15 @@
 //! | [`first_vote`] | total order, a detector | while the order goes on | aborts | no |
 //! | [`three_phase`] | perfect links, a perfect detector | whoever stops | breaks atomicity | no |
 //!
-//! Consensus decides any one of the values that were proposed, and a minority that is down does not hold it up. Here one no
-//! outweighs every yes, and without the vote of a process that is down nothing is committed.
+//! Consensus decides any one of the values that were proposed, and a minority that is down does not hold it up. Here
+//! one no outweighs every yes, and without the vote of a process that is down nothing is committed.
 //!
 //! Atomicity is not isolation: whether transactions disturb one another while they are under way is another matter.
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU CS351, 2025),
-//! §2.6.2; Cambridge lecture slides on elections, commit and replication.
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU CS351,
+//! 2025), §2.6.2; Cambridge lecture slides on elections, commit and replication.
+
+#![doc(alias("atomic commit"))]
 
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;

@@ -1,26 +1,31 @@
-//! Three-phase commit, as a layer on a failure detector and links: nobody commits before every participant that is up is *precommitted*,
-//! which means that it knows that all have voted yes. So the participants can decide without their coordinator.
+//! Three-phase commit (3PC), as a layer on a failure detector and links. No process commits until every live
+//! participant is *precommitted*, that is, knows that all voted yes. So the participants can decide without the
+//! coordinator.
 //!
-//! When the leader stops, the least participant that is up takes over. It first brings everyone to its own phase, and then decides: commit if
-//! it is precommitted, else abort.
+//! When the leader stops, the least participant that is up takes over. It first brings everyone to its own phase, and
+//! then decides: commit if it is precommitted, else abort.
 //!
 //! **Guarantees** atomicity, validity and stability, and that everyone who is up decides, however many stop.
 //!
-//! **Model**: fail-stop: processes that crash for good, perfect links, and a perfect detector. One false suspicion, as in a partition, breaks
-//! atomicity; so on real networks take [`paxos_commit`](super::paxos_commit).
+//! **Model**: fail-stop: crash-stop processes, perfect links, and a perfect detector. One false suspicion, as in a
+//! partition, breaks atomicity; so on real networks take [`paxos_commit`](super::paxos_commit).
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.3.
 //!
-//! **Cost** with k participants: 5k messages, in five message delays. Nothing is saved, and no transaction is forgotten.
+//! **Cost** with k participants: 5k messages, in five message delays. Nothing is saved, and no transaction is
+//! forgotten.
 //!
-//! **Deviations.** In the source the participants commit if they are precommitted themselves, or if all are; a third rule is to commit if any
-//! is. Each of these commits at one process and aborts at another when a participant stops too. They are kept as mutants.
+//! **Deviations.** In the source the participants commit if they are precommitted themselves, or if all are; a third
+//! rule is to commit if any is. Each of these commits at one process and aborts at another when a participant stops
+//! too. They are kept as mutants.
 //!
-//! **Checked by** systems of two to four processes, with stops and a false suspicion; its steps against
-//! `tla/commit/ThreePhase.tla`; errors put into its source, each of which must be noticed. `docs/runs/three_phase.md` shows what it does
-//! not guarantee.
+//! **Checked by** systems of two to four processes, with crashes and a false suspicion; conformance of its steps to
+//! `tla/commit/ThreePhase.tla`; and mutation testing. `docs/runs/three_phase.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("3PC", "three-phase commit"))]
 
 use crate::commit::{Decision, Indication, Request, Transaction, Vote, Voter};
 use crate::detector;

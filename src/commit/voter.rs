@@ -3,13 +3,15 @@
 use super::{Decision, Indication, Transaction, Vote};
 use serde::{Deserialize, Serialize};
 
-/// The dealings of a process with its application, which may vote early or twice. A vote is cast once, and only when it was asked for.
+/// The dealings of a process with its application, which may vote early or twice. A vote is cast once, and only when it
+/// was asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub enum Voter {
     /// Nobody has asked for a vote, and the application has given none.
     #[default]
     Unasked,
-    /// The application has voted before it was asked. No other process knows of that, so this one may still abort by itself.
+    /// The application has voted before it was asked. No other process knows of that, so this one may still abort by
+    /// itself.
     Early(Vote),
     /// The application was asked, and has not answered.
     Asked,
@@ -31,7 +33,8 @@ impl Voter {
         cast
     }
 
-    /// Takes the coordinator's request for a vote, which comes once. Returns the vote to cast; without one, the application is to be asked.
+    /// Takes the coordinator's request for a vote, which comes once. Returns the vote to cast; without one, the
+    /// application is to be asked.
     pub fn prepare(&mut self) -> Option<Vote> {
         let cast;
         (*self, cast) = match *self {
@@ -49,7 +52,8 @@ impl Voter {
         (before != *self).then_some(Indication::Decided { transaction, decision })
     }
 
-    /// Gives up waiting for the coordinator's request. Returns the indication of an abort, if the application has voted early.
+    /// Gives up waiting for the coordinator's request. Returns the indication of an abort, if the application has voted
+    /// early.
     pub fn withdraw(&mut self, transaction: Transaction) -> Option<Indication> {
         if let Voter::Early(_) = self { self.decide(transaction, Decision::Abort) } else { None }
     }

@@ -1,6 +1,7 @@
-//! A map in which the last writer wins: each key keeps the write with the largest timestamp. With one key it is a register.
+//! Last-writer-wins (LWW) map: each key keeps the write with the largest timestamp. With one key it is an LWW register.
 //!
-//! **Guarantees** convergence, own edits, and that nothing comes back. Of concurrent writes to a key all but one are lost.
+//! **Guarantees** convergence, own edits, and that nothing comes back. Of concurrent writes to a key all but one are
+//! lost.
 //!
 //! **Model**: a reliable broadcast in any order, or [whole states](super::merged).
 //!
@@ -8,15 +9,17 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 92 to 95 and 144 to 146.
 //!
-//! **Cost** of an edit: a timestamp, and a logarithm of the number of keys. A removed key keeps a *tombstone* for ever, or an earlier write that
-//! comes late would bring it back.
+//! **Cost** of an edit: a timestamp, and a logarithm of the number of keys. A removed key keeps a *tombstone* for ever,
+//! or an earlier write that comes late would bring it back.
 //!
-//! **Deviations.** The source takes any unique timestamp. Then a write can lose against one that its author has seen; here it is given a
-//! larger one than its key has. No physical clock is read, so none can go backwards.
+//! **Deviations.** The source takes any unique timestamp. Then a write can lose against one that its author has seen;
+//! here it is given a larger one than its key has. No physical clock is read, so none can go backwards.
 //!
-//! **Checked by** systems of two and three processes, with recoveries and snapshots; what their applications see against
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
-//! `docs/runs/last_writer.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/runs/last_writer.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]
 
 use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;

@@ -1,10 +1,11 @@
-//! State-based replication: each process sends its whole copy to the others, again and again, and merges those that it gets. With
-//! [`LastWriter`](super::last_writer::LastWriter) that is the map with tombstones; it runs any [`Mergeable`] type.
+//! State-based CRDT replication: each process periodically sends its whole state to its peers, and merges the states
+//! that it receives. It runs any [`Mergeable`] type, such as [`LastWriter`](super::last_writer::LastWriter).
 //!
-//! **Guarantees** those of the type. An edit that was answered survives crashes, and reaches every process that can be reached for long enough.
+//! **Guarantees** those of the type. An edit that was answered survives crashes, and reaches every process that can be
+//! reached for long enough.
 //!
-//! **Model**: asynchronous processes that crash and recover with what they saved; fair-loss links. A process that has lost its store must not
-//! return under its id.
+//! **Model**: asynchronous processes that crash and recover with what they saved; fair-loss links. A process that has
+//! lost its store must not return under its id.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
@@ -17,9 +18,11 @@
 //!
 //! **Deviations.** The source sends a state once, after its edit. Then the loss of the last one is never repaired.
 //!
-//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; what their applications see
-//! against `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
-//! `docs/runs/merged.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
+//! `docs/runs/merged.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("state-based CRDT", "CvRDT"))]
 
 use crate::crdt::{Indication, Mergeable, Request, Versioned};
 use crate::event::{Emit, Event, others};

@@ -1,4 +1,5 @@
-//! Replicated data that merges: each process edits its copy without waiting for another, and the copies converge.
+//! Conflict-free replicated data types (CRDTs) and operational transformation: each process edits its replica without
+//! coordination, and the replicas converge.
 //!
 //! | property | meaning |
 //! | --- | --- |
@@ -15,10 +16,12 @@
 //! | [`text`] | a text | causal order | yes | yes |
 //! | [`transformation`] | a text | total order | yes | no |
 //!
-//! A type is a pure value, a [`Crdt`]. [`Replica`] sends its updates by a broadcast; [`merged`] sends whole states. `examples/likes.rs`
-//! has a type of its own.
+//! A type is a pure value, a [`Crdt`]. [`Replica`] sends its updates by a broadcast; [`merged`] sends whole states.
+//! `examples/likes.rs` has a type of its own.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 5.1 and 8.1.
+
+#![doc(alias("strong eventual consistency"))]
 
 pub mod last_writer;
 pub mod merged;
@@ -61,7 +64,8 @@ pub enum Request<E> {
 /// An indication of a replica of a value `T`, whose changes are `C`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Indication<T, C> {
-    /// The copy has changed. An application that begins with the first value at each start, and makes all changes, has the same.
+    /// The copy has changed. An application that begins with the first value at each start, and makes all changes, has
+    /// the same.
     Changed {
         /// The number of edits of each process that the copy has now.
         version: VectorClock,
@@ -84,7 +88,10 @@ impl<E> Request<E> {
     /// Returns whether an indication of the same process answers this request.
     pub fn is_answered_by<T, C>(&self, indication: &Indication<T, C>) -> bool {
         let (Request::Edit { number, .. } | Request::Read { number }) = self;
-        matches!(indication, Indication::Edited(of) | Indication::Value(of, _) | Indication::Refused(of, _) if of == number)
+        matches!(
+            indication,
+            Indication::Edited(of) | Indication::Value(of, _) | Indication::Refused(of, _) if of == number
+        )
     }
 }
 

@@ -1,6 +1,7 @@
-//! A map that keeps concurrent writes side by side: a write replaces the values that its author has seen, and no others.
+//! Multi-value map: it keeps concurrent writes as siblings. A write replaces only the values that its author has seen.
 //!
-//! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. A write survives a concurrent removal.
+//! **Guarantees** convergence, own edits, that nothing comes back, and that nothing is lost. A write survives a
+//! concurrent removal.
 //!
 //! **Model**: a broadcast in causal order, or [whole states](super::merged).
 //!
@@ -10,12 +11,14 @@
 //!
 //! **Cost** of an edit: the names of the values that it replaces. A key has at most one value of each process.
 //!
-//! **Deviations.** The source gives each value a vector clock. Here a value has the name of its write, and the version of the whole copy tells
-//! what it has replaced. So a removed key leaves no tombstone.
+//! **Deviations.** The source gives each value a vector clock. Here a value has the name of its write, and the version
+//! of the whole copy tells what it has replaced. So a removed key leaves no tombstone.
 //!
-//! **Checked by** systems of two and three processes, with recoveries and snapshots; what their applications see against
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; errors put into its source, each of which must be noticed.
-//! `docs/runs/multi_value.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/runs/multi_value.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("MV register", "multi-value register", "siblings"))]
 
 use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;

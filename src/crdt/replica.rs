@@ -1,6 +1,7 @@
 //! The layer that runs any type whose updates travel: an edit is broadcast, and what is delivered is applied.
 //!
-//! **Guarantees** those of the type, on a broadcast with the order that the type needs. On [`logged`] edits survive crashes.
+//! **Guarantees** those of the type, on a broadcast with the order that the type needs. On [`logged`] edits survive
+//! crashes.
 
 use super::{Crdt, Dot, Indication, Mergeable, Refusal, Request, Versioned};
 use crate::broadcast::logged::{self, Snapshot};
@@ -10,7 +11,8 @@ use stateright::actor::Id;
 use std::collections::VecDeque;
 use std::marker::PhantomData;
 
-/// The layer of a value `T`: `Stack::new(Replica::on_log(first), Logged::new(n))`. All processes begin with the same value.
+/// The layer of a value `T`: `Stack::new(Replica::on_log(first), Logged::new(n))`. All processes begin with the same
+/// value.
 #[derive(Clone, Debug)]
 pub struct Replica<T, Below = OnLog> {
     first: T,

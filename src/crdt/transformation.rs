@@ -1,25 +1,30 @@
-//! Operational transformation: an edit of a text names indices, which are adjusted for the edits that its author had not seen.
+//! Operational transformation (OT): an edit refers to indices in the text, which are transformed against the concurrent
+//! edits that its author had not seen.
 //!
-//! **Guarantees** convergence, own edits, and that nothing comes back or is lost. Not one order: when a character is deleted, those that are
-//! typed before and after it meanwhile may change places.
+//! **Guarantees** convergence, own edits, and that nothing comes back or is lost. Not one order: when a character is
+//! deleted, those that are typed before and after it meanwhile may change places.
 //!
-//! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); processes that crash for good.
+//! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); crash-stop
+//! processes.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 148 to 150.
 //!
-//! **Cost** of a character: a transformation for each concurrent one. An operation is kept until every other process has made an edit
-//! after seeing it; so for ever, where one only reads.
+//! **Cost** of a character: a transformation for each concurrent one. An operation is kept until every other process
+//! has made an edit after seeing it; so for ever, where one only reads.
 //!
-//! **Deviations.** The source leaves out deletions, and insertions at the same index: here the smaller process goes first. It does not say who
-//! transforms. Here each process works out what a server would make of the edits in their order, so the sequencer knows nothing of texts.
+//! **Deviations.** The source leaves out deletions, and insertions at the same index: here the smaller process goes
+//! first. It does not say who transforms. Here each process works out what a server would make of the edits in their
+//! order, so the sequencer knows nothing of texts.
 //!
 //! **Bad input**: an edit beyond the end is refused, and such an operation of another process is left out.
 //!
-//! **Checked by** systems of two and three processes; what their applications see against `tla/crdt/Convergence.tla`; the harness
-//! `proofs/crdt.rs`; random runs; errors put into its source, each of which must be noticed. `docs/runs/transformation.md` shows what
-//! it does not guarantee.
+//! **Checked by** systems of two and three processes; conformance of the indications to `tla/crdt/Convergence.tla`; the
+//! harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/runs/transformation.md` has counterexamples for
+//! the properties that it does not guarantee.
+
+#![doc(alias("OT", "operational transformation"))]
 
 use crate::crdt::{Crdt, Dot, Refusal, Sequence, Splice};
 use serde::{Deserialize, Serialize};
@@ -72,7 +77,8 @@ pub fn transform(operation: Operation, other: Operation) -> Operation {
 /// An edit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Update {
-    /// The number of updates that were delivered before it: at its author when it is broadcast, and in the total order when it is kept.
+    /// The number of updates that were delivered before it: at its author when it is broadcast, and in the total order
+    /// when it is kept.
     pub after: u64,
     /// Its operations, in order.
     pub operations: Vec<Operation>,

@@ -45,7 +45,8 @@ pub trait Crdt: Data {
     /// Applies an update that is delivered, also at its author.
     fn apply(&mut self, dot: Dot, update: Self::Update) -> Vec<Self::Change>;
 
-    /// Shows an update to its author before it is delivered. Only a type whose broadcast lets the sender wait needs that.
+    /// Shows an update to its author before it is delivered. Only a type whose broadcast lets the sender wait needs
+    /// that.
     fn anticipate(&mut self, _update: &Self::Update) -> Option<Vec<Self::Change>> {
         None
     }

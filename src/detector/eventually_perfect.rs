@@ -1,23 +1,28 @@
-//! An eventually perfect failure detector: who has not answered by the end of a round is suspected, until it answers after all; then
-//! rounds get longer.
+//! Eventually perfect failure detector (◇P): it suspects a process that misses a heartbeat round, and increases its
+//! timeout when a suspicion proves false.
 //!
-//! **Guarantees** completeness, and accuracy from some moment on.
+//! **Guarantees** strong completeness and eventual strong accuracy: every crashed process is eventually suspected, and
+//! eventually no live process is.
 //!
-//! **Model**: processes that crash, and may restart; links that lose nothing; from some unknown moment on, a question and its answer take less than
-//! the longest round that is allowed. Before that, suspicions may be wrong, again and again.
+//! **Model**: partial synchrony. Processes crash and may restart, and links lose no messages. After some unknown time,
+//! a round trip takes less than the maximum round length. Until then, there may be any number of false suspicions.
 //!
 //! **Faults**: crash, restart, reordering.
 //!
-//! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm 2.7, "increasing
-//! timeout". Deviation: a round has a largest length, since a stop is noticed no sooner than its end.
+//! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm
+//! 2.7, "increasing timeout".
 //!
-//! **Cost** of a round, among n processes: 2n(n-1) messages. A stop is noticed within two rounds. Nothing is saved.
+//! **Cost** of a round among n processes: 2n(n-1) messages. A crash is detected within two rounds. Nothing is saved.
 //!
-//! **Bad input**: a first round of no length is refused, and a largest one that is shorter.
+//! **Deviations.** The round length has an upper limit, because a crash is detected only at the end of a round.
 //!
-//! **Checked by** systems of two processes, where time passes in ticks, and messages take any time at first; what their applications see
-//! against `tla/detector/Detector.tla`; errors put into its source, each of which must be noticed. `docs/runs/eventually_perfect.md` shows
-//! what it does not guarantee.
+//! **Bad input**: the constructor panics if the first round has zero length or exceeds the maximum.
+//!
+//! **Checked by** systems of two processes, with time in ticks and initially unbounded message delays; conformance of
+//! the indications to `tla/detector/Detector.tla`; and mutation testing. `docs/runs/eventually_perfect.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("eventually perfect failure detector", "diamond P", "increasing timeout"))]
 
 use crate::detector::{Indication, Message, Request};
 use crate::event::{Emit, Event, others};
@@ -27,7 +32,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
 
-/// An eventually perfect failure detector of one process.
+/// The eventually perfect failure detector of one process.
 ///
 /// ```
 /// use std::time::Duration;
@@ -51,15 +56,17 @@ pub struct EventuallyPerfect {
 }
 
 impl EventuallyPerfect {
-    /// Creates the detector of one among so many processes. Its first round lasts `first`; after each mistake a round lasts longer by as
-    /// much, but never longer than `longest`. Accuracy needs that to be more than a question and its answer take in the end.
+    /// Creates the detector for one of `processes` processes.
+    ///
+    /// The first round lasts `first`. After each false suspicion the round length grows by `first`, up to `longest`.
+    /// For accuracy, `longest` must exceed the eventual bound on a round trip.
     ///
     /// # Panics
     ///
-    /// When `first` is zero, or longer than `longest`.
+    /// Panics if `first` is zero or exceeds `longest`.
     pub fn new(processes: usize, first: Duration, longest: Duration) -> Self {
-        assert!(!first.is_zero(), "a round of a detector takes time: its length is not zero");
-        assert!(first <= longest, "the first round of a detector lasts {first:?}, but the longest {longest:?}");
+        assert!(!first.is_zero(), "the detector's first round must be longer than zero");
+        assert!(first <= longest, "the detector's first round ({first:?}) must not exceed its longest ({longest:?})");
         EventuallyPerfect { processes, first, longest }
     }
 }
@@ -67,11 +74,11 @@ impl EventuallyPerfect {
 /// The state of a detector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
-    /// Who has answered in this round.
+    /// The processes that have replied in this round.
     pub answered: ProcessSet,
-    /// Who seems to have stopped.
+    /// The processes that are currently suspected.
     pub suspected: ProcessSet,
-    /// How long a round lasts.
+    /// The current round length.
     #[rename(unchanged)]
     pub round: Duration,
 }

@@ -1,18 +1,27 @@
-//! Failure detectors: they tell each process which others have stopped, as far as that can be known.
+//! Failure detectors: they report to each process which other processes appear to have crashed.
 //!
-//! | property | meaning | ping | eventually perfect | oracle |
-//! | --- | --- | --- | --- | --- |
-//! | completeness | who has stopped is suspected by everyone who is up, from some moment on | yes | yes | yes |
-//! | accuracy | only who has stopped is suspected | yes | from some moment on | yes, or the same |
-//! | news | nothing is told that was told before | yes | yes | yes |
-//! | messages take | | at most the delay that was stated | the same, from some moment on | any time |
-//! | runs | | on nodes | on nodes | in models alone |
+//! | property | meaning |
+//! | --- | --- |
+//! | completeness | every crashed process is eventually and permanently suspected by every live process |
+//! | accuracy | no live process is suspected |
+//! | news | an indication always reports a change; it never repeats the previous one |
 //!
-//! **A suspicion may be wrong** where messages take longer than was stated, or a process is suspended. Whoever acts on one, such as the next
-//! holder of a lock, has to be safe all the same: by a number that grows, or by a majority.
+//! All three detectors have completeness and news.
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 40 and 41; Cachin, Guerraoui, Rodrigues, *Introduction to Reliable
-//! and Secure Distributed Programming*, section 2.6, for the names of the properties.
+//! | detector | accuracy | message delay | runs |
+//! | --- | --- | --- | --- |
+//! | [`ping`] (perfect, P) | yes | at most a known bound | on nodes |
+//! | [`eventually_perfect`] (◇P) | eventually | eventually bounded | on nodes |
+//! | [`oracle`] | yes; eventually if it is set to err | unbounded | only in models |
+//!
+//! **A suspicion may be false** if messages exceed the assumed delay or a process is paused. An algorithm that acts on
+//! a suspicion, for example by handing a lock to the next holder, must stay safe in that case. It can use fencing
+//! tokens or majority quorums.
+//!
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 40 and 41; Cachin, Guerraoui, Rodrigues,
+//! *Introduction to Reliable and Secure Distributed Programming*, section 2.6, for the names of the properties.
+
+#![doc(alias = "failure detector")]
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
@@ -22,7 +31,7 @@ pub mod eventually_perfect;
 pub mod oracle;
 pub mod ping;
 
-/// A request of the application above a detector. There is none: a detector speaks, and is not asked.
+/// A request to a detector. The type is empty, because a detector takes no requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Request {}
 
@@ -32,20 +41,20 @@ impl Rename for Request {
     }
 }
 
-/// What a detector tells the application above it.
+/// An indication from a detector to its application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Indication {
-    /// This process seems to have stopped.
+    /// The process appears to have crashed.
     Suspect(Id),
-    /// This process was suspected, and is up.
+    /// The suspected process is alive, so the suspicion is withdrawn.
     Restore(Id),
 }
 
 /// A message between two detectors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message {
-    /// Is the process up?
+    /// A heartbeat request (ping).
     Ask,
-    /// It is.
+    /// A heartbeat reply.
     Answer,
 }

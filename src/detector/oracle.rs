@@ -1,18 +1,21 @@
-//! A perfect failure detector that is part of the model: the system tells it of each stop. So what stands on a detector is checked
-//! without time, and in far fewer states. Nodes have [`ping`](super::ping), which guarantees the same under its model.
+//! Failure detector oracle: a perfect detector for model checking, which the system notifies of each crash.
 //!
-//! **Guarantees** completeness and accuracy, by construction. One that [errs](Oracle::erring) suspects others wrongly, once each, at any
-//! time, and takes it back.
+//! An algorithm that needs a detector can be checked on it without modeling time, and in far fewer states. On nodes,
+//! use [`ping`](super::ping), which has the same guarantees under its timing assumptions.
 //!
-//! **Model**: processes that crash for good, in a system with [obituaries](crate::system::System::obituaries); links that lose nothing.
+//! **Guarantees** completeness and accuracy, by construction. An [erring](Oracle::erring) oracle also suspects the
+//! given live processes once each, at any time, and later withdraws the suspicion.
+//!
+//! **Model**: crash-stop processes, in a system with [crash notifications](crate::system::System::obituaries); links
+//! that lose no messages.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §3.4, which states the guarantees. There is no algorithm: the
-//! oracle says what the system tells it.
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §3.4, which states the guarantees.
+//! There is no algorithm: the oracle forwards the system's notifications.
 //!
-//! **Checked by** systems of two and three processes; what their applications see against `tla/detector/Detector.tla`; errors put into
-//! its source, each of which must be noticed. `docs/runs/oracle.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes; conformance of the indications to `tla/detector/Detector.tla`;
+//! and mutation testing. `docs/runs/oracle.md` has counterexamples for the properties that it does not guarantee.
 
 use crate::crash_stop;
 use crate::detector::{Indication, Request};
@@ -28,11 +31,12 @@ use std::time::Duration;
 /// When an oracle errs, and how long, where time is simulated.
 const SOON: Range<Duration> = Duration::from_millis(1)..Duration::from_millis(50);
 
-/// The news that a process has stopped.
+/// A crash notification: the given process has crashed.
+#[doc(alias = "crash notification")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Obituary(pub Id);
 
-/// The failure detector of one process, which the system tells who has stopped.
+/// The failure detector of one process, which learns of crashes from the system.
 ///
 /// ```
 /// use synod::check::check;
@@ -45,7 +49,7 @@ pub struct Obituary(pub Id);
 ///     .obituaries(Obituary)
 ///     .sometimes("a stop is noticed")
 ///     .processes(|p| p.states().any(|(_, suspected)| suspected.contains(Id::from(1))));
-/// // Nobody has stopped, process 1 has, process 0 knows.
+/// // The states: no crash, process 1 has crashed, process 0 has detected it.
 /// check(&system).unique_states(3).verified();
 /// ```
 #[derive(Clone, Debug, Default)]
@@ -54,29 +58,30 @@ pub struct Oracle {
 }
 
 impl Oracle {
-    /// Creates an oracle that suspects only who has stopped.
+    /// Creates an oracle that suspects only crashed processes.
     pub fn new() -> Self {
         Oracle::default()
     }
 
-    /// Creates one that also suspects these processes wrongly, once each, and takes it back.
+    /// Creates an oracle that also falsely suspects each process in `about` once, and later withdraws the suspicion.
+    #[doc(alias = "false suspicions")]
     pub fn erring(about: impl IntoIterator<Item = Id>) -> Self {
         Oracle { mistakes: about.into_iter().collect() }
     }
 }
 
-/// What an oracle does that errs.
+/// A timer of an oracle that makes false suspicions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Mistake {
-    /// It suspects a process.
+    /// Falsely suspects the process.
     Make(Id),
-    /// It takes that back.
+    /// Withdraws the false suspicion.
     TakeBack(Id),
 }
 
 impl Actor for Oracle {
     type Msg = Event<Request, Indication, Obituary>;
-    /// Who is suspected.
+    /// The suspected processes.
     type State = ProcessSet;
     type Storage = ();
     type Timer = Mistake;

@@ -1,23 +1,32 @@
-//! A perfect failure detector: everyone asks everyone else in rounds, and who has not answered by the end of one has stopped.
+//! Perfect failure detector (P): in each round a process pings all others, and suspects those that have not replied by
+//! the end of the round.
 //!
-//! **Guarantees** completeness and accuracy.
+//! **Guarantees** strong completeness and strong accuracy: every crashed process is eventually suspected, and no live
+//! process is.
 //!
-//! **Model**: processes that start together and crash for good; links that lose nothing; a message takes at most the stated delay, and clocks run at the
-//! same speed. A process that is suspended for longer than a delay is suspected, and stays so: where that can happen, take the
-//! [eventually perfect](super::eventually_perfect) one.
+//! **Model**: synchronous. Crash-stop processes start at the same time, links lose no messages, a message takes at most
+//! the given delay, and clocks run at the same rate. A process that is paused for longer than one delay may be
+//! suspected, and then stays suspected. If that can happen, use the [eventually perfect](super::eventually_perfect)
+//! detector.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm 2.5, "exclude on
-//! timeout". Deviation: who is suspected is not asked again.
+//! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm
+//! 2.5, "exclude on timeout".
 //!
-//! **Cost** of a round, among n processes: 2n(n-1) messages in three delays. A stop is noticed within two rounds. Nothing is saved.
+//! **Cost** of a round among n processes: 2n(n-1) messages in three delays. A crash is detected within two rounds.
+//! Nothing is saved.
 //!
-//! **Bad input**: a delay of zero is refused. A round cannot be too short for an answer: it lasts three delays, and an answer takes two.
+//! **Deviations.** A suspected process is not pinged again.
 //!
-//! **Checked by** systems of two and three processes, where time passes in ticks; what their applications see against
-//! `tla/detector/Detector.tla`; errors put into its source, each of which must be noticed. `docs/runs/ping.md` shows what it does not
-//! guarantee.
+//! **Bad input**: the constructor panics if the delay is zero. A round cannot be too short: it lasts three delays, and
+//! a reply takes two.
+//!
+//! **Checked by** systems of two and three processes, with time in ticks; conformance of the indications to
+//! `tla/detector/Detector.tla`; and mutation testing. `docs/runs/ping.md` has counterexamples for the properties that
+//! it does not guarantee.
+
+#![doc(alias("perfect failure detector", "heartbeat", "exclude on timeout"))]
 
 use crate::crash_stop;
 use crate::detector::{Indication, Message, Request};
@@ -31,7 +40,7 @@ use std::time::Duration;
 /// The length of a round, in delays: more than the two of a question and its answer.
 const ROUND: u32 = 3;
 
-/// A perfect failure detector of one process.
+/// The perfect failure detector of one process.
 ///
 /// ```
 /// use std::time::Duration;
@@ -50,6 +59,7 @@ const ROUND: u32 = 3;
 ///     .processes(|p| p.states().all(|(_, state)| state.suspected.iter().all(|other| p.get(other).state().is_none())));
 /// check(&system).verified();
 /// ```
+#[doc(alias = "PerfectFailureDetector")]
 #[derive(Clone, Debug)]
 pub struct Ping {
     processes: usize,
@@ -57,13 +67,13 @@ pub struct Ping {
 }
 
 impl Ping {
-    /// Creates the detector of one among so many processes, between which a message takes at most `delay`.
+    /// Creates the detector for one of `processes` processes. `delay` is the upper bound on the delay of a message.
     ///
     /// # Panics
     ///
-    /// When the delay is zero.
+    /// Panics if `delay` is zero.
     pub fn new(processes: usize, delay: Duration) -> Self {
-        assert!(!delay.is_zero(), "a message takes time: the delay of a detector is not zero");
+        assert!(!delay.is_zero(), "the detector's message delay must be longer than zero");
         Ping { processes, delay }
     }
 }
@@ -71,9 +81,9 @@ impl Ping {
 /// The state of a detector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
-    /// Who has answered in this round.
+    /// The processes that have replied in this round.
     pub answered: ProcessSet,
-    /// Who has stopped.
+    /// The processes that are suspected to have crashed.
     pub suspected: ProcessSet,
 }
 

@@ -1,24 +1,29 @@
-//! Leader election by the bully algorithm: a process that misses the leader asks all higher ones, and leads if none of them answers in time.
+//! The bully algorithm for leader election: a process that stops hearing from the leader challenges all processes with
+//! higher IDs, and becomes leader if none replies in time.
 //!
 //! **Guarantees** eventual leadership, succession, and one leader at a time.
 //!
-//! **Model**: processes that start together and crash for good; links that lose nothing; a message takes at most the stated delay, and clocks
-//! run at the same speed. Where a message takes longer, two may lead.
+//! **Model**: processes that start together and crash for good; links that lose nothing; a message takes at most the
+//! stated delay, and clocks run at the same speed. Where a message takes longer, two may lead.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: the source does not say what a process does that
-//! was answered and hears of no leader, because the one that answered has crashed; here it begins anew. The leader says again and again that
-//! it leads, which is how the others notice that it has stopped. Processes do not recover.
+//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: the source does not say what
+//! a process does that was answered and hears of no leader, because the one that answered has crashed; here it begins
+//! anew. The leader says again and again that it leads, which is how the others notice that it has stopped. Processes
+//! do not recover.
 //!
-//! **Cost** of an election among n processes: fewer than n² messages, and five delays if nobody stops meanwhile: a question, the three for which
-//! its receiver waits, and the news. A leader sends n-1 messages in every two delays; it is missed after four. Nothing is saved.
+//! **Cost** of an election among n processes: fewer than n² messages, and five delays if nobody stops meanwhile: a
+//! question, the three for which its receiver waits, and the news. A leader sends n-1 messages in every two delays; it
+//! is missed after four. Nothing is saved.
 //!
 //! **Bad input**: a delay of zero is refused.
 //!
-//! **Checked by** systems of two and three processes, where time passes in ticks; what their applications see against
-//! `tla/election/Election.tla`; errors put into its source, each of which must be noticed. `docs/runs/bully.md` shows what it does not
-//! guarantee.
+//! **Checked by** systems of two and three processes, where time passes in ticks; conformance of the indications to
+//! `tla/election/Election.tla`; and mutation testing. `docs/runs/bully.md` has counterexamples for the properties that
+//! it does not guarantee.
+
+#![doc(alias("bully algorithm"))]
 
 use crate::crash_stop;
 use crate::detector::Request;

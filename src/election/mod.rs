@@ -1,18 +1,23 @@
-//! Leader election: everyone is told who leads.
+//! Leader election: every process learns which process is the leader.
 //!
-//! | property | meaning | monarch | ring | bully |
-//! | --- | --- | --- | --- | --- |
-//! | eventual leadership | from some moment on, everyone who is up names the same process, which is up | yes | yes | yes |
-//! | succession | a process names another only when the one that it named before has stopped | on a perfect detector | yes | yes |
-//! | one leader at a time | no two processes that are up take themselves for the leader | on a perfect detector | yes | yes |
-//! | stands on | | any failure detector | a perfect one, and links | delays that hold |
+//! - *Eventual leadership*: eventually all live processes agree on the same live leader.
+//! - *Succession*: a process changes its leader only after the previous leader has crashed.
+//! - *One leader at a time*: no two live processes consider themselves the leader.
 //!
-//! **Two may lead for a while**, since news of a stop reach one process sooner than another, and a suspicion may be wrong. Use a leader to
-//! be fast, such as the one proposer of [Paxos](crate::consensus::paxos), and something else to be safe. [Raft](crate::consensus::raft)
-//! elects leaders of its own, at most one in each term.
+//! | algorithm | needs | eventual leadership | succession, one leader at a time |
+//! | --- | --- | --- | --- |
+//! | [`monarch`] | any failure detector | yes | on a perfect detector |
+//! | [`ring`] | a perfect detector, and links | yes | yes |
+//! | [`bully`] | a known bound on message delays | yes | yes |
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.2; Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and
-//! Secure Distributed Programming*, section 2.6.
+//! **Two may lead for a while**, since news of a stop reach one process sooner than another, and a suspicion may be
+//! wrong. Use a leader to be fast, such as the one proposer of [Paxos](crate::consensus::paxos), and something else to
+//! be safe. [Raft](crate::consensus::raft) elects leaders of its own, at most one in each term.
+//!
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.2; Cachin, Guerraoui, Rodrigues,
+//! *Introduction to Reliable and Secure Distributed Programming*, section 2.6.
+
+#![doc(alias("leader election"))]
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

@@ -1,19 +1,23 @@
-//! Leader election by rank, as a layer on any failure detector: of all processes that are not suspected, the one with the largest id leads.
+//! Monarchical leader election, as a layer on any failure detector: the leader is the process with the highest ID that
+//! is not suspected.
 //!
-//! **Guarantees** eventual leadership. On a [perfect](crate::detector::ping) detector also succession, and so one leader at a time; on an
-//! [eventually perfect](crate::detector::eventually_perfect) one, neither.
+//! **Guarantees** eventual leadership. On a [perfect](crate::detector::ping) detector also succession, and so one
+//! leader at a time; on an [eventually perfect](crate::detector::eventually_perfect) one, neither.
 //!
-//! **Model**: that of the detector below; processes crash for good.
+//! **Model**: that of the detector below; crash-stop processes.
 //!
 //! **Faults**: crash; others as the module below.
 //!
-//! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm 2.6, "monarchical
-//! leader election".
+//! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm
+//! 2.6, "monarchical leader election".
 //!
 //! **Cost**: nothing but the detector. Nothing is saved.
 //!
-//! **Checked by** systems of two to four processes, on all three detectors; what their applications see against `tla/election/Election.tla`;
-//! errors put into its source, each of which must be noticed. `docs/runs/monarch.md` shows what it does not guarantee.
+//! **Checked by** systems of two to four processes, on all three detectors; conformance of the indications to
+//! `tla/election/Election.tla`; and mutation testing. `docs/runs/monarch.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("monarchical leader election", "Omega"))]
 
 use crate::detector::{Indication, Request};
 use crate::election::Leads;

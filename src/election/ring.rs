@@ -1,23 +1,25 @@
-//! Leader election on a ring, as a layer on a perfect failure detector and links: a message goes around and collects who is up, and the
-//! highest of them leads.
+//! Ring-based leader election, as a layer on a perfect failure detector and links: a message circles the ring and
+//! collects the live processes, and the one with the highest ID becomes leader.
 //!
 //! **Guarantees** eventual leadership, succession, and one leader at a time.
 //!
-//! **Model**: that of the [detector](crate::detector::ping); processes crash for good; links that lose nothing. The ring is that of the ids:
-//! the next process is the next higher one that is not suspected, and after the highest the lowest.
+//! **Model**: that of the [detector](crate::detector::ping); crash-stop processes; links that lose nothing. The ring is
+//! that of the ids: the next process is the next higher one that is not suspected, and after the highest the lowest.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: there, who notices that the leader has crashed
-//! begins an election, and each receiver of a message acknowledges it. Here a process begins when the one after it has stopped, whether
-//! that one led or not: so whatever was lost there is made up for without acknowledgements. The source does not say how the others hear of
-//! the winner; here the news go around, too.
+//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: there, who notices that the
+//! leader has crashed begins an election, and each receiver of a message acknowledges it. Here a process begins when
+//! the one after it has stopped, whether that one led or not: so whatever was lost there is made up for without
+//! acknowledgements. The source does not say how the others hear of the winner; here the news go around, too.
 //!
 //! **Cost** of an election among n processes: 2n messages, one after the other. Nothing is saved. [Monarchical
 //! election](super::monarch) needs the detector alone, and no message.
 //!
-//! **Checked by** systems of two to four processes; what their applications see against `tla/election/Election.tla`; errors put into
-//! its source, each of which must be noticed. `docs/runs/ring.md` shows what it does not guarantee.
+//! **Checked by** systems of two to four processes; conformance of the indications to `tla/election/Election.tla`; and
+//! mutation testing. `docs/runs/ring.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("ring election"))]
 
 use crate::detector::{Indication, Request};
 use crate::election::Leads;
@@ -162,7 +164,8 @@ impl Ring {
         self.pass_on(me, state, Message::Election(only(me)), out);
     }
 
-    /// Follows a leader, and tells the next process. Leaders stop and never come back, so a higher one than before is old news.
+    /// Follows a leader, and tells the next process. Leaders stop and never come back, so a higher one than before is
+    /// old news.
     fn elect(&self, me: Id, state: &mut State, leader: Id, told: ProcessSet, out: &mut Outputs<Self>) {
         // Without this: mutant follows_old_news.
         if state.leader.is_none_or(|before| leader < before) {

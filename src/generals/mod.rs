@@ -1,4 +1,5 @@
-//! The Byzantine generals: process 0, the commander, gives an order, and all loyal generals obey the same one, whatever traitors say.
+//! The Byzantine generals problem: process 0, the commander, gives an order, and all loyal generals obey the same
+//! order, whatever the traitors send.
 //!
 //! | property | meaning |
 //! | --- | --- |
@@ -8,12 +9,15 @@
 //!
 //! [`oral_messages`] needs more than 3f generals; with [`signed_messages`] any number will do.
 //!
-//! **Model**: synchronous rounds. All processes start at the same moment, a message takes less than a round, and links tell the true sender.
-//! The commander takes one [`Order`], in round 0, before the rounds of messages; other requests are ignored. Where no order is given, or a
-//! traitor gives several, the default value of the type stands in: "retreat".
+//! **Model**: synchronous rounds. All processes start at the same moment, a message takes less than a round, and links
+//! tell the true sender. The commander takes one [`Order`], in round 0, before the rounds of messages; other requests
+//! are ignored. Where no order is given, or a traitor gives several, the default value of the type stands in:
+//! "retreat".
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2, for the problem and its bound. The algorithms are due to
-//! Lamport, Shostak and Pease.
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2, for the problem and its bound. The
+//! algorithms are due to Lamport, Shostak and Pease.
+
+#![doc(alias("Byzantine agreement", "Byzantine generals"))]
 
 use crate::quorum::ProcessSet;
 use serde::{Deserialize, Serialize};
@@ -39,8 +43,8 @@ pub fn commander() -> Id {
     Id::from(0)
 }
 
-/// Returns the generals through whom an order has not passed yet; `None` unless its path begins with the commander, and has only some of the
-/// `generals`, each once.
+/// Returns the generals through whom an order has not passed yet; `None` unless its path begins with the commander, and
+/// has only some of the `generals`, each once.
 ///
 /// ```
 /// use synod::generals::beyond;

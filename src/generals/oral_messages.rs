@@ -1,22 +1,27 @@
-//! The generals with oral messages, OM(f): everyone passes on what it has heard, and from whom, for f rounds. Then it takes the majority of
-//! the reports about each general, from the longest paths back to the commander.
+//! The oral messages algorithm OM(f) for the Byzantine generals: for f rounds, each general relays what it has received
+//! and from whom. It then takes the majority of the reports about each general, from the longest paths back to the
+//! commander.
 //!
 //! **Guarantees** agreement, validity and termination among more than 3f generals, in the [model of the family](super).
 //!
 //! **Faults**: crash, Byzantine, reordering.
 //!
-//! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2.
+//! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section
+//! 2.2.
 //!
 //! **Cost** among n generals: (n-1) + (n-1)(n-2) + … messages, with f+1 terms: 9 for four generals, 156 for seven.
 //!
-//! **Deviations.** A report is passed on when it arrives, and not at the end of its round. Silence stands for the default order.
+//! **Deviations.** A report is passed on when it arrives, and not at the end of its round. Silence stands for the
+//! default order.
 //!
-//! **Bad input**: too many traitors for the number of generals are refused when the actor is built. A report is ignored that is late, is
-//! repeated, or has an impossible path.
+//! **Bad input**: too many traitors for the number of generals are refused when the actor is built. A report is ignored
+//! that is late, is repeated, or has an impossible path.
 //!
-//! **Checked by** systems of three and four generals with a traitor, and seven with two that lie at random; what their applications see
-//! against `tla/generals/Generals.tla`; errors put into its source, each of which must be noticed. `docs/runs/oral_messages.md` shows
-//! what it does not guarantee.
+//! **Checked by** systems of three and four generals with a traitor, and seven with two that lie at random; conformance
+//! of the indications to `tla/generals/Generals.tla`; and mutation testing. `docs/runs/oral_messages.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("OM", "exponential information gathering"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
@@ -39,7 +44,8 @@ pub struct OralMessages<V> {
 }
 
 impl<V> OralMessages<V> {
-    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message takes.
+    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message
+    /// takes.
     ///
     /// # Errors
     ///
@@ -119,8 +125,8 @@ impl<V: Data + Default> Actor for OralMessages<V> {
 }
 
 impl<V: Data + Default> OralMessages<V> {
-    /// Returns what general `id` takes the last one of a path to have said: the majority of what it has heard itself, and of what it takes
-    /// each of the others to have heard.
+    /// Returns what general `id` takes the last one of a path to have said: the majority of what it has heard itself,
+    /// and of what it takes each of the others to have heard.
     fn believed(&self, id: Id, heard: &BTreeMap<Vec<Id>, V>, path: &[Id]) -> V {
         let mut orders = vec![heard.get(path).cloned().unwrap_or_default()];
         if path.len() <= self.traitors {
@@ -139,8 +145,8 @@ mod tests {
     use crate::random::Random;
     use crate::step::{Input, react};
 
-    /// Seven generals, of which the commander orders a 1; `forge` may alter each order that a general sends. Returns what they obey, and
-    /// the number of messages.
+    /// Seven generals, of which the commander orders a 1; `forge` may alter each order that a general sends. Returns
+    /// what they obey, and the number of messages.
     fn seven(mut forge: impl FnMut(usize, u8) -> u8) -> (Vec<u8>, usize) {
         let general = OralMessages::new(7, 2, Duration::from_secs(1)).unwrap();
         let (mut states, mut obeyed, mut messages) = (vec![Some(State::default()); 7], vec![u8::MAX; 7], 0);

@@ -1,22 +1,28 @@
-//! The generals with signed messages, SM(f): a general that hears of a new order signs it, and passes it on. In round r an order counts
-//! only with r signatures, so one that comes in the last round was passed on by a loyal general. Whoever knows of exactly one order obeys it.
+//! The signed messages algorithm SM(f) for the Byzantine generals: a general that receives a new order signs and relays
+//! it. In round r an order needs r signatures, so an order that arrives in the last round was relayed by a loyal
+//! general. A general that knows exactly one order obeys it.
 //!
-//! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [model of the family](super).
+//! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [model of
+//! the family](super).
 //!
 //! **Faults**: crash, Byzantine, reordering.
 //!
-//! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2.
+//! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section
+//! 2.2.
 //!
-//! **Cost** among n generals: (n-1)² messages under a loyal commander; a loyal general never passes on more than two orders.
+//! **Cost** among n generals: (n-1)² messages under a loyal commander; a loyal general never passes on more than two
+//! orders.
 //!
-//! **Deviations.** Two orders prove the commander a traitor, so further ones are ignored. Each general signs the order alone, and not the
-//! signatures before its own.
+//! **Deviations.** Two orders prove the commander a traitor, so further ones are ignored. Each general signs the order
+//! alone, and not the signatures before its own.
 //!
 //! **Bad input**: a message is ignored that is late, forged, or has an impossible path.
 //!
-//! **Checked by** systems of three generals with a traitor, and four with two; what their applications see against
-//! `tla/generals/Generals.tla`; errors put into its source, each of which must be noticed. `docs/runs/signed_messages.md` shows what it
-//! does not guarantee.
+//! **Checked by** systems of three generals with a traitor, and four with two; conformance of the indications to
+//! `tla/generals/Generals.tla`; and mutation testing. `docs/runs/signed_messages.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("SM", "authenticated Byzantine agreement"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
@@ -41,7 +47,8 @@ pub struct SignedMessages<V, K> {
 }
 
 impl<V, K> SignedMessages<V, K> {
-    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message takes.
+    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message
+    /// takes.
     ///
     /// # Panics
     ///

@@ -1,39 +1,44 @@
-//! Calls: a process asks another to apply a command, and hears what came of it.
+//! Remote procedure calls (RPC): run a command on another process and get its result.
 //!
-//! **Guarantees**, by what is wanted:
+//! **Guarantees** depend on the call semantics:
 //!
-//! | | a command is applied | the caller is told |
-//! | --- | --- | --- |
-//! | [`at_most_once`](Calls::at_most_once) | once, or never | the output, or that it is unknown whether the command was applied |
-//! | [`at_least_once`](Calls::at_least_once) | once or several times, while both are up | the output of one of these times |
-//! | [`exactly_once`](Calls::exactly_once) | once, while both are up | the output |
+//! - [At most once](Calls::at_most_once): the command is applied once or not at all. The caller gets the output, or
+//!   learns that the outcome is unknown.
+//! - [At least once](Calls::at_least_once): the command is applied one or more times. The caller gets the output of one
+//!   of these executions.
+//! - [Exactly once](Calls::exactly_once): the command is applied once, and the caller gets the output.
 //!
-//! "While both are up": a called process may crash, and goes on when it recovers. If the caller crashes, it is not told what came of its
-//! open calls; each was applied at most once, or several times, as above.
+//! The last two need both processes to be up long enough. The callee may crash, and the call resumes when it recovers.
+//! A caller that crashes gets no result for its pending calls. Each of them was applied at most once, or any number of
+//! times under at-least-once semantics.
 //!
-//! **Model**: asynchronous processes that crash and recover; fair-loss links: they may lose, duplicate and reorder, but of a message
-//! that is sent again and again some copy arrives.
+//! **Model**: asynchronous crash-recovery processes and fair-loss links, which may lose, duplicate and reorder
+//! messages, but eventually deliver a message that is retransmitted forever.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, exercise 3, and section 5.1, slides 88 to 90.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, exercise 3, and section 5.1, slides
+//! 88 to 90.
 //!
-//! **Cost** of a call where nothing is lost: two messages, two message delays, and one write of the machine. One write of a number
-//! whenever a process starts.
+//! **Cost** of a call without message loss: two messages, two message delays and one write of the state machine. A
+//! process also writes its incarnation number at each start.
 //!
-//! **Bounds.** A called process keeps the answers to a caller from that caller's oldest open call to it: each call says
-//! which that is. Calls to other processes do not matter. Of calls that are repeated, a [window](Calls::window) is in
-//! flight to each process and the others wait at the caller, so neither a step nor a save grows with the number of open
-//! calls. [`Saved`] is a [`Patch`] if the machine is one: a store can then write only what a call has changed.
+//! **Bounds.** The callee caches replies from the caller's oldest pending call to it onward; each call carries that
+//! call's number. Calls to other processes have no effect on this cache. Of the calls that are retransmitted, one
+//! [window](Calls::window) is in flight to each process and the rest wait at the caller, so neither a step nor a save
+//! grows with the number of pending calls. [`Saved`] implements [`Patch`] if the state machine does, which lets a store
+//! write only what a call has changed.
 //!
-//! **Deviations.** The source leaves to the reader how calls are told apart. Here each carries the number of times that its caller had
-//! been restarted, and a number: so no call of one incarnation is taken for one of another.
+//! **Deviations.** The source leaves call identifiers to the reader. Here each call carries the caller's incarnation
+//! (its number of restarts) and a sequence number, so calls from different incarnations are never confused.
 //!
-//! **Bad input**: a number that the application uses for two open calls names both of their answers.
+//! **Bad input**: if the application gives two pending calls the same number, both answers carry that number.
 //!
-//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; what is called, applied and
-//! answered against `tla/link/Call.tla`; errors put into its source, each of which must be noticed. `docs/runs/call.md` shows what the
-//! weaker guarantees leave open.
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! calls, executions and answers to `tla/link/Call.tla`; and mutation testing. `docs/runs/call.md` has counterexamples
+//! for the properties that it does not guarantee.
+
+#![doc(alias("RPC", "remote procedure call"))]
 
 use crate::event::{Data, Emit, Event};
 use crate::patch::Patch;
@@ -45,16 +50,17 @@ use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
 
-/// How long a caller waits for an answer, unless [`Calls::interval`] sets another time.
+/// The default of [`Calls::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 
-/// The number of calls that may be in flight to one process, unless [`Calls::window`] sets another.
+/// The default of [`Calls::window`].
 pub const WINDOW: usize = 32;
 
 /// The low bits of a key of [`State::open`], which hold the number of the call.
 const COUNT_BITS: u32 = 44;
 
-/// A process with a machine of state `S`, which calls the machines of others and has its own called: commands `C`, outputs `O`.
+/// An RPC client and server. It calls other processes, and serves calls on its own state machine, which has state `S`,
+/// commands `C` and outputs `O`.
 ///
 /// ```
 /// use synod::check::check;
@@ -78,9 +84,11 @@ const COUNT_BITS: u32 = 44;
 ///         }
 ///     })
 ///     .sometimes("it is paid").history(|answers| !answers.is_empty())
-///     .always("once").history(|answers| answers.iter().all(|answer| *answer == Answer::Returned { number: 1, output: 10 }));
+///     .always("once")
+///     .history(|answers| answers.iter().all(|answer| *answer == Answer::Returned { number: 1, output: 10 }));
 /// check(&system).verified();
 /// ```
+#[doc(alias("RPC", "remote procedure call"))]
 pub struct Calls<S, C, O> {
     first: S,
     apply: fn(&mut S, &C) -> O,
@@ -91,35 +99,39 @@ pub struct Calls<S, C, O> {
 }
 
 impl<S, C, O> Calls<S, C, O> {
-    /// Creates a process whose machine starts in the state `first`. A call is not repeated: without an answer in time, it is unknown
-    /// whether the command was applied.
+    /// Creates a process with at-most-once semantics, whose state machine starts in the state `first`. Calls are not
+    /// retransmitted. A call that times out ends with [`Answer::Unknown`].
     pub fn at_most_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
         Calls { first, apply, retries: false, remembers: true, window: usize::MAX, interval: INTERVAL }
     }
 
-    /// Creates a process whose machine starts in the state `first`. A call is repeated until it is answered, and applied whenever it
-    /// arrives: for commands that may as well be applied twice.
+    /// Creates a process with at-least-once semantics, whose state machine starts in the state `first`. A call is
+    /// retransmitted until it is answered, and applied each time it arrives. Use it for idempotent commands.
     pub fn at_least_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
         Calls { first, apply, retries: true, remembers: false, window: WINDOW, interval: INTERVAL }
     }
 
-    /// Creates a process whose machine starts in the state `first`. A call is repeated until it is answered, and applied once.
+    /// Creates a process with exactly-once semantics, whose state machine starts in the state `first`. A call is
+    /// retransmitted until it is answered, and the callee filters out duplicates.
     pub fn exactly_once(first: S, apply: fn(&mut S, &C) -> O) -> Self {
         Calls { first, apply, retries: true, remembers: true, window: WINDOW, interval: INTERVAL }
     }
 
-    /// Sets how long a caller waits for an answer, before it calls again or gives up.
+    /// Sets how long a caller waits for an answer before it retransmits the call or gives up.
+    #[doc(alias = "timeout")]
     pub fn interval(self, interval: Range<Duration>) -> Self {
         Calls { interval, ..self }
     }
 
-    /// Sets the number of calls that may be in flight to one process; later ones wait for their answers. That many
-    /// calls complete per round trip, and the called process keeps about as many answers. Calls that are made [at most
-    /// once](Calls::at_most_once) have no window unless one is set; their timeout starts when they are sent.
+    /// Sets the number of calls that may be in flight to one process. Later calls wait until earlier ones end.
+    ///
+    /// At most `calls` calls complete per round trip, and the callee caches about as many replies.
+    /// [At-most-once](Calls::at_most_once) calls have no window unless one is set; their timeout starts when they are
+    /// sent.
     ///
     /// # Panics
     ///
-    /// When `calls` is 0.
+    /// Panics if `calls` is 0.
     pub fn window(self, calls: usize) -> Self {
         assert!(calls > 0, "the window must be at least 1 call");
         Calls { window: calls, ..self }
@@ -141,18 +153,18 @@ impl<S: fmt::Debug, C, O> fmt::Debug for Calls<S, C, O> {
     }
 }
 
-/// Request: applies a command to the machine of a process.
+/// Request: applies a command to the state machine of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Call<C> {
-    /// The process that is called, which may be the caller itself.
+    /// The callee, which may be the caller itself.
     pub to: Id,
-    /// A number by which the answer names the call.
+    /// The application's identifier for the call, which is returned in the answer.
     pub number: u64,
     /// The command.
     pub command: C,
 }
 
-/// Indication: what came of a call.
+/// Indication: the result of a call.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Answer<O> {
     /// The command was applied.
@@ -162,7 +174,7 @@ pub enum Answer<O> {
         /// The output of the command.
         output: O,
     },
-    /// No answer came in time. The command may have been applied, and may yet be.
+    /// The call timed out. The command may have been applied, or may still be applied later.
     Unknown {
         /// The number of the call.
         number: u64,
@@ -172,64 +184,64 @@ pub enum Answer<O> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<C, O> {
-    /// To the process that is called.
+    /// A request from the caller to the callee.
     Call {
-        /// How often the caller had been restarted.
+        /// The number of times that the caller has restarted.
         incarnation: u64,
-        /// The number below which the incarnation has no open call to this process.
+        /// This incarnation has no pending call to the callee with a smaller sequence number.
         #[serde(serialize_with = "crate::copies::varying")]
         base: u64,
-        /// The number of the call among those of the incarnation.
+        /// The sequence number of the call within the incarnation.
         sequence: u64,
         /// The command.
         command: C,
     },
-    /// To the caller.
+    /// The callee's reply.
     Return {
-        /// The incarnation that called.
+        /// The caller's incarnation that made the call.
         incarnation: u64,
-        /// The number of the call.
+        /// The sequence number of the call.
         sequence: u64,
         /// The output of the command.
         output: O,
     },
 }
 
-/// The timer of an open call, by its number.
+/// The timer of the pending call with this sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Unanswered(pub u64);
 
-/// What a process saves.
+/// The durable state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Saved<S, O> {
-    /// How often the process has been restarted.
+    /// The number of times that the process has restarted.
     pub incarnation: u64,
-    /// The state of its machine.
+    /// The state of the state machine.
     pub machine: S,
-    /// What it remembers of each caller.
+    /// The reply cache for each caller.
     pub callers: BTreeMap<Id, Caller<O>>,
 }
 
-/// What a called process remembers of a caller.
+/// The reply cache that a callee keeps for one caller.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Caller<O> {
-    /// The latest known incarnation.
+    /// The caller's latest known incarnation.
     pub incarnation: u64,
-    /// The number below which the incarnation has no open call to this process.
+    /// That incarnation has no pending call to this process with a smaller sequence number.
     pub base: u64,
-    /// The outputs of its calls from there on.
+    /// The outputs of its calls from `base` onward, by sequence number.
     pub answers: BTreeMap<u64, O>,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<S, C, O> {
-    /// How many calls this incarnation has made.
+    /// The number of calls that this incarnation has made.
     pub calls: u64,
-    /// The open calls, by their numbers. The id of the called process is in the upper 20 bits of a key, so that the
-    /// calls to one process are adjacent.
+    /// The pending calls, by sequence number. The upper 20 bits of a key hold the callee's ID, so that the calls to one
+    /// process are adjacent.
     pub open: BTreeMap<u64, Call<C>>,
-    /// What is saved.
+    /// The durable state.
     pub saved: Saved<S, O>,
 }
 
@@ -359,13 +371,13 @@ fn keys(to: Id) -> Range<u64> {
     first..first.saturating_add(1 << COUNT_BITS)
 }
 
-/// Writes the change of the machine, and the answers that are new.
+/// A save writes the change to the state machine and the newly cached replies.
 impl<S, O> Patch for Saved<S, O>
 where
     S: Patch + Serialize + DeserializeOwned,
     O: Clone + PartialEq + Serialize + DeserializeOwned,
 {
-    /// The change of the machine or else the whole of it, and the callers that have changed, with their new answers.
+    /// The change to the state machine (or all of it), and the callers that have changed, with their new replies.
     type Change = Saved<Result<S::Change, S>, O>;
 
     fn change_since(&self, before: &Self) -> Option<Self::Change> {

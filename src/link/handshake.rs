@@ -1,29 +1,34 @@
-//! A handshake of three messages: two processes open a connection, which each of them has numbered, and no late request opens one.
+//! Three-way handshake: two processes open a connection to which each contributes a number, so that a delayed request
+//! cannot open one.
 //!
-//! **Guarantees.** A process accepts a connection only when the other has opened it, and accepts it once. What a process asks for is open at
-//! both ends in the end, unless one of the two crashes or the process asks again.
+//! **Guarantees.** A process accepts a connection only after the initiator has opened it, and accepts it at most once.
+//! A requested connection eventually opens at both ends, unless one of the two processes crashes or the initiator
+//! requests a new one.
 //!
-//! **Model**: asynchronous processes that crash and recover; fair-loss links: they may lose, duplicate and reorder, but of a message that is
-//! sent again and again some copy arrives. If a process crashes as it opens a connection, its application may not have been told of it.
+//! **Model**: asynchronous crash-recovery processes and fair-loss links, which may lose, duplicate and reorder
+//! messages, but eventually deliver a message that is retransmitted forever. If a process crashes while it opens a
+//! connection, its application may miss the indication.
 //!
-//! **Why three.** Whoever is asked can't tell a request from a copy of an old one. If it opened a connection at once, which takes two
-//! messages, it would be alone in it. So it answers with a number of its own, and waits until that comes back.
+//! **Why three messages.** The responder cannot distinguish a new request from a duplicate of an old one. With a
+//! two-way handshake, such a duplicate would leave it with a half-open connection. So it replies with a number of its
+//! own, and waits for the initiator to echo it.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §1.2.1, definition 2.7, on TCP.
 //!
-//! **Cost** of a connection where nothing is lost: three messages and three message delays, and each process writes a number.
+//! **Cost** of a connection without message loss: three messages, three message delays, and one write of a counter at
+//! each process.
 //!
-//! **Bounds.** A process remembers the last connection that it asked each other process for, and those that it was asked for until the other
-//! confirms or refuses them.
+//! **Bounds.** A process remembers the last connection that it requested from each peer. It remembers an incoming
+//! request until the initiator confirms or refuses the connection.
 //!
-//! **Deviations.** The source begins with any numbers; here no number is used again. It leaves open what becomes of an answer to an old
-//! request: it is refused. Connections are not closed here.
+//! **Deviations.** The source starts from arbitrary numbers; here a number is never reused. The source leaves open how
+//! to treat the reply to an old request; here it is refused. Closing a connection is not implemented.
 //!
-//! **Checked by** systems of two processes, with crashes, recoveries, losses and duplicates; what is asked for, opened and accepted against
-//! `tla/link/Handshake.tla`; errors put into its source, among them a handshake of two messages, each of which must be noticed.
-//! `docs/runs/handshake.md` shows what it does not guarantee.
+//! **Checked by** systems of two processes, with crashes, recoveries, losses and duplicates; conformance of the
+//! requested, opened and accepted connections to `tla/link/Handshake.tla`; and mutation testing.
+//! `docs/runs/handshake.md` has counterexamples for the properties that it does not guarantee.
 
 use crate::event::{Emit, Event};
 use serde::{Deserialize, Serialize};
@@ -33,10 +38,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 
-/// The time to wait for an answer before a message is sent again, unless [`Handshake::interval`] sets another.
+/// The default of [`Handshake::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 
-/// A process that opens connections to others, and accepts theirs.
+/// A process that opens and accepts connections.
 ///
 /// ```
 /// use synod::check::check;
@@ -56,18 +61,19 @@ pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from
 ///     .finally("one connection, with two ends").history(|opened| *opened == [1, 1]);
 /// check(&system).verified();
 /// ```
+#[doc(alias("three-way handshake", "TCP handshake"))]
 #[derive(Clone, Debug)]
 pub struct Handshake {
     interval: Range<Duration>,
 }
 
 impl Handshake {
-    /// Creates a process that sends a message again after [`INTERVAL`].
+    /// Creates a process that retransmits after [`INTERVAL`].
     pub fn new() -> Self {
         Handshake { interval: INTERVAL }
     }
 
-    /// Sets the time to wait for an answer before a message is sent again.
+    /// Sets how long a process waits for a reply before it retransmits.
     pub fn interval(self, interval: Range<Duration>) -> Self {
         Handshake { interval }
     }
@@ -79,67 +85,67 @@ impl Default for Handshake {
     }
 }
 
-/// Request: opens a connection, in place of the last one that the process asked the same process for.
+/// Request: opens a connection. It replaces the previous connection that this process requested from the same peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Open {
-    /// The other process.
+    /// The peer.
     pub to: Id,
 }
 
 /// Indication: a connection is open at this end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Opened {
-    /// This process asked for it.
+    /// This process is the initiator.
     Asked {
-        /// The process that agreed.
+        /// The responder.
         to: Id,
         /// The connection.
         connection: Connection,
     },
-    /// Another process asked for it, and has opened it.
+    /// This process is the responder, and the initiator has opened the connection.
     Accepted {
-        /// The process that asked.
+        /// The initiator.
         from: Id,
         /// The connection.
         connection: Connection,
     },
 }
 
-/// A connection between two processes, by a number of each.
+/// Identifies a connection by one number from each end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Connection {
-    /// The number of the process that asked.
+    /// The initiator's number.
     pub asking: u64,
-    /// The number of the process that agreed.
+    /// The responder's number.
     pub agreeing: u64,
 }
 
 /// A message between processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// Asks for a connection, with the sender's number.
+    /// Requests a connection, with the initiator's number (TCP's SYN).
     Ask(u64),
-    /// Agrees to a connection.
+    /// Agrees to a connection (TCP's SYN-ACK).
     Agree(Connection),
-    /// The sender has opened the connection.
+    /// The initiator has opened the connection (TCP's ACK).
     Confirm(Connection),
-    /// The sender does not want the connection: it has asked for another one since, or has opened another one.
+    /// The initiator rejects the connection, because it has since requested or opened another one (TCP's RST).
     Refuse(Connection),
 }
 
-/// The timer of a process that waits for an answer.
+/// A retransmission timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Unanswered {
-    /// This process was asked for a connection.
+    /// Waits for the reply to a request that was sent to this peer.
     Asked(Id),
-    /// The process agreed to a connection that this one asked for.
+    /// Waits for this peer to confirm the connection.
     Agreed(Id, Connection),
 }
 
-/// The connection that a process has last asked another for.
+/// The last connection that a process has requested from a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Asked {
-    /// The process's number.
+    /// The initiator's number.
     pub number: u64,
     /// The connection, once it is open.
     pub open: Option<Connection>,
@@ -148,18 +154,18 @@ pub struct Asked {
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
-    /// How many numbers the process has used.
+    /// The count of connection numbers that the process has used.
     pub numbers: u64,
-    /// The connections that it has last asked for, by the other process.
+    /// The last connection that it has requested from each peer.
     pub asked: BTreeMap<Id, Asked>,
-    /// The connections that it has agreed to and not accepted yet, with the process that asked.
+    /// The connections that it has agreed to and that are not confirmed yet, each with its initiator.
     pub agreed: BTreeSet<(Id, Connection)>,
 }
 
 impl Actor for Handshake {
     type Msg = Event<Open, Opened, Message>;
     type State = State;
-    /// How many numbers the process has used.
+    /// The count of connection numbers that the process has used.
     type Storage = u64;
     type Timer = Unanswered;
     type Random = ();

@@ -1,4 +1,6 @@
-//! The codes of [authenticated links](super::sealed) on nodes: HMAC with SHA-256.
+//! HMAC-SHA-256 message authentication codes, for [authenticated links](super::sealed) on nodes.
+
+#![doc(alias = "MAC")]
 
 use super::sealed::Keys;
 use crate::signature::canonical;
@@ -6,22 +8,22 @@ use ring::hmac::{HMAC_SHA256, Key, sign, verify};
 use serde::Serialize;
 use stateright::actor::Id;
 
-/// The keys of one process: one for each process, itself included.
+/// The pairwise keys of one process: one for each process, including itself.
 ///
-/// Equal messages must serialize equally, except for the order within a `HashSet` or `HashMap`. Wrappers of these, such
-/// as stateright's `HashableHashSet` and `HashableHashMap`, are covered too.
+/// Equal messages must serialize to equal bytes, except for the order within a `HashSet` or `HashMap`. The exception
+/// also covers their wrappers, such as stateright's `HashableHashSet` and `HashableHashMap`.
 ///
 /// ```
 /// use synod::link::hmac::SharedKeys;
 /// use synod::link::sealed::Keys;
 /// use synod::stateright::actor::Id;
 ///
-/// let secret = [7; 32]; // of whoever deals the keys out; no process needs it
+/// let secret = [7; 32]; // Only the dealer needs it.
 /// let [ann, bob, eve] = [0, 1, 2].map(|process| SharedKeys::deal(&secret, Id::from(process), 3));
 /// let code = ann.authenticate(Id::from(0), Id::from(1), &"hello");
 /// assert!(bob.is_authentic(Id::from(0), Id::from(1), &"hello", &code));
 /// assert!(!bob.is_authentic(Id::from(0), Id::from(1), &"good-bye", &code));
-/// // Eve knows of no key between the two others.
+/// // Eve does not have the key that Ann and Bob share.
 /// assert_ne!(eve.authenticate(Id::from(0), Id::from(1), &"hello"), code);
 /// ```
 #[derive(Clone, Debug)]
@@ -31,7 +33,8 @@ pub struct SharedKeys {
 }
 
 impl SharedKeys {
-    /// Deals out the keys of a process among so many. They are derived from a secret: whoever has that has all keys.
+    /// Derives the keys of `process`, in a group of `processes` processes, from a master secret. Anyone who has the
+    /// secret can derive all keys.
     pub fn deal(secret: &[u8; 32], process: Id, processes: usize) -> Self {
         let dealer = Key::new(HMAC_SHA256, secret);
         let key = |peer: Id| {
@@ -57,9 +60,9 @@ impl<M: Serialize> Keys<M> for SharedKeys {
 
     /// # Panics
     ///
-    /// When `to` is no process of the group.
+    /// Panics if `to` is not a member of the group.
     fn authenticate(&self, from: Id, to: Id, message: &M) -> [u8; 32] {
-        let key = self.key(from, to).expect("a process of the group");
+        let key = self.key(from, to).expect("the receiver must be a member of the group that the keys were dealt for");
         let code = sign(key, &canonical::encode(&content(from, to, message)));
         code.as_ref().try_into().expect("a code of SHA-256 has 32 bytes")
     }

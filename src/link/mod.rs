@@ -1,19 +1,29 @@
-//! Links: a message from one process to another.
+//! Point-to-point links: send a message from one process to another.
 //!
-//! | link | reliable delivery | no duplication | no creation | order |
+//! | property | meaning |
+//! | --- | --- |
+//! | reliable delivery | a message from a correct process to a correct process is eventually delivered |
+//! | no duplication | no message is delivered more than once |
+//! | no creation | a message is delivered only if its sender sent it |
+//! | FIFO order | the messages of one sender are delivered in the order in which they were sent |
+//!
+//! | link | reliable delivery | no duplication | no creation | FIFO order |
 //! | --- | --- | --- | --- | --- |
-//! | [`plain`]: the network as it is | if it loses nothing; on fair-loss links, of messages that are sent again and again | if it duplicates nothing | yes | if it keeps the order |
-//! | [`stubborn`] | again and again, between correct processes | no | yes | no |
-//! | [`once`], on stubborn links | yes, between correct processes | yes | yes | no |
-//! | [`perfect`] | yes, between correct processes | yes | yes | no |
-//! | [`ordered`] | yes, between correct processes | yes | yes | the order of sending |
+//! | [`plain`]: the bare network | as the network | as the network | yes | as the network |
+//! | [`stubborn`] | yes, infinitely often | no | yes | no |
+//! | [`once`], on stubborn links | yes | yes | yes | no |
+//! | [`perfect`] | yes | yes | yes | no |
+//! | [`ordered`] | yes | yes | yes | yes |
 //!
-//! On links stand [calls](call): a process applies a command at another, and hears what came of it.
-//! A [`handshake`] opens a connection, which late messages do not.
-//! Where others write in the name of a process, links are [`sealed`].
+//! On a fair-loss network, plain links deliver a message reliably only if their user keeps retransmitting it.
+//!
+//! The family also has remote procedure calls ([`call`]), a three-way [`handshake`], and authenticated links
+//! ([`sealed`]), which reject forged messages.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §2.3.
+
+#![doc(alias("point-to-point links", "channels"))]
 
 use ordered::OrderedLinks;
 use perfect::PerfectLinks;
@@ -50,7 +60,9 @@ pub struct Deliver<M> {
 }
 
 impl<M> PerfectLinks<M> {
-    /// Makes links that deliver messages in the order in which they were sent: see [`ordered`].
+    /// Converts these links to FIFO links, which deliver messages in the order in which they were sent. See
+    /// [`ordered`].
+    #[doc(alias = "fifo")]
     pub fn in_order(self) -> OrderedLinks<M> {
         OrderedLinks::new(self)
     }

@@ -1,23 +1,28 @@
-//! Each message once, as a layer on links that deliver it again and again: with [stubborn links](super::stubborn) below, perfect links.
+//! Duplicate elimination: a layer that delivers each message once. On [stubborn links](super::stubborn) it implements
+//! perfect links.
 //!
-//! **Guarantees** no duplication: each message is delivered once at most. Of reliable delivery and no creation, the layer keeps what the
-//! links below have.
+//! **Guarantees** no duplication: each message is delivered at most once. The layer preserves the reliable delivery and
+//! no creation of the links below.
 //!
-//! **Model**: that of the links below; processes crash for good. A process that recovers counts its messages from the beginning, and the
-//! others take them for those that they have: for that there are [perfect links](super::perfect), which also come to rest.
+//! **Model**: crash-stop processes, and the model of the links below. A restarted process would number its messages
+//! from 0 again, and its peers would drop them as duplicates. [Perfect links](super::perfect) tolerate restarts, and
+//! also stop retransmitting.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.3.
 //!
-//! **Cost** of a message: that of the links below, whose messages carry a number. Nothing is saved.
+//! **Cost** of a message: that of the links below, plus a sequence number. Nothing is saved.
 //!
-//! **Deviations.** The source remembers each message by its sender and what it says: of two equal messages it delivers one. Here they have
-//! numbers, of which those without a gap are [one bound](crate::received).
+//! **Deviations.** The source identifies a message by its sender and content, so it delivers only one of two equal
+//! messages. Here messages have sequence numbers, and a contiguous prefix of them is stored as [a single
+//! bound](crate::received).
 //!
-//! **Checked by** systems of two and three processes over stubborn links, with losses, duplicates and a stop; what they deliver against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/once.md` shows what it does not
-//! guarantee.
+//! **Checked by** systems of two and three processes over stubborn links, with losses, duplicates and a crash;
+//! conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/once.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("deduplication", "eliminate duplicates"))]
 
 use crate::event::Data;
 use crate::link::{Deliver, Send};
@@ -28,7 +33,7 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-/// The layer, on any links for messages `Numbered<M>`.
+/// The duplicate elimination layer. It runs on any links that carry `Numbered<M>`.
 ///
 /// ```
 /// use synod::check::check;
@@ -63,10 +68,10 @@ impl<M> Default for Once<M> {
     }
 }
 
-/// A message as the links below carry it: with its number.
+/// A message with its sequence number, as sent on the links below.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Numbered<M> {
-    /// The number of the message among those from its sender to its receiver, counted from 0.
+    /// The sequence number for this sender and receiver, starting at 0.
     pub sequence: u64,
     /// The message.
     pub message: M,
@@ -75,9 +80,9 @@ pub struct Numbered<M> {
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// How many messages it has sent to each process.
+    /// The number of messages sent to each process.
     pub sent: BTreeMap<Id, u64>,
-    /// The numbers of those that it has delivered of each process.
+    /// The sequence numbers delivered from each process.
     pub delivered: BTreeMap<Id, Received>,
 }
 

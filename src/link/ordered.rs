@@ -1,34 +1,35 @@
-//! Perfect links that keep the order: a message that arrives before an earlier one waits for it.
+//! FIFO perfect links: the receiver buffers a message until it has delivered all earlier ones.
 //!
-//! **Guarantees** those of [perfect links](super::perfect), and order: each incarnation of a receiver delivers messages
-//! in the order in which they were sent, those of one incarnation of the sender before those of the next. It leaves out
-//! only messages that an earlier incarnation of the receiver has acknowledged, and those that a crash of the sender has
-//! cut off: of the messages of an incarnation the last ones may be lost, and none in between.
+//! **Guarantees** those of [perfect links](super::perfect), and FIFO order: each incarnation of a receiver delivers
+//! messages in the order in which they were sent, and those of one incarnation of the sender before those of the next.
+//! It skips only messages that an earlier incarnation of the receiver has acknowledged, and messages lost in a crash of
+//! the sender. Such a crash can lose a suffix of the incarnation's messages, but never leaves a gap.
 //!
-//! **Model**: that of perfect links. Where no process recovers, these are FIFO links. A receiver that recovers begins
-//! again with the first message whose acknowledgement the sender has not received, or with an older one of which the
-//! network has kept a copy. So messages that were delivered may come once more, after later ones that the incarnation
-//! before has delivered. To deliver each once in all, a receiver would have to save the number of each.
+//! **Model**: that of perfect links. Without restarts, these are the usual FIFO links. A receiver that recovers resumes
+//! at the first message whose acknowledgement the sender has not received, or at an older one of which the network
+//! still holds a duplicate. So a message may be delivered again, after later ones that the previous incarnation
+//! delivered. To deliver exactly once across restarts, a receiver would have to save every sequence number.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.4, exercises 4 and 5.
 //!
-//! **Cost** of a message: that of perfect links, and nothing more. A receiver keeps messages that came early, at most a
-//! window of them from each peer. It acknowledges a message when it delivers it, so messages that wait for a lost one
-//! may be sent again.
+//! **Cost** of a message: that of perfect links. A receiver buffers at most one window of out-of-order messages from
+//! each peer. It acknowledges a message only on delivery, so messages that wait for a lost one may be retransmitted.
 //!
-//! **Deviations.** The source leaves the algorithm to the reader. For processes that do not recover (exercise 4), it is
-//! enough to number messages and to wait for the next number. A receiver that has recovered would then wait for number
-//! 0 for ever; here each message carries the number below which all were acknowledged, and no receiver waits for those.
-//! A message that still waits is not acknowledged: the next incarnation of its receiver would never see it.
+//! **Deviations.** The source leaves the algorithm to the reader. Without restarts (exercise 4), it is enough to number
+//! the messages and wait for the next number. A recovered receiver would then wait for number 0 forever. Here each
+//! message carries the number below which all messages were acknowledged, and a receiver does not wait for those. A
+//! buffered message is not acknowledged, because the receiver's next incarnation would never see it.
 //!
-//! Order is the work of the receiving end alone. So the two ends of a link need not agree on it, and a process may turn to these
-//! links, or back, whenever it starts.
+//! Only the receiver does the ordering. So the two ends of a link need not agree on it, and a process may switch
+//! between ordered and unordered links at any restart.
 //!
-//! **Checked by** systems of two processes, with crashes, recoveries, losses and duplicates; what they deliver
-//! against `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; errors put into its source, each of which
-//! must be noticed. `docs/runs/ordered.md` shows what happens without it.
+//! **Checked by** systems of two processes, with crashes, recoveries, losses and duplicates; conformance of the
+//! deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
+//! `docs/runs/ordered.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("FIFO links", "FIFO channels"))]
 
 use crate::event::{Data, Emit, Event};
 use crate::in_order::InOrder;
@@ -38,7 +39,8 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// A process's ends of its links to all others, for messages `M` that keep their order: [`PerfectLinks::in_order`].
+/// One process's FIFO links to all processes, for messages `M`. See [`PerfectLinks::in_order`].
+#[doc(alias = "FifoLinks")]
 #[derive(Clone, Debug)]
 pub struct OrderedLinks<M> {
     links: PerfectLinks<M>,
@@ -54,7 +56,7 @@ impl<M> OrderedLinks<M> {
 /// The state of a process's links.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<M> {
-    /// The number of times that the process has been restarted.
+    /// The number of times that the process has restarted.
     pub incarnation: u64,
     /// The messages that the process has sent, by receiver.
     pub outgoing: BTreeMap<Id, Outgoing<M>>,
@@ -67,7 +69,7 @@ pub struct State<M> {
 pub struct Incoming<M> {
     /// The latest known incarnation of the sender.
     pub incarnation: u64,
-    /// The messages of that incarnation, from the first undelivered one on.
+    /// The buffered messages of that incarnation, starting at the first undelivered one.
     pub messages: InOrder<M>,
 }
 
@@ -81,7 +83,7 @@ impl<M> Incoming<M> {
 impl<M: Data> Actor for OrderedLinks<M> {
     type Msg = Event<Send<M>, Deliver<M>, Frame<M>>;
     type State = State<M>;
-    /// The number of the incarnation.
+    /// The incarnation number.
     type Storage = u64;
     type Timer = Retransmit;
     type Random = ();
@@ -152,8 +154,8 @@ mod tests {
 
     const PEER: usize = 1;
 
-    /// What process 0 puts out when these messages of its peer arrive one after the other: the numbers that it acknowledges, and
-    /// what it delivers.
+    /// What process 0 puts out when these messages of its peer arrive one after the other: the numbers that it
+    /// acknowledges, and what it delivers.
     fn hear(links: OrderedLinks<char>, messages: &[(u64, u64, u64, char)]) -> Vec<(Vec<u64>, String)> {
         let (mut state, _) = start(&links, 0.into(), 2, &None).expect("no misuse");
         let step = |&(incarnation, base, sequence, message): &(u64, u64, u64, char)| {

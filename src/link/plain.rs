@@ -1,21 +1,25 @@
-//! Plain links: the network as it is, as a module.
+//! Plain links: the bare network, wrapped as a module.
 //!
-//! Layers and actors that stand on links stand on these where the links need do nothing: where the network is as they want it, or
-//! where they bear it as it is. An actor over plain links does what it does by itself.
+//! Use them below a layer or actor that needs links, when the network already has the required properties or the
+//! algorithm tolerates its faults. An actor behaves the same over plain links as without them. On a lossy network these
+//! are fair-loss links.
 //!
-//! **Guarantees** no creation, and of all else what the network has: reliable delivery if it loses nothing, no duplication if it
-//! duplicates nothing, order if it keeps the order.
+//! **Guarantees** no creation. The other properties are those of the network: reliable delivery if it loses nothing, no
+//! duplication if it duplicates nothing, and FIFO order if it does not reorder.
 //!
-//! **Model**: any processes, any network. Between a loss and a copy that is sent again stands whoever uses the links.
+//! **Model**: any processes and any network. Retransmission is up to the user of the links.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33.
 //!
-//! **Cost** of a message: itself, and one message delay. No state, nothing saved.
+//! **Cost** of a message: one message and one message delay. There is no state, and nothing is saved.
 //!
-//! **Checked by** systems of two processes, with losses and duplicates; what they deliver against `tla/broadcast/Delivery.tla`;
-//! errors put into its source, each of which must be noticed. `docs/runs/plain.md` shows what the network does not guarantee.
+//! **Checked by** systems of two processes, with losses and duplicates; conformance of the deliveries to
+//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/plain.md` has counterexamples for the properties that
+//! it does not guarantee.
+
+#![doc(alias = "fair-loss links")]
 
 use crate::event::{Data, Emit, Event};
 use crate::link::{Deliver, Send};
@@ -23,7 +27,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
-/// A process's ends of its links to all others, for messages `M`, with nothing between them and the network.
+/// One process's links to all processes, which pass messages `M` straight to the network.
 ///
 /// ```
 /// use synod::broadcast::{Broadcast, Deliver, best_effort::BestEffort};

@@ -1,23 +1,26 @@
-//! Authenticated links, as a layer on links to which anybody may write: each message carries a code that takes the key of its sender and its
-//! receiver.
+//! Authenticated links: a layer that adds a message authentication code (MAC) to each message, computed with a key that
+//! sender and receiver share.
 //!
-//! **Guarantees** no creation: what is delivered in the name of a process, that process has sent to this one. Of reliable delivery, the layer
-//! keeps what the links below have. A genuine message may be copied: [`once`](super::once) on this layer delivers it once. The other way round,
-//! with `once` below, nothing would protect the numbers.
+//! **Guarantees** no creation (authenticity): a message is delivered only if the claimed sender sent it to this
+//! receiver. The layer preserves the reliable delivery of the links below. It does not prevent replay; put
+//! [`once`](super::once) on top of it for that. With `once` below it, the sequence numbers would not be authenticated.
 //!
-//! **Model**: that of the links below, on which others hear every message, and insert messages in anybody's name. Any two processes have a key
-//! that nobody else has, and without it nobody makes a code.
+//! **Model**: that of the links below, on which an adversary can read every message and inject messages under any
+//! sender's name. Each pair of processes shares a secret key, and a MAC cannot be forged without it.
 //!
 //! **Faults**: none; others as the module below.
 //!
-//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2, which names the functions and no algorithm.
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2, which names the functions and no
+//! algorithm.
 //!
-//! **Cost** of a message: that of the links below, with a code, which is computed by both. Nothing is saved. Nobody is kept from reading: where
-//! that matters, nodes have TLS, which does all of this for whole connections.
+//! **Cost** of a message: that of the links below, plus a MAC that both ends compute. Nothing is saved. Messages are
+//! not encrypted. For confidentiality, use the nodes' TLS, which also authenticates whole connections.
 //!
-//! **Checked by** systems of three processes, of which one hears everything and inserts messages; what they deliver against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/sealed.md` shows what it does not
-//! guarantee. In these systems codes are ideal; nodes have [`hmac`](super::hmac).
+//! **Checked by** systems of three processes, one of which eavesdrops and injects messages, with ideal MACs (nodes use
+//! [`hmac`](super::hmac)); conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
+//! `docs/runs/sealed.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("authenticated links", "authenticated channels"))]
 
 use crate::event::Data;
 use crate::link::{Deliver, Send};
@@ -26,19 +29,20 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The keys that a process shares with each of the others, for messages `M`.
+/// The keys that a process shares with each of its peers, for messages `M`.
 pub trait Keys<M>: std::marker::Send + Sync + 'static {
     /// A message authentication code.
     type Code: Data;
 
-    /// Makes the code of a message, with the key of the two processes.
+    /// Returns the MAC of a message, computed with the key that `from` and `to` share.
     fn authenticate(&self, from: Id, to: Id, message: &M) -> Self::Code;
 
-    /// Returns whether the code of a message was made with the key of the two processes, for this message from the one to the other.
+    /// Returns `true` if `code` is the MAC of this message from `from` to `to`.
     fn is_authentic(&self, from: Id, to: Id, message: &M, code: &Self::Code) -> bool;
 }
 
-/// The layer, on any links for messages `Letter<M, K::Code>`.
+/// The authentication layer. It runs on any links that carry `Letter<M, K::Code>`.
+#[doc(alias = "AuthenticatedLinks")]
 #[derive(Clone, Debug)]
 pub struct Sealed<M, K> {
     keys: K,
@@ -52,12 +56,12 @@ impl<M, K: Keys<M>> Sealed<M, K> {
     }
 }
 
-/// A message as the links below carry it: with its code.
+/// A message with its MAC, as sent on the links below.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Letter<M, C> {
     /// The message.
     pub message: M,
-    /// Its code.
+    /// The MAC of the message.
     pub code: C,
 }
 

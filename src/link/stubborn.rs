@@ -1,25 +1,30 @@
-//! Stubborn links: a message is sent again and again, for ever, and delivered each time that a copy arrives.
+//! Stubborn links: the sender retransmits each message forever, and the receiver delivers every copy that arrives.
 //!
-//! **Guarantees** stubborn delivery: a message from a correct process to a correct process is delivered infinitely often. No creation.
+//! **Guarantees** stubborn delivery: a message from a correct process to a correct process is delivered infinitely
+//! often. No creation.
 //!
-//! **Model**: processes that crash, and may restart, which ends their retransmissions; fair-loss links: they may lose, duplicate and reorder, but of a message that is sent again
-//! and again some copy arrives.
+//! **Model**: processes that crash and may restart, which ends their retransmissions; fair-loss links, which may lose,
+//! duplicate and reorder messages, but eventually deliver a message that is retransmitted forever.
 //!
-//! **When to use which.** For applications there are [perfect links](super::perfect): they stop when a message is acknowledged, and bear
-//! recoveries. Stubborn links are for what may arrive any number of times and has no end, such as the present state of a sensor, and for
-//! whoever wants to see how little reliable delivery takes: with [`once`](super::once) on them, each message is delivered once.
+//! **When to use them.** Most applications need [perfect links](super::perfect), which stop retransmitting an
+//! acknowledged message and tolerate restarts. Stubborn links suit idempotent messages that should be repeated
+//! indefinitely, such as the current state of a sensor. They also show how little reliable delivery takes: with
+//! [`once`](super::once) on top, each message is delivered exactly once.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.1, which states the guarantees and no algorithm.
+//! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.3.1, which states the guarantees and
+//! no algorithm.
 //!
-//! **Cost** of a message: a copy for each [`INTERVAL`], and a timer that never ends. Nothing is saved. So the load
-//! grows with every message that was ever sent. Behind a backlog, the TCP transport drops a copy while an earlier one
-//! is in flight.
+//! **Cost** of a message: one copy per [`INTERVAL`], and a timer that runs forever. So the load grows with every
+//! message ever sent. Nothing is saved. Behind a backlog, the TCP transport drops a copy while an earlier one is in
+//! flight.
 //!
-//! **Checked by** systems of two processes, with losses and a stop; the first delivery of each message against
-//! `tla/broadcast/Delivery.tla`; errors put into its source, each of which must be noticed. `docs/runs/stubborn.md` shows what it does not
-//! guarantee.
+//! **Checked by** systems of two processes, with losses and a crash; conformance of each message's first delivery to
+//! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/stubborn.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias = "retransmit forever")]
 
 use crate::event::{Data, Emit, Event};
 use crate::link::{Deliver, Send};
@@ -29,10 +34,10 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The time until a message is sent again, unless [`StubbornLinks::interval`] sets another.
+/// The default of [`StubbornLinks::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 
-/// A process's ends of its links to all others, for messages `M`.
+/// One process's stubborn links to all processes, for messages `M`.
 ///
 /// ```
 /// use synod::check::check;
@@ -56,12 +61,12 @@ pub struct StubbornLinks<M> {
 }
 
 impl<M> StubbornLinks<M> {
-    /// Creates the links of one process, which send each message again after [`INTERVAL`].
+    /// Creates the links of one process, which retransmit each message every [`INTERVAL`].
     pub fn new() -> Self {
         StubbornLinks { interval: INTERVAL, messages: PhantomData }
     }
 
-    /// Sets the time until a message is sent again.
+    /// Sets the retransmission interval.
     pub fn interval(self, interval: Range<Duration>) -> Self {
         StubbornLinks { interval, ..self }
     }
@@ -77,7 +82,7 @@ impl<M: Data> Actor for StubbornLinks<M> {
     type Msg = Event<Send<M>, Deliver<M>, M>;
     type State = ();
     type Storage = ();
-    /// What is sent again when the timer fires.
+    /// The message to retransmit when the timer fires.
     type Timer = Send<M>;
     type Random = ();
 

@@ -1,24 +1,27 @@
-//! Mutual exclusion by a server: who wants to enter asks it, and it lets in one after the other.
+//! Centralized mutual exclusion: a lock server grants the critical section to one process at a time.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While the server is up, and whoever is inside leaves: entry, in the order in
-//! which requests reach the server.
+//! **Guarantees** mutual exclusion, and growing numbers. While the server is up, and whoever is inside leaves: entry,
+//! in the order in which requests reach the server.
 //!
-//! **Model**: asynchronous processes that crash for good; links that lose and duplicate nothing, in any order, on any network
-//! `linked(Central::new(), PerfectLinks::new())`. If a process stops that is inside, or that the server has let in, nobody enters any
-//! more; if the server stops, neither.
+//! **Model**: asynchronous crash-stop processes; links that lose and duplicate nothing, in any order, on any network
+//! `linked(Central::new(), PerfectLinks::new())`. If a process stops that is inside, or that the server has let in,
+//! nobody enters any more; if the server stops, neither.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication ("central server OK, but bottleneck and single point of
-//! failure").
+//! **Source**: Cambridge lecture slides on elections, commit and replication ("central server OK, but bottleneck and
+//! single point of failure").
 //!
-//! **Cost** of an entry: three messages, and two message delays until the process is inside; nothing if the server itself enters. The
-//! server keeps who waits. Nothing is saved.
+//! **Cost** of an entry: three messages, and two message delays until the process is inside; nothing if the server
+//! itself enters. The server keeps who waits. Nothing is saved.
 //!
 //! **Bad input**: requests that make no sense are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
-//! put into its source, each of which must be noticed. `docs/runs/central.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
+//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/central.md` has counterexamples for the properties that it
+//! does not guarantee.
+
+#![doc(alias("lock server", "centralized mutual exclusion"))]
 
 use crate::crash_stop;
 use crate::event::{Emit, Event};

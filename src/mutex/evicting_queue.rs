@@ -1,25 +1,29 @@
-//! Mutual exclusion by total order, as [`queue`] has it, where nobody waits for the dead: who is suspected loses its place.
+//! Fault-tolerant mutual exclusion by total order broadcast: like [`queue`], but a process that the failure detector
+//! suspects is evicted from the queue.
 //!
-//! **Guarantees**, with a perfect detector, mutual exclusion, and growing numbers. While the broadcast below delivers, and whoever is inside
-//! leaves or stops: entry, in the order of the requests. If a process is suspected that is up, it and the next one may both be inside, until
-//! it hears that it has lost its place. The next one has the larger number: let whatever the critical section protects refuse a number that is
-//! smaller than one it has seen.
+//! **Guarantees**, with a perfect detector, mutual exclusion, and growing numbers. While the broadcast below delivers,
+//! and whoever is inside leaves or stops: entry, in the order of the requests. If a process is suspected that is up, it
+//! and the next one may both be inside, until it hears that it has lost its place. The next one has the larger number:
+//! let whatever the critical section protects refuse a number that is smaller than one it has seen.
 //!
-//! **Model**: that of the broadcast below, which needs total order, and of the failure detector beside it; processes crash for good.
+//! **Model**: that of the broadcast below, which needs total order, and of the failure detector beside it; crash-stop
+//! processes.
 //!
 //! **Faults**: crash; others as the module below.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high number of
-//! messages and problems with failures"). The detector is what is added here.
+//! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high
+//! number of messages and problems with failures"). The detector is what is added here.
 //!
-//! **Cost** of an entry: two broadcasts, one to enter and one when it is over. Who is suspected while it is inside or waits costs one for each
-//! process that suspects it. Every process keeps who waits. Nothing is saved.
+//! **Cost** of an entry: two broadcasts, one to enter and one when it is over. Who is suspected while it is inside or
+//! waits costs one for each process that suspects it. Every process keeps who waits. Nothing is saved.
 //!
 //! **Bad input**: requests that make no sense are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with stops and with suspicions that
-//! are wrong; what their applications see against `tla/mutex/Mutex.tla`; errors put into its source, each of which must be noticed.
-//! `docs/runs/evicting_queue.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes and
+//! with suspicions that are wrong; conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
+//! `docs/runs/evicting_queue.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("fencing token"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::detector;

@@ -1,27 +1,31 @@
-//! Mutual exclusion by a queue that everybody keeps (Lamport): who wants to enter tells all others, and enters when its request is the
-//! earliest and everybody has acknowledged it.
+//! Lamport's mutual exclusion algorithm: every process keeps a queue of requests. A process sends its request to all
+//! others, and enters when that request is the earliest and all have acknowledged it.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in the order of the
-//! requests' timestamps. So a request that happened before another is granted before it.
+//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in
+//! the order of the requests' timestamps. So a request that happened before another is granted before it.
 //!
 //! **Model**: asynchronous processes; FIFO links that lose and duplicate nothing, on any network
-//! `linked(Lamport::new(n), PerfectLinks::new().in_order())`. On links that reorder, an acknowledgement may overtake an earlier
-//! request of its sender, and then two are inside. If any process stops, soon nobody enters any more.
+//! `linked(Lamport::new(n), PerfectLinks::new().in_order())`. On links that reorder, an acknowledgement may overtake an
+//! earlier request of its sender, and then two are inside. If any process stops, soon nobody enters any more.
 //!
 //! **Faults**: crash.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("variant scheme, due to Lamport").
 //!
-//! **Cost** of an entry among n processes: 3(n-1) messages, and two message delays. A process keeps one request of each. Nothing is
-//! saved.
+//! **Cost** of an entry among n processes: 3(n-1) messages, and two message delays. A process keeps one request of
+//! each. Nothing is saved.
 //!
-//! **Deviations.** The source says to enter when one's own request is the earliest, and not that all acknowledgements must have come:
-//! without them, an earlier request may still be under way. They carry a time there; on FIFO links it is enough that they come.
+//! **Deviations.** The source says to enter when one's own request is the earliest, and not that all acknowledgements
+//! must have come: without them, an earlier request may still be under way. They carry a time there; on FIFO links it
+//! is enough that they come.
 //!
 //! **Bad input**: requests that make no sense are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
-//! put into its source, each of which must be noticed. `docs/runs/lamport.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
+//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/lamport.md` has counterexamples for the properties that it
+//! does not guarantee.
+
+#![doc(alias("Lamport mutual exclusion"))]
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, others};
@@ -64,7 +68,8 @@ pub enum Message {
 pub struct State {
     /// The application above the process.
     pub visitor: Visitor,
-    /// The latest time of a request that the process has made or heard of: requests are all that its Lamport clock counts.
+    /// The latest time of a request that the process has made or heard of: requests are all that its Lamport clock
+    /// counts.
     pub clock: u64,
     /// The requests of those who have not left, as far as the process has heard.
     pub requests: BTreeSet<Timestamp>,

@@ -1,22 +1,30 @@
-//! Mutual exclusion: of all processes at most one at a time is inside the critical section, which is whatever only one may do.
+//! Distributed mutual exclusion: at most one process at a time is in the critical section.
 //!
-//! | property | meaning | central | token | Ricart–Agrawala | Lamport | queue | evicting queue |
-//! | --- | --- | --- | --- | --- | --- | --- | --- |
-//! | mutual exclusion | at most one process is inside | yes | yes | yes | yes | yes | if nobody is suspected wrongly |
-//! | growing numbers | an entry has a larger number than every earlier one | yes | yes | yes | yes | yes | if nobody is suspected wrongly |
-//! | entry | who asks to enter is inside eventually, if everyone leaves who is | yes | yes | yes | yes | yes | if nobody is suspected wrongly |
-//! | messages for an entry, among n | | 3 | 0 to n | 2(n-1) | 3(n-1) | two broadcasts | two broadcasts |
-//! | entries go on though somebody stops | | if it was outside, and is not the server | if it did not have the token | no | no | if it was outside, and the broadcast goes on | if the broadcast goes on |
-//! | links | | reliable | reliable | reliable | in order | those of the broadcast | those of the broadcast |
+//! - *Mutual exclusion*: at most one process is in the critical section.
+//! - *Growing numbers*: each entry has a larger number than every earlier one, which serves as a fencing token.
+//! - *Entry*: every request is eventually granted, if every holder eventually leaves.
 //!
-//! **Who is inside may be wrong about it.** A process that is suspended, or cut off, goes on when everybody else has given it up. So
-//! each entry has a [number](Indication::Entered): send it along with what you do inside, and let the resource refuse any number that
-//! is smaller than the largest it has seen.
+//! All algorithms have these properties; [`evicting_queue`] has them only without false suspicions.
 //!
-//! **Requests that make no sense** (to leave from outside, or to enter again while waiting or inside) change nothing and are not
-//! answered. They are counted: [`Visitor::ignored`].
+//! | algorithm | messages per entry | links | tolerates the crash of |
+//! | --- | --- | --- | --- |
+//! | [`central`] | 3 | reliable | an idle process other than the server |
+//! | [`token`] | 0 to n | reliable | none: the token is lost once it reaches a crashed process |
+//! | [`ricart_agrawala`] | 2(n-1) | reliable | none |
+//! | [`lamport`] | 3(n-1) | FIFO | none |
+//! | [`queue`] | two broadcasts | as the broadcast | an idle process, if the broadcast continues |
+//! | [`evicting_queue`] | two broadcasts | as the broadcast | any process, if the broadcast continues |
+//!
+//! **Who is inside may be wrong about it.** A process that is suspended, or cut off, goes on when everybody else has
+//! given it up. So each entry has a [number](Indication::Entered): send it along with what you do inside, and let the
+//! resource refuse any number that is smaller than the largest it has seen.
+//!
+//! **Requests that make no sense** (to leave from outside, or to enter again while waiting or inside) change nothing
+//! and are not answered. They are counted: [`Visitor::ignored`].
 //!
 //! Source: Cambridge lecture slides on elections, commit and replication, whose first slides sum up mutual exclusion.
+
+#![doc(alias("mutual exclusion", "distributed lock"))]
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
@@ -71,7 +79,8 @@ pub struct Visitor {
 }
 
 impl Visitor {
-    /// Takes a request. Returns whether it makes sense where the application is: if not, it is counted, and nothing else changes.
+    /// Takes a request. Returns whether it makes sense where the application is: if not, it is counted, and nothing
+    /// else changes.
     pub fn takes(&mut self, request: Request) -> bool {
         self.place = match (request, self.place) {
             (Request::Enter, Place::Outside) => Place::Waiting,

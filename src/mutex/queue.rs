@@ -1,24 +1,27 @@
-//! Mutual exclusion by total order, as a layer on any broadcast that has it: all processes deliver the same requests in the same
-//! order, so all keep the same queue, and who is first in it is inside.
+//! Mutual exclusion by total order broadcast: all processes deliver the same requests in the same order, so all keep
+//! the same queue, and the process at its head holds the lock.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers: that of an entry is the place of its request in the total order. While the
-//! broadcast below delivers, and whoever is inside leaves: entry, in that order.
+//! **Guarantees** mutual exclusion, and growing numbers: that of an entry is the place of its request in the total
+//! order. While the broadcast below delivers, and whoever is inside leaves: entry, in that order.
 //!
-//! **Model**: that of the broadcast below, which needs total order; processes crash for good. If a process stops that is inside or
-//! waits, nobody enters after it.
+//! **Model**: that of the broadcast below, which needs total order; crash-stop processes. If a process stops that is
+//! inside or waits, nobody enters after it.
 //!
 //! **Faults**: crash; others as the module below.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high number of
-//! messages and problems with failures").
+//! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high
+//! number of messages and problems with failures").
 //!
-//! **Cost** of an entry: two broadcasts, one to enter and one when it is over. Every process keeps who waits. Nothing is saved.
+//! **Cost** of an entry: two broadcasts, one to enter and one when it is over. Every process keeps who waits. Nothing
+//! is saved.
 //!
 //! **Bad input**: requests that make no sense are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with stops; what their
-//! applications see against `tla/mutex/Mutex.tla`; errors put into its source, each of which must be noticed. `docs/runs/queue.md`
-//! shows what it does not guarantee.
+//! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes;
+//! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/queue.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("lock queue"))]
 
 use crate::broadcast::{Broadcast, Deliver};
 use crate::mutex::{Indication, Request, Visitor};
@@ -86,7 +89,8 @@ impl Layer for Queue {
 }
 
 impl State {
-    /// Lets the application in if its process has become the first in the queue, where `before` was. Returns the number of the entry.
+    /// Lets the application in if its process has become the first in the queue, where `before` was. Returns the number
+    /// of the entry.
     pub fn let_in(&mut self, me: Id, before: Option<(Id, u64)>) -> Option<u64> {
         let first = self.queue.front().copied();
         // Without this: mutants enters_again, enters_at_once, everyone_enters.

@@ -1,8 +1,9 @@
-//! Mutual exclusion by consent (Ricart and Agrawala): who wants to enter asks all others, and enters when everybody has agreed. Who is
-//! inside, or has asked earlier, agrees when it leaves.
+//! The Ricart–Agrawala algorithm for mutual exclusion: a process asks all others for permission, and enters when all
+//! have granted it. A process that is in the critical section, or has an earlier request, defers its reply until it
+//! leaves.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in the order of the
-//! requests' timestamps. So a request that happened before another is granted before it.
+//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in
+//! the order of the requests' timestamps. So a request that happened before another is granted before it.
 //!
 //! **Model**: asynchronous processes; links that lose and duplicate nothing, in any order, on any network
 //! `linked(RicartAgrawala::new(n), PerfectLinks::new())`. If any process stops, soon nobody enters any more.
@@ -11,16 +12,19 @@
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication.
 //!
-//! **Cost** of an entry among n processes: n-1 requests and n-1 answers, and two message delays. A process keeps who waits for its
-//! answer. Nothing is saved.
+//! **Cost** of an entry among n processes: n-1 requests and n-1 answers, and two message delays. A process keeps who
+//! waits for its answer. Nothing is saved.
 //!
-//! **Deviations.** The source lets the most recent holder enter again without any message. That is wrong if it has agreed to
-//! somebody's request since; here it asks each time.
+//! **Deviations.** The source lets the most recent holder enter again without any message. That is wrong if it has
+//! agreed to somebody's request since; here it asks each time.
 //!
 //! **Bad input**: requests that make no sense are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
-//! put into its source, each of which must be noticed. `docs/runs/ricart_agrawala.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
+//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/ricart_agrawala.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("Ricart-Agrawala"))]
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, others};
@@ -61,7 +65,8 @@ pub enum Message {
 pub struct State {
     /// The application above the process.
     pub visitor: Visitor,
-    /// The latest time of a request that the process has made or heard of: requests are all that its Lamport clock counts.
+    /// The latest time of a request that the process has made or heard of: requests are all that its Lamport clock
+    /// counts.
     pub clock: u64,
     /// When the process asked last.
     pub asked: u64,

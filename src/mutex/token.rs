@@ -1,27 +1,31 @@
-//! Mutual exclusion by a token that goes round a ring: who has it may enter, and hands it on when it leaves.
+//! Token ring mutual exclusion: the process that holds the token may enter, and passes the token on when it leaves.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in the order of the
-//! ring.
+//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in
+//! the order of the ring.
 //!
-//! **Model**: asynchronous processes that crash for good; links that lose and duplicate nothing, in any order, on any network
-//! `linked(Token::new(n), PerfectLinks::new())`. The token is lost with a process that stops while it has it, or to which it is under
-//! way. It must not be replaced while it may merely be late: two tokens let in two processes.
+//! **Model**: asynchronous crash-stop processes; links that lose and duplicate nothing, in any order, on any network
+//! `linked(Token::new(n), PerfectLinks::new())`. The token is lost with a process that stops while it has it, or to
+//! which it is under way. It must not be replaced while it may merely be late: two tokens let in two processes.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication ("token passing OK, but traffic, repair, token loss").
+//! **Source**: Cambridge lecture slides on elections, commit and replication ("token passing OK, but traffic, repair,
+//! token loss").
 //!
-//! **Cost** of an entry: among n processes at most n messages, and none if the token is there. Besides, the token goes round while
-//! nobody wants to enter: one message in each pause. Nothing is saved.
+//! **Cost** of an entry: among n processes at most n messages, and none if the token is there. Besides, the token goes
+//! round while nobody wants to enter: one message in each pause. Nothing is saved.
 //!
-//! **Deviations.** In the source a process that does not want to enter hands the token on at once, so an idle ring is as busy as its
-//! links allow. Here it rests for a [pause](Token::pause).
+//! **Deviations.** In the source a process that does not want to enter hands the token on at once, so an idle ring is
+//! as busy as its links allow. Here it rests for a [pause](Token::pause).
 //!
-//! **Bad input**: a ring that is none is refused when it is made, and a process outside of it when it starts. Requests that make no
-//! sense are ignored and counted.
+//! **Bad input**: a ring that is none is refused when it is made, and a process outside of it when it starts. Requests
+//! that make no sense are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/mutex/Mutex.tla`; errors
-//! put into its source, each of which must be noticed. `docs/runs/token.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
+//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/token.md` has counterexamples for the properties that it
+//! does not guarantee.
+
+#![doc(alias("token ring"))]
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, processes};
@@ -48,7 +52,8 @@ impl Token {
         Token::in_ring(self::processes(processes))
     }
 
-    /// Creates a process of a ring. The first of it has the token at the start. All processes have to name the same ring.
+    /// Creates a process of a ring. The first of it has the token at the start. All processes have to name the same
+    /// ring.
     ///
     /// # Panics
     ///

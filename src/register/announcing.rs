@@ -1,18 +1,22 @@
-//! [ABD](super::abd) with announced writes: a process whose version has reached a write quorum tells everyone, and a read that finds an
-//! announced version does not write it back.
+//! [ABD](super::abd) with fast reads: a process announces each version that has reached a write quorum, and a read that
+//! finds an announced version skips the write-back.
 //!
-//! **Guarantees** and **model**: those of the atomic ABD. An announcement that is lost, or forgotten in a crash, costs a round trip.
+//! **Guarantees** and **model**: those of the atomic ABD. An announcement that is lost, or forgotten in a crash, costs
+//! a round trip.
 //!
 //! **Faults**: crash, restart, duplication, reordering.
 //!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, the optimisation of ABD's reads.
 //!
-//! **Cost** among n processes: n-1 more messages for each write and each write-back. A read of an announced version takes one round trip,
-//! however few of the answers have it. That pays from four replicas on: of three, the reader and one holder are a majority.
+//! **Cost** among n processes: n-1 more messages for each write and each write-back. A read of an announced version
+//! takes one round trip, however few of the answers have it. That pays from four replicas on: of three, the reader and
+//! one holder are a majority.
 //!
-//! **Checked by** systems of two to four processes, with crashes and recoveries; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/announcing.md` shows what it
-//! does not guarantee.
+//! **Checked by** systems of two to four processes, with crashes and recoveries; conformance of the indications to
+//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/announcing.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("fast reads"))]
 
 use crate::event::{Data, Emit, Event, processes};
 use crate::quorum::Quorums;

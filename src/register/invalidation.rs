@@ -1,19 +1,25 @@
-//! A register with caches: a primary has the value, readers keep copies, and a write first invalidates all copies.
+//! Write-invalidate caching: a primary holds the register's value, readers cache it, and a write first invalidates all
+//! cached copies.
 //!
 //! **Guarantees** an atomic register that everyone may write. Operations end while nobody stops.
 //!
-//! **Model**: asynchronous processes that crash for good; FIFO links. All name the same primary, for ever.
+//! **Model**: asynchronous crash-stop processes; FIFO links. All name the same primary, for ever.
 //!
 //! **Faults**: crash.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication.
 //!
-//! **Cost**: a read takes no message with a copy, and two without. A write takes two, and two for each copy. Nothing is saved.
+//! **Cost**: a read takes no message with a copy, and two without. A write takes two, and two for each copy. Nothing is
+//! saved.
 //!
-//! **Deviations.** The source does not say that a write waits until the copies are gone. Without that, a read can miss a write that has ended.
+//! **Deviations.** The source does not say that a write waits until the copies are gone. Without that, a read can miss
+//! a write that has ended.
 //!
-//! **Checked by** systems of two and three processes, with stops; what their applications see against `tla/register/Histories.tla`;
-//! errors put into its source, each of which must be noticed. `docs/runs/invalidation.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
+//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/invalidation.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("write-invalidate", "cache coherence"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};

@@ -1,23 +1,26 @@
-//! A register by two-phase locking, over any quorum system: an operation locks the replicas of a quorum, reads or writes, and releases them.
+//! Quorum register with two-phase locking, on any quorum system: an operation locks the replicas of a quorum, reads or
+//! writes, and releases them.
 //!
-//! **Guarantees** an atomic register that everyone may write. Operations end while no process stops: all take their locks in the order of
-//! the ids, so none waits for another in a circle.
+//! **Guarantees** an atomic register that everyone may write. Operations end while no process stops: all take their
+//! locks in the order of the ids, so none waits for another in a circle.
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links. A process that stops with a lock blocks the others.
+//! **Model**: asynchronous crash-stop processes; perfect links. A process that stops with a lock blocks the others.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23: the multi-copy schemes, read-one write-all and majority voting.
 //!
-//! **Cost**: three messages and a round trip for each other replica that is locked. A read locks a read quorum; a write a set that is both a
-//! read and a write quorum. Nothing is saved.
+//! **Cost**: three messages and a round trip for each other replica that is locked. A read locks a read quorum; a write
+//! a set that is both a read and a write quorum. Nothing is saved.
 //!
-//! **Deviations.** The source leaves open which quorum is locked: here the process itself and as many of the next ones as it takes. All locks
-//! are exclusive.
+//! **Deviations.** The source leaves open which quorum is locked: here the process itself and as many of the next ones
+//! as it takes. All locks are exclusive.
 //!
-//! **Checked by** systems of two and three processes over two quorum systems, with stops; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/locked.md` shows what it does
-//! not guarantee.
+//! **Checked by** systems of two and three processes over two quorum systems, with crashes; conformance of the
+//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/locked.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("quorum locking"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event, processes};

@@ -1,11 +1,12 @@
-//! An atomic register with many readers, as a layer on cells that have one writer and one reader each: from (1,1) to (1,N).
+//! Multi-reader atomic register from single-reader registers (*cells*): the transformation from (1,1) to (1,N).
 //!
-//! There is a cell from each process to each other one. A read takes the latest version in the cells to its process. Before an operation
-//! ends, it writes its version into the cells from its process, so that no later read finds an earlier one.
+//! There is a cell from each process to each other one. A read takes the latest version in the cells to its process.
+//! Before an operation ends, it writes its version into the cells from its process, so that no later read finds an
+//! earlier one.
 //!
 //! **Guarantees** that reads and writes are atomic, and end as long as the cells answer.
 //!
-//! **Model**: processes that crash for good; atomic [cells](crate::shared_memory), whose key is their writer and their reader.
+//! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), whose key is their writer and their reader.
 //!
 //! **Faults**: crash; others as the module below.
 //!
@@ -15,9 +16,11 @@
 //!
 //! **Deviations.** The cell from a process to itself is a variable, and a read that finds nothing writes nothing.
 //!
-//! **Checked by** systems of three processes on a single copy, with stops; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/many_readers.md` shows what it
-//! does not guarantee.
+//! **Checked by** systems of three processes on a single copy, with crashes; conformance of the indications to
+//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/many_readers.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("SWMR", "multi-reader register"))]
 
 use crate::event::{Data, others};
 use crate::register::abd::{Timestamp, Version, timestamp};

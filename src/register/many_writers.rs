@@ -1,10 +1,11 @@
-//! An atomic register with many writers, as a layer on cells that have one writer each: from (1,N) to (N,N).
+//! Multi-writer atomic register from single-writer registers (*cells*): the transformation from (1,N) to (N,N).
 //!
-//! Every operation reads the cells of all writers. A read returns the latest version; a write puts a later one into the cell of its process.
+//! Every operation reads the cells of all writers. A read returns the latest version; a write puts a later one into the
+//! cell of its process.
 //!
 //! **Guarantees** that reads and writes are atomic, and end as long as the cells answer.
 //!
-//! **Model**: processes that crash for good; atomic [cells](crate::shared_memory), whose key is their writer.
+//! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), whose key is their writer.
 //!
 //! **Faults**: crash; others as the module below.
 //!
@@ -12,9 +13,11 @@
 //!
 //! **Cost** with w writers: w reads at once for each operation, and then one write for a write.
 //!
-//! **Checked by** systems of two writers and a reader on a single copy, with stops; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/many_writers.md` shows what it
-//! does not guarantee.
+//! **Checked by** systems of two writers and a reader on a single copy, with crashes; conformance of the indications to
+//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/many_writers.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("MWMR", "multi-writer register"))]
 
 use crate::event::{Data, processes};
 use crate::register::abd::{Timestamp, Version, timestamp};

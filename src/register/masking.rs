@@ -1,10 +1,11 @@
-//! A safe register on replicas of which some lie, without signatures: [ABD](super::abd) runs on masking quorums, and a read believes a
-//! version only if more replicas tell it than can lie.
+//! Byzantine safe register with masking quorums, without signatures: [ABD](super::abd) runs on masking quorums, and a
+//! read accepts a version only if more than f replicas report it.
 //!
-//! **Guarantees** that a read of a correct process which overlaps no write returns the value that was written last. Another read returns some
-//! value that was written, or nothing. Operations end.
+//! **Guarantees** that a read of a correct process which overlaps no write returns the value that was written last.
+//! Another read returns some value that was written, or nothing. Operations end.
 //!
-//! **Model**: that of ABD, on links that tell the true sender. Of n > 4f processes, f may be Byzantine, but not the writer.
+//! **Model**: that of ABD, on links that tell the true sender. Of n > 4f processes, f may be Byzantine, but not the
+//! writer.
 //!
 //! **Faults**: crash, restart, Byzantine, duplication, reordering.
 //!
@@ -12,12 +13,14 @@
 //!
 //! **Cost**: that of the regular ABD, with quorums of more than (n + 2f) / 2.
 //!
-//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A version that anybody but the writer sends
-//! to be stored is ignored, and so is a second answer to a query.
+//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A version that
+//! anybody but the writer sends to be stored is ignored, and so is a second answer to a query.
 //!
-//! **Checked by** systems of four and five processes, of which one lies; what their applications see against
-//! `tla/register/Histories.tla`; the harness `proofs/register/masking.rs`; errors put into its source, each of which must be noticed.
-//! `docs/runs/masking.md` shows what it does not guarantee.
+//! **Checked by** systems of four and five processes, of which one lies; conformance of the indications to
+//! `tla/register/Histories.tla`; the harness `proofs/register/masking.rs`; and mutation testing. `docs/runs/masking.md`
+//! has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("Byzantine masking quorum"))]
 
 use crate::event::{Data, Event};
 use crate::quorum::{Byzantine, QuorumError};

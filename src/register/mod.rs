@@ -1,13 +1,12 @@
-//! Registers: one value, which processes read and write, kept by several of them.
+//! Read/write registers: a single value that is replicated over several processes.
 //!
 //! A read that overlaps no write returns the value that was written last. Registers differ in what a read may return
 //! while a write is under way.
 //!
-//! | register | a read returns |
-//! | --- | --- |
-//! | safe | the value that was written last, if no write is under way; otherwise anything |
-//! | regular | the value that was written last before the read began, or one that is being written meanwhile |
-//! | atomic | the same, and no read returns an older value than a read that ended before it began: reads and writes behave as if each happened at one moment between its request and its answer (linearizable) |
+//! - A *safe* register returns the last written value if no write is concurrent, and otherwise any value.
+//! - A *regular* register returns the last value written before the read began, or that of a concurrent write.
+//! - An *atomic* register is regular, and a read never returns an older value than a read that ended before it began.
+//!   Each operation appears to take effect at one instant between its request and its response (linearizability).
 //!
 //! | register | constructor | writers |
 //! | --- | --- | --- |
@@ -26,8 +25,10 @@
 //!
 //! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
 //!
-//! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Kleppmann, *Distributed Systems* (Cambridge
-//! 2021/22), section 7.2, for linearizability.
+//! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Kleppmann, *Distributed Systems*
+//! (Cambridge 2021/22), section 7.2, for linearizability.
+
+#![doc(alias("atomic register", "regular register", "safe register"))]
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

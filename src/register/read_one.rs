@@ -1,9 +1,10 @@
-//! Read one, write all, as a layer on a failure detector and links: a write waits for every process that is up, so a read asks nobody.
+//! Read-one write-all (ROWA) register, as a layer on a failure detector and links: a write waits for every live
+//! process, so a read is local.
 //!
 //! **Guarantees** a regular register with one writer, whose operations end however many processes stop.
 //!
-//! **Model**: fail-stop: processes that crash for good, perfect links, and a perfect detector. No write waits again for a process that was
-//! suspected once, so after a false suspicion its reads may be out of date.
+//! **Model**: fail-stop: crash-stop processes, perfect links, and a perfect detector. No write waits again for a
+//! process that was suspected once, so after a false suspicion its reads may be out of date.
 //!
 //! **Faults**: crash, reordering.
 //!
@@ -11,9 +12,11 @@
 //!
 //! **Cost** among n processes: 2(n-1) messages in one round trip for a write, and none for a read. Nothing is saved.
 //!
-//! **Checked by** systems of two and three processes, with stops and a false suspicion; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/read_one.md` shows what it does
-//! not guarantee.
+//! **Checked by** systems of two and three processes, with crashes and a false suspicion; conformance of the
+//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/read_one.md` has counterexamples for
+//! the properties that it does not guarantee.
+
+#![doc(alias("ROWA", "read-one write-all"))]
 
 use crate::detector;
 use crate::event::{Data, processes};

@@ -1,11 +1,13 @@
-//! A regular register on replicas of which some lie: the writer signs each version, and [ABD](super::abd) runs on Byzantine quorums and sees
-//! no version without that signature.
+//! Byzantine regular register with signatures: the writer signs each version, and [ABD](super::abd) runs on Byzantine
+//! quorums and ignores versions without a valid signature.
 //!
-//! A liar can only hide a version, or tell an old one. Any two quorums have a correct process in common, which tells the latest.
+//! A liar can only hide a version, or tell an old one. Any two quorums have a correct process in common, which tells
+//! the latest.
 //!
 //! **Guarantees** that the reads and writes of correct processes are regular, and end.
 //!
-//! **Model**: that of ABD, on links that tell the true sender. Of n > 3f processes, f may be Byzantine, but not the writer.
+//! **Model**: that of ABD, on links that tell the true sender. Of n > 3f processes, f may be Byzantine, but not the
+//! writer.
 //!
 //! **Faults**: crash, restart, Byzantine, duplication, reordering.
 //!
@@ -13,14 +15,18 @@
 //!
 //! **Cost**: that of the regular ABD; a signature for each write, and a verification for each message with a version.
 //!
-//! **Deviations.** In the source a replica stores a version without verifying it, and the answer "nothing" lacks a signature, so that no read
-//! ends before the first write. Here the first is verified, and the second needs no signature. Its other two gaps are closed in ABD.
+//! **Deviations.** In the source a replica stores a version without verifying it, and the answer "nothing" lacks a
+//! signature, so that no read ends before the first write. Here the first is verified, and the second needs no
+//! signature. Its other two gaps are closed in ABD.
 //!
-//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A forged message is ignored.
+//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A forged message is
+//! ignored.
 //!
-//! **Checked by** systems of three and four processes, of which one lies; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/signed.md` shows what it does
-//! not guarantee.
+//! **Checked by** systems of three and four processes, of which one lies; conformance of the indications to
+//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/signed.md` has counterexamples for the properties
+//! that it does not guarantee.
+
+#![doc(alias("Byzantine quorum register"))]
 
 use crate::event::{Data, Event};
 use crate::quorum::{Byzantine, QuorumError};
@@ -32,7 +38,8 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::convert::identity;
 
-/// A process that keeps a register for values `V`, with the keys `K`. Its replica holds a value together with the signature of its version.
+/// A process that keeps a register for values `V`, with the keys `K`. Its replica holds a value together with the
+/// signature of its version.
 #[derive(Clone, Debug)]
 pub struct Signed<V, K: Signatures<Version<V>>> {
     register: Abd<(V, K::Signature), Byzantine>,

@@ -1,24 +1,30 @@
-//! An atomic snapshot object, as a layer on cells: each writer updates a value of its own, and a scan returns all values as they were at
-//! one moment.
+//! Wait-free atomic snapshot object, as a layer on registers (*cells*): each writer updates its own value, and a scan
+//! returns all values as of one instant.
 //!
-//! A scan reads all cells again and again, until two such collects are equal. So that updates cannot keep it from ending, each of them scans
-//! first, and writes its view beside its value. A scan that sees a writer move twice borrows that view, which was taken within the scan.
+//! A scan reads all cells again and again, until two such collects are equal. So that updates cannot keep it from
+//! ending, each of them scans first, and writes its view beside its value. A scan that sees a writer move twice borrows
+//! that view, which was taken within the scan.
 //!
-//! **Guarantees** that updates and scans are linearizable, and wait-free: they end whatever other processes do, as long as the cells answer.
+//! **Guarantees** that updates and scans are linearizable, and wait-free: they end whatever other processes do, as long
+//! as the cells answer.
 //!
-//! **Model**: processes that crash for good; an atomic register for each writer, whose id is the key.
+//! **Model**: crash-stop processes; an atomic register for each writer, whose id is the key.
 //!
 //! **Faults**: crash; others as the module below.
 //!
-//! **Source**: named in Lynch, MIT 6.852 (2009), class 23; the algorithm is due to Afek, Attiya, Dolev, Gafni, Merritt and Shavit.
+//! **Source**: named in Lynch, MIT 6.852 (2009), class 23; the algorithm is due to Afek, Attiya, Dolev, Gafni, Merritt
+//! and Shavit.
 //!
-//! **Cost** with w writers: a scan takes 2 to w+2 collects of w reads each; an update takes a scan and a write of w+1 values.
+//! **Cost** with w writers: a scan takes 2 to w+2 collects of w reads each; an update takes a scan and a write of w+1
+//! values.
 //!
 //! **Bad input**: a request is refused while another is under way, and so is an update at a process that is no writer.
 //!
-//! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with stops; what their applications see against
-//! `tla/register/Histories.tla`; errors put into its source, each of which must be noticed. `docs/runs/atomic_snapshot.md` shows what
-//! it does not guarantee.
+//! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with crashes; conformance of the
+//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/atomic_snapshot.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("wait-free snapshot"))]
 
 use crate::event::Data;
 use crate::register::{Indication, Request};
@@ -28,8 +34,8 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The layer of a snapshot object of values `V`. It takes the requests of a register: a write updates the value of its process, and a read
-/// scans, and always finds a [`View`].
+/// The layer of a snapshot object of values `V`. It takes the requests of a register: a write updates the value of its
+/// process, and a read scans, and always finds a [`View`].
 #[derive(Clone, Debug)]
 pub struct AtomicSnapshot<V> {
     writers: usize,

@@ -1,4 +1,4 @@
-//! Shared memory over messages: objects that all processes use as if there were one copy.
+//! Shared memory on message passing: objects that all processes use as if there were a single copy.
 //!
 //! | module | object | stands on | operations end |
 //! | --- | --- | --- | --- |
@@ -6,11 +6,13 @@
 //! | [`ownership`] | a page of variables, which moves to its user | links | while nobody stops |
 //! | [`atomic_snapshot`] | a value of each process, all read at one moment | registers | whoever stops |
 //!
-//! An algorithm for shared memory is a layer on *cells*: registers with keys, which take an [`Access`] and answer with an [`Accessed`]. It
-//! is checked on [`SingleCopy::cells`](single_copy::SingleCopy::cells), and runs on [`Many`](crate::stack::Many) registers of
-//! [ABD](crate::register::abd), which survive a minority of crashes.
+//! An algorithm for shared memory is a layer on *cells*: registers with keys, which take an [`Access`] and answer with
+//! an [`Accessed`]. It is checked on [`SingleCopy::cells`](single_copy::SingleCopy::cells), and runs on
+//! [`Many`](crate::stack::Many) registers of [ABD](crate::register::abd), which survive a minority of crashes.
 //!
 //! Source: Lynch, MIT 6.852 (2009), class 23.
+
+#![doc(alias("DSM", "distributed shared memory"))]
 
 use crate::register::{Indication, Request};
 use crate::stack::Keyed;

@@ -1,23 +1,28 @@
-//! A page of memory that moves to where it is used: it has one writer or many readers, and only differences travel. A manager serves the
-//! faults of all, one after the other. [`Many`](crate::stack::Many) of them are a memory.
+//! Page-based distributed shared memory (DSM): a page has one writer or many readers, and moves to the process that
+//! uses it. Only diffs are sent. A manager serves page faults one at a time. [`Many`](crate::stack::Many) pages form a
+//! memory.
 //!
-//! **Guarantees** that the variables of the page are atomic registers. Accesses end while nobody stops: what an owner has written is gone with it.
+//! **Guarantees** that the variables of the page are atomic registers. Accesses end while nobody stops: what an owner
+//! has written is gone with it.
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links. All name the same manager, for ever.
+//! **Model**: asynchronous crash-stop processes; perfect links. All name the same manager, for ever.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.8, definitions 8.2 and 8.3.
 //!
-//! **Cost**: no message where the process has the right. A fault takes four, and that of a write two more for each other reader. Processes
-//! that write different variables of a page take it from one another all the same. Nothing is saved.
+//! **Cost**: no message where the process has the right. A fault takes four, and that of a write two more for each
+//! other reader. Processes that write different variables of a page take it from one another all the same. Nothing is
+//! saved.
 //!
-//! **Deviations.** The source has no rule for two faults at once: hence the manager. In place of old versions of the page, each variable has the
-//! number of its last write.
+//! **Deviations.** The source has no rule for two faults at once: hence the manager. In place of old versions of the
+//! page, each variable has the number of its last write.
 //!
-//! **Checked by** systems of two and three processes with a page of two variables; what their applications see against
-//! `tla/register/Histories.tla`; the harness `proofs/shared_memory/ownership.rs`; errors put into its source, each of which must be
-//! noticed. `docs/runs/ownership.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes with a page of two variables; conformance of the indications to
+//! `tla/register/Histories.tla`; the harness `proofs/shared_memory/ownership.rs`; and mutation testing.
+//! `docs/runs/ownership.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("page-based DSM"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
@@ -31,7 +36,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
 
-/// A process that shares a page of variables `K` with values `V`. At first all may read it. Accesses wait for earlier ones.
+/// A process that shares a page of variables `K` with values `V`. At first all may read it. Accesses wait for earlier
+/// ones.
 #[derive(Clone, Debug)]
 pub struct Ownership<K, V> {
     processes: ProcessSet,

@@ -1,8 +1,10 @@
-//! Virtual memory on one machine, on whose faults [shared pages](super::ownership) stand: a page table, a cache of it, and swapping.
+//! Demand paging on one machine: a page table, a translation lookaside buffer (TLB), and swapping. It is a standalone
+//! illustration of page faults; no other module uses it.
 //!
 //! **Guarantees** that memory behaves as a flat array of bytes, which begin as zeros, however few frames there are.
 //!
-//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.7. It does not say that a page which is evicted has to leave the cache.
+//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.7. It does not say that a page which is evicted has
+//! to leave the cache.
 //! **Checked by** the harness `proofs/shared_memory/paging.rs`.
 //!
 //! ```
@@ -13,6 +15,8 @@
 //! let paths = [0, 1, 4096, 0, 8192, 0, 4096].map(|address| memory.write(address, 7));
 //! assert_eq!(paths, [Path::Fault, Path::Hit, Path::Fault, Path::Miss, Path::Fault, Path::Miss, Path::Fault]);
 //! ```
+
+#![doc(alias("virtual memory", "TLB"))]
 
 use std::collections::{BTreeMap, VecDeque};
 

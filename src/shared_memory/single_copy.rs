@@ -1,9 +1,10 @@
-//! Any object in a single copy: one process owns it, and applies the requests of all.
+//! Single-copy shared object: one process owns the object, and applies the requests of all processes.
 //!
-//! **Guarantees** that the object is linearizable: a request takes effect when the owner gets it. Requests are answered while the owner is up.
-//! A process may have several under way.
+//! **Guarantees** that the object is linearizable: a request takes effect when the owner gets it. Requests are answered
+//! while the owner is up. A process may have several under way.
 //!
-//! **Model**: asynchronous processes that crash for good; perfect links. Where they recover, or links lose, see [`call`](crate::link::call).
+//! **Model**: asynchronous crash-stop processes; perfect links. Where they recover, or links lose, see
+//! [`call`](crate::link::call).
 //!
 //! **Faults**: crash, reordering.
 //!
@@ -11,8 +12,11 @@
 //!
 //! **Cost** of a request: two messages in one round trip, and none at the owner. Nothing is saved.
 //!
-//! **Checked by** systems of three processes, with stops; what their applications see against `tla/register/Histories.tla`; errors put
-//! into its source, each of which must be noticed. `docs/runs/single_copy.md` shows what it does not guarantee.
+//! **Checked by** systems of three processes, with crashes; conformance of the indications to
+//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/single_copy.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("central server"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};
@@ -39,7 +43,8 @@ pub type Register<V> = SingleCopy<Option<V>, Request<V>, Indication<V>>;
 pub type Cells<K, V> = SingleCopy<BTreeMap<K, V>, Access<K, V>, Accessed<K, V>>;
 
 impl<S, R, I> SingleCopy<S, R, I> {
-    /// Creates a process of an object that begins in the state `first`. What `apply` does must depend on its arguments alone.
+    /// Creates a process of an object that begins in the state `first`. What `apply` does must depend on its arguments
+    /// alone.
     pub fn new(owner: Id, first: S, apply: fn(&mut S, R) -> I) -> Self {
         SingleCopy { owner, first, apply }
     }

@@ -1,21 +1,24 @@
-//! The snapshot of Chandy and Lamport, around any actor: a marker on each channel divides the messages before the snapshot from those
-//! after it.
+//! The Chandy–Lamport snapshot algorithm, as a wrapper for any actor: a marker on each channel separates the messages
+//! sent before the snapshot from those sent after it.
 //!
 //! **Guarantees** consistency and completeness. The actor is as without it, and does not notice.
 //!
-//! **Model**: links that lose and duplicate nothing, and keep the order: `PlainLinks` where the network does, and else `PerfectLinks::new().in_order()`.
-//! Processes that do not crash: a snapshot waits for whoever has stopped, for ever.
+//! **Model**: links that lose and duplicate nothing, and keep the order: `PlainLinks` where the network does, and else
+//! `PerfectLinks::new().in_order()`. Processes that do not crash: a snapshot waits for whoever has stopped, for ever.
 //!
 //! **Faults**: none.
 //!
-//! **Source**: Chandy, Lamport, *Distributed Snapshots: Determining Global States of Distributed Systems* (1985). Deviation: snapshots have
-//! names, so that any process may begin one at any time, and several may be under way.
+//! **Source**: Chandy, Lamport, *Distributed Snapshots: Determining Global States of Distributed Systems* (1985).
+//! Deviation: snapshots have names, so that any process may begin one at any time, and several may be under way.
 //!
-//! **Cost** of a snapshot, among n processes: n(n-1) markers. Each process keeps its recorded state until the last marker has come, and the
-//! messages that come before. Nothing is saved but what the actor saves.
+//! **Cost** of a snapshot, among n processes: n(n-1) markers. Each process keeps its recorded state until the last
+//! marker has come, and the messages that come before. Nothing is saved but what the actor saves.
 //!
-//! **Checked by** systems of two and three processes that pay one another; their steps against `tla/snapshot/Snapshot.tla`; errors put into
-//! its source, each of which must be noticed. `docs/runs/chandy_lamport.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes that pay one another; conformance of their steps to
+//! `tla/snapshot/Snapshot.tla`; and mutation testing. `docs/runs/chandy_lamport.md` has counterexamples for the
+//! properties that it does not guarantee.
+
+#![doc(alias("Chandy-Lamport"))]
 
 use crate::event::{Data, Event, Module, others};
 use crate::link::{Deliver, Send};

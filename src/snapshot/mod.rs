@@ -1,16 +1,23 @@
-//! Snapshots: the state of all processes and channels is recorded, while they go on.
+//! Distributed snapshots: record a consistent global state of all processes and channels while the system keeps
+//! running.
 //!
-//! | property | meaning | Chandy–Lamport |
-//! | --- | --- | --- |
-//! | consistency | the processes could have been in the recorded states at one moment, with the recorded messages under way | yes |
-//! | completeness | once a process begins a snapshot, every process records its part | yes |
+//! [`chandy_lamport`] guarantees both of these properties:
 //!
-//! A message is under way in a snapshot if it was sent before its sender recorded its state, and received after its receiver did.
+//! - *Consistency*: the recorded states and in-flight messages form a global state that the system could have been in.
+//! - *Completeness*: once a process starts a snapshot, every process records its part.
 //!
-//! Whatever always holds of a system, and reads no history, holds in a snapshot of it. So a property that was checked can be asked of
-//! processes that run, by [`System::violated_in_snapshot`](crate::system::System::violated_in_snapshot): that there are as many coins as there were, or that nobody else has the lock.
+//! A message is under way in a snapshot if it was sent before its sender recorded its state, and received after its
+//! receiver did.
 //!
-//! Source: Mattern, Schwarz, *Detecting causal relationships in distributed computations*, section 2.1, after Chandy and Lamport (1985).
+//! Whatever always holds of a system, and reads no history, holds in a snapshot of it. So a property that was checked
+//! can be asked of processes that run, by
+//! [`System::violated_in_snapshot`](crate::system::System::violated_in_snapshot): that there are as many coins as there
+//! were, or that nobody else has the lock.
+//!
+//! Source: Mattern, Schwarz, *Detecting causal relationships in distributed computations*, section 2.1, after Chandy
+//! and Lamport (1985).
+
+#![doc(alias("global snapshot", "consistent cut"))]
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};

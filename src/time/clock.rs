@@ -1,16 +1,19 @@
-//! Physical clocks with a known error: a process is told between which two moments the true time lies.
+//! Physical clocks with bounded uncertainty: a reading is an interval that contains the true time.
 //!
-//! A handler reads no clock. An actor that needs the time takes a [`Reading`] as one of its requests. On a node the application makes that
-//! request, of the machine's clock and [its error](super::ntp). In a system that is checked or simulated, the layer [`Clock`] does.
+//! A handler reads no clock. An actor that needs the time takes a [`Reading`] as one of its requests. On a node the
+//! application makes that request, of the machine's clock and [its error](super::ntp). In a system that is checked or
+//! simulated, the layer [`Clock`] does.
 //!
 //! **Guarantees** of the layer: the true time lies within the last reading, until the next one comes.
 //!
-//! **Model**: a system in [ticks](crate::system::Timing::Ticks), whose time begins at zero; processes that crash for good. The layer counts
-//! from its own start, so it tells nothing of the true time on a node, or after a recovery.
+//! **Model**: a system in [ticks](crate::system::Timing::Ticks), whose time begins at zero; crash-stop processes. The
+//! layer counts from its own start, so it tells nothing of the true time on a node, or after a recovery.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2, for readings as intervals.
 //!
 //! **Bad input**: a clock whose period can be zero, or is no range, is refused when it is built.
+
+#![doc(alias("TrueTime"))]
 
 use crate::event::Data;
 use crate::stack::{Either, Layer, Outputs};
@@ -38,8 +41,8 @@ impl<R> From<Reading> for Either<R, Reading> {
     }
 }
 
-/// The clock of a process, as a layer on an actor whose requests `R` can be made from a [`Reading`]. All other requests, and the
-/// indications `I`, pass through. `examples/lease.rs` has one that is exact and one that runs slow.
+/// The clock of a process, as a layer on an actor whose requests `R` can be made from a [`Reading`]. All other
+/// requests, and the indications `I`, pass through. `examples/lease.rs` has one that is exact and one that runs slow.
 #[derive(Clone, Debug)]
 pub struct Clock<R, I> {
     period: Range<Duration>,
@@ -49,10 +52,11 @@ pub struct Clock<R, I> {
 }
 
 impl<R, I> Clock<R, I> {
-    /// Creates a clock that gives a reading at the start and after each period. A period takes any time from the start of its range to the
-    /// end, so where these differ the clock drifts, and its error grows.
+    /// Creates a clock that gives a reading at the start and after each period. A period takes any time from the start
+    /// of its range to the end, so where these differ the clock drifts, and its error grows.
     ///
-    /// After so many `periods` the clock stands still, and its `latest` is [`Duration::MAX`]. A system with endless time has endless states.
+    /// After so many `periods` the clock stands still, and its `latest` is [`Duration::MAX`]. A system with endless
+    /// time has endless states.
     ///
     /// # Panics
     ///

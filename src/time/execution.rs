@@ -1,15 +1,17 @@
-//! Executions: of all events of a run, which happened before which.
+//! The happens-before relation over the events of a recorded execution.
 //!
-//! Event a happened before event b if both are on one process and a is the earlier, if b is the receipt of a message that a has sent,
-//! or if there is a way from a to b over such steps. If neither happened before the other they are concurrent: neither can have
-//! caused the other.
+//! Event a happened before event b if both are on one process and a is the earlier, if b is the receipt of a message
+//! that a has sent, or if there is a way from a to b over such steps. If neither happened before the other they are
+//! concurrent: neither can have caused the other.
 //!
-//! Clocks tell a process about this while it runs. Here it is told of a whole run, from its record: to show causes, or to judge
-//! clocks.
+//! Clocks tell a process about this while it runs. Here it is told of a whole run, from its record: to show causes, or
+//! to judge clocks.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 3.3, slide 62.
 //!
 //! **Cost**: time and memory are quadratic in the number of events.
+
+#![doc(alias("happens-before"))]
 
 use stateright::actor::Id;
 
@@ -36,8 +38,8 @@ pub struct Execution {
 }
 
 impl Execution {
-    /// Adds an event of a process, after all others that it had, and returns its number. Where the event is the receipt of a message,
-    /// `sent` is the event that sent it.
+    /// Adds an event of a process, after all others that it had, and returns its number. Where the event is the receipt
+    /// of a message, `sent` is the event that sent it.
     ///
     /// # Panics
     ///
@@ -83,7 +85,8 @@ impl Execution {
 mod tests {
     use super::*;
 
-    /// The example of the slides: a and b at the first process, c and d at the second, e and f at the third; b sends to c, and d to f.
+    /// The example of the slides: a and b at the first process, c and d at the second, e and f at the third; b sends to
+    /// c, and d to f.
     #[test]
     fn the_textbook_example() {
         let mut run = Execution::default();

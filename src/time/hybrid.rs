@@ -1,20 +1,22 @@
-//! Hybrid clocks: an event that happened before another has the smaller stamp, and a stamp tells about what time it was.
+//! Hybrid logical clocks (HLC): timestamps that respect happens-before and stay close to physical time.
 //!
-//! **Guarantees**, when every process stamps each of its events with [`tick`], sends the stamp along with each message, and stamps the
-//! receipt with [`receive`]: if event a happened before event b, then a's stamp is smaller. The time of a stamp is what the clock of
-//! its process showed or later, and never later than what some process's clock had shown. So if no clock is wrong by more than e,
-//! no stamp is.
+//! **Guarantees**, when every process stamps each of its events with [`tick`], sends the stamp along with each message,
+//! and stamps the receipt with [`receive`]: if event a happened before event b, then a's stamp is smaller. The time of
+//! a stamp is what the clock of its process showed or later, and never later than what some process's clock had shown.
+//! So if no clock is wrong by more than e, no stamp is.
 //!
-//! **Model**: any network, any timing. Clocks may be wrong, stand still and jump back: that costs accuracy, and never the order. A
-//! process that crashes and recovers must have saved its stamp, or wait until its clock has passed it.
+//! **Model**: any network, any timing. Clocks may be wrong, stand still and jump back: that costs accuracy, and never
+//! the order. A process that crashes and recovers must have saved its stamp, or wait until its clock has passed it.
 //!
-//! **Source**: named in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.1; described in the documentation of
-//! CockroachDB's package `hlc`.
+//! **Source**: named in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.1; described in the
+//! documentation of CockroachDB's package `hlc`.
 //!
 //! **Cost**: two numbers in each message.
 //!
-//! **Bad input**: a stamp from the far future would take all others with it, and no clock would bring them back. It is refused, with
-//! the reason; the message that carried it is best dropped.
+//! **Bad input**: a stamp from the far future would take all others with it, and no clock would bring them back. It is
+//! refused, with the reason; the message that carried it is best dropped.
+
+#![doc(alias("HLC", "hybrid logical clock"))]
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -49,7 +51,8 @@ impl fmt::Display for Ahead {
 
 impl std::error::Error for Ahead {}
 
-/// Returns the stamp of the next event of a process whose last one had the stamp `last`, and whose clock shows `reading`.
+/// Returns the stamp of the next event of a process whose last one had the stamp `last`, and whose clock shows
+/// `reading`.
 ///
 /// # Panics
 ///
@@ -62,8 +65,8 @@ pub fn tick(last: Stamp, reading: u64) -> Stamp {
     }
 }
 
-/// Returns the stamp of the receipt of a message that was stamped `sent`, which may be ahead of the clock by `tolerance`: by as much
-/// as two clocks may differ.
+/// Returns the stamp of the receipt of a message that was stamped `sent`, which may be ahead of the clock by
+/// `tolerance`: by as much as two clocks may differ.
 ///
 /// ```
 /// use synod::time::hybrid::{Stamp, receive, tick};

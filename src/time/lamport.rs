@@ -1,24 +1,29 @@
-//! Lamport clocks: an event that happened before another has the smaller time.
+//! Lamport clocks: if one event happened before another, it has the smaller timestamp.
 //!
-//! **Guarantees**, when every process counts each of its events with [`tick`], sends the time along with each message, and counts the
-//! receipt with [`receive`]: if event a happened before event b, then a's time is smaller. The converse does not hold; whoever has
-//! to know whether two events are concurrent takes [vector clocks](super::vector). A [`Timestamp`], which names the process too, is
-//! unique, and puts all events into one line that keeps what happened before what.
+//! **Guarantees**, when every process counts each of its events with [`tick`], sends the time along with each message,
+//! and counts the receipt with [`receive`]: if event a happened before event b, then a's time is smaller. The converse
+//! does not hold; whoever has to know whether two events are concurrent takes [vector clocks](super::vector). A
+//! [`Timestamp`], which names the process too, is unique, and puts all events into one line that keeps what happened
+//! before what.
 //!
 //! **Model**: any network, any timing. A process that crashes and recovers must have saved its clock.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.1, slides 66 to 68; Rudder, *Distributed Systems* (BU
-//! CS351, 2025), §1.3.2.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.1, slides 66 to 68; Rudder, *Distributed
+//! Systems* (BU CS351, 2025), §1.3.2.
 //!
 //! **Cost**: a number in each message.
 //!
-//! **Deviations.** In the second source (definition 3.5) a receipt moves the clock up to the time of the message plus one, and is not
-//! counted itself. Then it may have the same time as an event before it; here it is counted, as in the first.
+//! **Deviations.** In the second source (definition 3.5) a receipt moves the clock up to the time of the message plus
+//! one, and is not counted itself. Then it may have the same time as an event before it; here it is counted, as in the
+//! first.
+
+#![doc(alias("logical clock", "Lamport timestamp"))]
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// The time of an event, and the process where it happened. Of two with the same time, that of the smaller process comes first.
+/// The time of an event, and the process where it happened. Of two with the same time, that of the smaller process
+/// comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Timestamp {
     /// The time of the event.
@@ -34,7 +39,8 @@ impl Timestamp {
     }
 }
 
-/// Returns the time of the next event of a process whose last event had the time `clock`, or which had none and begins with 0.
+/// Returns the time of the next event of a process whose last event had the time `clock`, or which had none and begins
+/// with 0.
 ///
 /// # Panics
 ///

@@ -1,4 +1,4 @@
-//! Time: the order of events, without physical clocks and with them.
+//! Logical and physical clocks, which order the events of a distributed system.
 //!
 //! No module reads a clock: what it shows is an argument.
 //!
@@ -12,8 +12,10 @@
 //! | [`clock`] | the true time within known bounds, for deadlines and leases |
 //! | [`ntp`] | how far a clock is from a server's, and what to do about it |
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 3.2 to 4.1; lecture notes after Cachin, Guerraoui and
-//! Rodrigues (Bern 2020), §3.1.
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 3.2 to 4.1; lecture notes after Cachin,
+//! Guerraoui and Rodrigues (Bern 2020), §3.1.
+
+#![doc(alias("clocks"))]
 
 pub mod clock;
 pub mod execution;

@@ -1,13 +1,17 @@
-//! The arithmetic of the Network Time Protocol: how far a clock is from a server's, how far that may be wrong, and what to do about it.
+//! The arithmetic of the Network Time Protocol (NTP): a clock's skew from a server, the error bound of that estimate,
+//! and the correction to apply.
 //!
-//! **Guarantees.** The skew is wrong by at most half the time that request and answer were under way ([`Estimate::error`]), if neither
-//! clock was set meanwhile; drift during the exchange comes on top. A clock that is [slewed] never runs backwards.
+//! **Guarantees.** The skew is wrong by at most half the time that request and answer were under way
+//! ([`Estimate::error`]), if neither clock was set meanwhile; drift during the exchange comes on top. A clock that is
+//! [slewed] never runs backwards.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 3.2, slides 54 to 57, exercise 7.
 //!
 //! **Not here**: the protocol's packets, and its choice among several servers. Nothing here reads a clock or sets one.
 //!
 //! **Bad input**: an exchange that cannot have happened is refused, with the reason.
+
+#![doc(alias("clock synchronization"))]
 
 use std::fmt;
 use std::time::Duration;
@@ -84,8 +88,8 @@ fn difference(one: Duration, other: Duration) -> i128 {
     one.as_nanos() as i128 - other.as_nanos() as i128
 }
 
-/// Returns the stratum of a clock that is set by one of stratum `source`: 0 is an atomic clock or the like, and each clock is one
-/// further from it than its source.
+/// Returns the stratum of a clock that is set by one of stratum `source`: 0 is an atomic clock or the like, and each
+/// clock is one further from it than its source.
 pub fn stratum(source: Option<u8>) -> u8 {
     source.map_or(UNSYNCHRONISED, |source| source.saturating_add(1).min(UNSYNCHRONISED))
 }
@@ -110,7 +114,8 @@ pub fn correction(skew: i128) -> Correction {
     }
 }
 
-/// Returns how much of a skew is corrected, in nanoseconds, when a clock has been slewed for so long by its own reckoning.
+/// Returns how much of a skew is corrected, in nanoseconds, when a clock has been slewed for so long by its own
+/// reckoning.
 pub fn slewed(skew: i128, elapsed: Duration) -> i128 {
     let most = (elapsed.as_nanos() * u128::from(SLEW) / 1_000_000) as i128;
     skew.clamp(-most, most)

@@ -1,12 +1,17 @@
-//! A [Lamport clock](super::lamport) around any actor: its messages carry a time, and so do its indications.
+//! A [Lamport clock](super::lamport) as a wrapper for any actor: it timestamps the actor's messages and indications.
 //!
-//! **Guarantees**: the actor does what it does alone. If one indication happened before another, its time is smaller, also across crashes.
-//! So the indications of all nodes, sorted by time and process, are one log in which no effect comes before its cause.
+//! **Guarantees**: the actor does what it does alone. If one indication happened before another, its time is smaller,
+//! also across crashes. So the indications of all nodes, sorted by time and process, are one log in which no effect
+//! comes before its cause.
 //!
-//! **Model**: that of the actor. **Cost**: a number in each message, and one more write whenever the clock has advanced by [`RESERVE`].
-//! A message that is sent again has a new time, so a system that repeats messages needs a limit on its `firings`.
+//! **Model**: that of the actor. **Cost**: a number in each message, and one more write whenever the clock has advanced
+//! by [`RESERVE`]. A message that is sent again has a new time, so a system that repeats messages needs a limit on its
+//! `firings`.
 //!
-//! **Bad input**: a stamp from another incarnation is as good as any, since a restarted clock begins above all times that it has given out.
+//! **Bad input**: a stamp from another incarnation is as good as any, since a restarted clock begins above all times
+//! that it has given out.
+
+#![doc(alias("timestamping"))]
 
 use crate::event::{Emit, Event, Module};
 use crate::stack::inner;

@@ -1,4 +1,4 @@
-//! Vector clocks: of two events, they tell which one happened before the other, or that neither did.
+//! Vector clocks: they determine whether one event happened before another, or the two are concurrent.
 //!
 //! **Guarantees**, when every process ticks its own entry at each event, sends its clock along with each message, and
 //! merges the clock of each message that it receives: event a happened before event b if and only if a's clock is
@@ -13,6 +13,8 @@
 //!
 //! **Deviations.** The entries of processes that have done nothing are left out. So a clock need not know the number of
 //! processes, and clocks of different lengths can be compared.
+
+#![doc(alias("vector clock", "version vector"))]
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;

@@ -1,28 +1,32 @@
-//! Commit wait: a transaction gets a stamp that is not before the true time, and nobody hears of its writes until that stamp has passed for
-//! certain. So a reader takes the versions of all shards at one stamp, without a lock or a commit.
+//! Commit wait: a transaction gets a timestamp no earlier than the true time, and its writes become visible only after
+//! that timestamp has certainly passed. So a reader gets a snapshot of all shards at one timestamp, without locks or
+//! atomic commit.
 //!
-//! **Guarantees** strict serializability; and that a transaction which begins after a writing one has ended has the larger stamp, also where no
-//! message connects the two. A transaction that writes has to stay on one shard.
+//! **Guarantees** strict serializability; and that a transaction which begins after a writing one has ended has the
+//! larger stamp, also where no message connects the two. A transaction that writes has to stay on one shard.
 //!
-//! **Model**: processes that crash for good, and perfect links. [Readings](crate::time::clock) contain the true time. The application gives a
-//! new one just before each transaction, and others often: answers wait for them. Nothing is saved.
+//! **Model**: crash-stop processes, and perfect links. [Readings](crate::time::clock) contain the true time. The
+//! application gives a new one just before each transaction, and others often: answers wait for them. Nothing is saved.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2; Rudder, *Distributed Systems* (BU CS351, 2025), §2.13.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2; Rudder, *Distributed Systems* (BU
+//! CS351, 2025), §2.13.
 //!
-//! **Cost**: a round trip to each shard, all at once. A write, and a read of it, wait for about the width of a reading. A key drops its old
-//! versions when it is written; a removed one stays.
+//! **Cost**: a round trip to each shard, all at once. A write, and a read of it, wait for about the width of a reading.
+//! A key drops its old versions when it is written; a removed one stays.
 //!
-//! **Deviations.** The sources wait for the width of the reading, or until the own clock shows the stamp. The first allows equal stamps, the
-//! second smaller ones. Here the earliest possible time has to be beyond the stamp.
+//! **Deviations.** The sources wait for the width of the reading, or until the own clock shows the stamp. The first
+//! allows equal stamps, the second smaller ones. Here the earliest possible time has to be beyond the stamp.
 //!
-//! **Bad input**: a reading that ends before it begins, or before an earlier one began, is [named](Note::WrongClock). Until the next one, the
-//! process aborts what it is asked.
+//! **Bad input**: a reading that ends before it begins, or before an earlier one began, is [named](Note::WrongClock).
+//! Until the next one, the process aborts what it is asked.
 //!
-//! **Checked by** systems of two shards whose clocks differ, and three transactions; what their applications see against
-//! `tla/transaction/Transactions.tla`; the harness `proofs/versions.rs`; errors put into its source, each of which must be noticed.
-//! `docs/runs/commit_wait.md` shows what it does not guarantee.
+//! **Checked by** systems of two shards whose clocks differ, and three transactions; conformance of the indications to
+//! `tla/transaction/Transactions.tla`; the harness `proofs/versions.rs`; and mutation testing.
+//! `docs/runs/commit_wait.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("Spanner", "external consistency"))]
 
 use crate::crash_stop;
 use crate::event::{Data, Emit, Event};

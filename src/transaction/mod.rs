@@ -1,10 +1,9 @@
-//! Transactions over several keys, which live on several processes: the shards.
+//! Distributed transactions over keys that are partitioned across processes (*shards*).
 //!
-//! | property | meaning |
-//! | --- | --- |
-//! | strict serializability | each committed transaction seems to happen alone, at one moment between its request and its answer; an aborted one never |
-//! | termination | each transaction ends |
-//! | progress | without a fault, a transaction commits if its expectations hold |
+//! - *Strict serializability*: each committed transaction appears to run alone, at one instant between its request and
+//!   its response. An aborted transaction has no effect.
+//! - *Termination*: every transaction ends.
+//! - *Progress*: without faults, a transaction commits if its expectations hold.
 //!
 //! | algorithm | a conflict | writes on | recoveries |
 //! | --- | --- | --- | --- |
@@ -12,11 +11,13 @@
 //! | [`optimistic`] | aborts | any shards | yes |
 //! | [`commit_wait`] | is ordered by clocks; reads of any shards take no lock | one shard | no |
 //!
-//! A transaction is submitted whole. One whose writes depend on its reads takes two: the first reads, and the second writes and
-//! [expects](Transaction::expect) the same values. `examples/bank.rs` does so. A shard has one copy; for keys that fit into one replicated
-//! group, see the [key-value store](crate::service::key_value).
+//! A transaction is submitted whole. One whose writes depend on its reads takes two: the first reads, and the second
+//! writes and [expects](Transaction::expect) the same values. `examples/bank.rs` does so. A shard has one copy; for
+//! keys that fit into one replicated group, see the [key-value store](crate::service::key_value).
 //!
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.
+
+#![doc(alias("distributed transactions", "concurrency control"))]
 
 pub mod commit_wait;
 pub mod locking;

@@ -1,5 +1,5 @@
-//! Optimistic concurrency control over shards: nobody waits. A shard votes yes if the reads find what they expect, and no undecided
-//! transaction is in the way.
+//! Optimistic concurrency control (OCC) across shards: no transaction waits. A shard votes yes if the reads return the
+//! expected values and no undecided transaction conflicts.
 //!
 //! **Guarantees** strict serializability, whatever happens. Not progress: two transactions can abort one another.
 //!
@@ -13,13 +13,15 @@
 //! [`Sharded::scalable`](super::locking::Sharded::scalable), which finds conflicts without visiting all undecided
 //! transactions.
 //!
-//! **Deviations.** The source validates batches, and aborts a whole one that has no [serial order](super::Tables::is_serial_order). Here each
-//! transaction is validated when it comes. Its stamps keep shards from choosing different orders; here the undecided transactions do that
-//! already, so stamps only add aborts.
+//! **Deviations.** The source validates batches, and aborts a whole one that has no [serial
+//! order](super::Tables::is_serial_order). Here each transaction is validated when it comes. Its stamps keep shards
+//! from choosing different orders; here the undecided transactions do that already, so stamps only add aborts.
 //!
-//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries and losses; what their applications see
-//! against `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; errors put into its source, each of which must be
-//! noticed. `docs/runs/optimistic.md` shows what it does not guarantee.
+//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries and losses; conformance
+//! of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; and mutation testing.
+//! `docs/runs/optimistic.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("OCC", "optimistic concurrency control"))]
 
 use crate::transaction::locking::{Admission, Control, Name};
 use stateright::actor::Id;
@@ -37,8 +39,8 @@ impl Optimistic {
         Optimistic { last: None }
     }
 
-    /// Creates one that admits them only in the order of their stamps: their number at their coordinator, and its id. It shows the needless
-    /// aborts of the source, and starves a coordinator that is asked less often than others.
+    /// Creates one that admits them only in the order of their stamps: their number at their coordinator, and its id.
+    /// It shows the needless aborts of the source, and starves a coordinator that is asked less often than others.
     pub fn by_stamps() -> Self {
         Optimistic { last: Some(Default::default()) }
     }

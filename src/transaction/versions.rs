@@ -1,4 +1,4 @@
-//! The versions of a key: what it had at each time, so that a reader of the past needs no lock.
+//! Multi-version concurrency control (MVCC): the versions of a key over time, so that a snapshot read needs no lock.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 155. Checked by `proofs/versions.rs`.
 //!
@@ -10,6 +10,8 @@
 //! versions.put(20, "new");
 //! assert_eq!([5, 19, 25].map(|time| versions.at(time)), [None, Some((10, &"old")), Some((20, &"new"))]);
 //! ```
+
+#![doc(alias("MVCC", "multi-version concurrency control"))]
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,6 @@
-//! What a process exchanges with its application, and with the others.
+//! The requests, indications and messages of logged broadcast.
 //!
-//! A *version* counts the updates of each sender that a process has delivered.
+//! A *version* is a vector clock that counts the updates that a process has delivered from each sender.
 
 use super::Update;
 use crate::broadcast::Deliver;
@@ -10,12 +10,12 @@ use stateright::actor::Id;
 use std::fmt;
 use std::sync::Arc;
 
-/// The state of an application.
+/// A snapshot of the application's state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Snapshot<S> {
-    /// The updates that it has had.
+    /// The updates that the state includes.
     pub version: VectorClock,
-    /// The state, in parts each of which fits into a message.
+    /// The state, split into parts that each fit into a message.
     pub parts: Arc<Vec<S>>,
 }
 
@@ -33,39 +33,46 @@ pub enum Request<P, S> {
 pub enum Indication<P, S> {
     /// Delivers updates, in this order.
     Deliver(Vec<Deliver<P>>),
-    /// Delivers a snapshot in place of its updates. The application may have some of them, and others besides: it merges the two states.
+    /// Delivers a snapshot instead of the updates that it includes. The application must merge it into its state, which
+    /// may already include some of those updates, and others.
     Merge(Snapshot<S>),
-    /// Asks for the state after all indications before this one, which has this version.
+    /// Asks for a snapshot of the state after all previous indications. That state has the given version.
     SnapshotWanted(VectorClock),
-    /// Others have so many updates that this process lacks. It says so after each interval, until they have come.
+    /// Peers have this number of updates that this process lacks. It is repeated every interval until they arrive.
     Lacking(u64),
-    /// A request or a message has had no effect.
+    /// A request or a message was rejected, and had no effect.
     Error(Error),
 }
 
-/// The reason why a request or a message has had no effect.
+/// The reason why a request or a message was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Error {
-    /// The update has this weight, which fits into no message.
+    /// The update has this weight, which exceeds the limit for a message.
     TooHeavy(u64),
-    /// The snapshot names updates that were not delivered.
+    /// The snapshot's version includes updates that were not delivered.
     UnknownVersion,
-    /// This process has this other [format](super::Logged::format).
+    /// The given peer uses the given [format](super::Logged::format), which differs from this process's.
     PeerFormat(Id, u32),
-    /// The saved log has this other format. The process keeps it, and does nothing.
+    /// The saved log has the given format, which differs from the configured one. The process leaves the log untouched
+    /// and rejects all input.
     LogFormat(u32),
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Error::TooHeavy(weight) => write!(f, "an update of weight {weight} fits into no message"),
-            Error::UnknownVersion => write!(f, "the snapshot names updates that were not delivered"),
-            Error::PeerFormat(peer, format) => {
-                write!(f, "process {} has updates of another format, {format}", usize::from(*peer))
+            Error::TooHeavy(weight) => write!(f, "update of weight {weight} exceeds the limit for a message; split it"),
+            Error::UnknownVersion => {
+                write!(f, "snapshot version includes undelivered updates; use the one from SnapshotWanted")
             }
-            Error::LogFormat(format) => write!(f, "the saved log has updates of another format, {format}"),
+            Error::PeerFormat(peer, format) => {
+                let peer = usize::from(*peer);
+                write!(f, "process {peer} uses update format {format}; all processes must use the same format")
+            }
+            Error::LogFormat(format) => {
+                write!(f, "the saved log has update format {format}; the configured format must match it")
+            }
         }
     }
 }
@@ -86,25 +93,26 @@ pub struct Message<P, S> {
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Body<P, S> {
-    /// The sender's last update. All others of its version are its causes.
+    /// The sender's latest update. All other updates in the sender's version are its causal predecessors.
     New(P),
-    /// Asks for what the sender lacks. It may have so many parts of the snapshot with this version.
+    /// Requests the updates that the sender lacks. If it is receiving a snapshot, the pair holds that snapshot's
+    /// version and the number of parts received so far.
     ///
-    /// With 2³¹ added to the number it is a *probe*, which gets an offer unless the answer is small.
+    /// With 2³¹ added to the number, the request is a *probe*. A probe gets an offer, unless the full answer is small.
     Ask(Option<(VectorClock, usize)>),
-    /// The first updates that the receiver has lacked, in causal order.
+    /// The oldest updates that the receiver lacks, in causal order.
     Updates(Vec<Update<P>>),
-    /// A part of a snapshot, where those updates are forgotten.
+    /// One part of a snapshot, sent when the updates that the receiver lacks were discarded from the log.
     ///
-    /// With the number of a probe, and no part, it is an *offer*: the next answer would bring the receiver to `of`.
+    /// With the number from a probe and no part, it is an *offer*: the next answer would advance the receiver to `of`.
     Part {
         /// The version of the snapshot.
         of: VectorClock,
         /// The number of parts before this one.
         number: usize,
-        /// The number of all parts.
+        /// The total number of parts.
         count: usize,
-        /// The part, unless there are none.
+        /// The part, or `None` in an offer or an empty snapshot.
         part: Option<S>,
     },
 }

@@ -1,4 +1,4 @@
-//! The durable state of a process: snapshots, and the updates that are not forgotten.
+//! The durable state of a process: snapshots, and the updates that are still retained.
 
 use super::Snapshot;
 use crate::event::Data;
@@ -9,21 +9,22 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// A payload, and its place among the others.
+/// A payload with its position in the causal order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Update<P> {
-    /// The number of updates that its sender had, itself included. Each of its causes has a smaller one.
+    /// The number of updates that the sender had delivered, including this one. Every causal predecessor has a smaller
+    /// depth.
     pub depth: u64,
     /// The process that broadcast it.
     pub sender: Id,
-    /// Its number among those of the sender, from 1 on.
+    /// The sender's sequence number, starting at 1.
     pub number: u64,
     /// The payload.
     pub payload: P,
 }
 
 impl<P> Update<P> {
-    /// Creates the update with which a sender has reached this version.
+    /// Creates the update that brought `sender` to `version`.
     pub fn last_of(sender: Id, version: &VectorClock, payload: P) -> Self {
         Update { depth: version.events(), sender, number: version.get(sender), payload }
     }
@@ -37,15 +38,17 @@ pub struct Log<P, S> {
     pub format: u32,
     /// The updates that were delivered.
     pub version: VectorClock,
-    /// Those of them that are forgotten. Each is in a snapshot.
+    /// The delivered updates that were discarded from the log. A snapshot includes each of them.
     pub forgotten: VectorClock,
-    /// The others, by sender and number.
+    /// The retained updates, by sender and sequence number.
     pub updates: SharedMap<(Id, u64), Update<P>>,
-    /// The snapshots, none of which contains another. There are several from the arrival of one until the application gives its next.
+    /// The snapshots, none of which includes another. There can be several between the arrival of a peer's snapshot and
+    /// the application's next one.
     pub snapshots: Vec<Snapshot<S>>,
 }
 
-/// Returns the updates that a process with the version `has` lacks, in causal order. It has to have all that are forgotten.
+/// Returns the updates that a process with the version `has` lacks, in causal order. `has` must include all updates
+/// that were discarded from the log.
 pub fn lacking<P, S>(log: &Log<P, S>, mut has: VectorClock) -> impl Iterator<Item = &Update<P>> {
     std::iter::from_fn(move || {
         let next_of_each = log.version.iter().filter_map(|(sender, _)| log.updates.get(&(sender, has.get(sender) + 1)));
@@ -60,7 +63,7 @@ impl<P: Data, S> Log<P, S> {
         Log { format, version, forgotten, updates, snapshots }
     }
 
-    /// Adds an update, if it is the next one of its sender; returns whether it is.
+    /// Appends an update if it is the next one from its sender. Returns `true` if it was appended.
     pub fn append(&mut self, update: &Update<P>) -> bool {
         let is_next = update.number == self.version.get(update.sender) + 1;
         if is_next {
@@ -93,7 +96,7 @@ impl<P: Data, S> Log<P, S> {
     }
 }
 
-/// A save writes the updates that have come and gone, and the snapshots only when there is a new one.
+/// A save writes the added and removed updates. It writes the snapshots only when there is a new one.
 impl<P: Data + Serialize + DeserializeOwned, S: Data + Serialize + DeserializeOwned> Patch for Log<P, S> {
     type Change = (u32, VectorClock, VectorClock, MapChange<(Id, u64), Update<P>>);
 

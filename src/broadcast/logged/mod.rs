@@ -1,35 +1,45 @@
-//! Causal broadcast that survives crashes: each process logs what it delivers, and asks the others for what it lacks.
+//! Durable causal broadcast with anti-entropy: each process logs the updates that it delivers, and fetches missing ones
+//! from its peers.
 //!
-//! It carries the updates of data that merges: of a [`Replica`](crate::crdt::Replica), or as [bytes](Logged::bytes) those of any CRDT
-//! library. The application saves nothing. After a restart it is given its last snapshot, and the updates since.
+//! It carries the updates of a CRDT: those of a [`Replica`](crate::crdt::Replica), or those of any CRDT library as
+//! [bytes](Logged::bytes). The application needs no storage of its own. After a restart it receives its last snapshot
+//! and the updates since then.
 //!
-//! **Guarantees** causal order, no creation, and no duplication within an incarnation. What a process has delivered it delivers again after
-//! a restart, and so does every process that can reach it for long enough, also by way of others. No broadcast waits for another process.
+//! **Guarantees** causal order, no creation, and no duplication within an incarnation. A process redelivers its updates
+//! after a restart. Every process that can reach it for long enough, directly or through others, delivers them too. A
+//! broadcast never waits for another process.
 //!
-//! **Model**: a fixed set of asynchronous processes that crash and recover with what they saved; fair-loss links. A process that has lost its
-//! store must not return under its id: it would use its numbers again.
+//! **Model**: a fixed set of asynchronous crash-recovery processes with stable storage, and fair-loss links. A process
+//! that has lost its storage must not rejoin under the same ID, because it would reuse sequence numbers.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3 for causal order, and 5.1 for anti-entropy.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.3 for causal order, and 5.1 for
+//! anti-entropy.
 //!
-//! **Cost** of a broadcast among n processes: n-1 messages with a number for each process, one message delay, and a write at each. Besides,
-//! each process sends n-1 small probes in each interval.
+//! **Cost** of a broadcast among n processes: n-1 messages that each carry a vector clock, one message delay, and one
+//! write at each process. Each process also sends n-1 small probes per interval.
 //!
-//! **Catching up.** A process that is behind asks for one message of up to [`BYTES`] at a time. An answer above 1 KiB
-//! is repeated only when the reply to a later probe shows that it was lost, so copies do not fill a slow link.
+//! **Catching up.** A process that is behind fetches one message of up to [`BYTES`] at a time. An answer above 1 KiB is
+//! retransmitted only if the reply to a later probe shows that it was lost, so duplicates do not fill a slow link.
 //!
-//! **Bounds.** The application is asked for a snapshot after each [period](Logged::period). The updates in it are forgotten once all
-//! processes have them, and with the next snapshot at the latest. So the log has up to two periods, and a process that was away for longer gets
-//! a snapshot. Where the application gives none, the log grows.
+//! **Bounds.** The application is asked for a snapshot after each [period](Logged::period). The updates that it
+//! includes are discarded once all processes have them, and at the latest with the next snapshot. So the log holds up
+//! to two periods, and a process that was away for longer receives a snapshot. If the application provides no
+//! snapshots, the log grows without bound.
 //!
-//! **Deviations.** An update that comes before its causes does not wait. It is dropped, and its sender asked for both.
+//! **Deviations.** An update that arrives before its causal predecessors is not buffered. The receiver drops it, and
+//! fetches it from the sender together with the predecessors.
 //!
-//! **Bad input** changes nothing, and is indicated as an [`Error`]. Updates whose causes do not come are [counted](Indication::Lacking).
+//! **Bad input** has no effect, and is reported as an [`Error`]. Updates that are known to be missing are
+//! [counted](Indication::Lacking).
 //!
-//! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and snapshots; what their
-//! applications see against `tla/broadcast/Delivery.tla`; the harness `proofs/broadcast/logged.rs`; random runs of five processes;
-//! errors put into its source, each of which must be noticed. `docs/runs/logged.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and snapshots;
+//! conformance of the indications to `tla/broadcast/Delivery.tla`; the harness `proofs/broadcast/logged.rs`; random
+//! runs of five processes; and mutation testing. `docs/runs/logged.md` has counterexamples for the properties that it
+//! does not guarantee.
+
+#![doc(alias("anti-entropy", "durable causal broadcast", "CRDT sync"))]
 
 mod events;
 mod log;
@@ -56,9 +66,9 @@ use std::time::Duration;
 pub const INTERVAL: Duration = Duration::from_millis(200);
 /// The default of [`Logged::period`].
 pub const PERIOD: u64 = 16_384;
-/// The weight of [`BYTES`] of updates, unless they are [weighed](Logged::weighing) otherwise.
+/// The weight of [`BYTES`] of updates, unless [`Logged::weighing`] sets another weight function.
 pub const BATCH: u64 = 256;
-/// The size of the largest update of [`Logged::bytes`], and that for the parts of its snapshots: 1 MiB.
+/// The maximum size of an update of [`Logged::bytes`], and the intended size of a snapshot part: 1 MiB.
 pub const BYTES: usize = 1 << 20;
 /// The least weight of an update of [`Logged::bytes`], which stands for its numbers.
 const OVERHEAD: usize = 32;
@@ -67,7 +77,8 @@ const UNIT: u64 = BYTES as u64 / BATCH;
 /// The largest default weight of an update: 256 MiB, well below the largest message of the transport.
 const HEAVIEST: u64 = 256 * BATCH;
 
-/// A process that broadcasts updates `P`, of an application whose snapshots have parts `S`. `examples/document.rs` runs three.
+/// A process that broadcasts updates `P` for an application whose snapshots have parts `S`. `examples/document.rs` runs
+/// three of them.
 #[derive(Clone, Debug)]
 pub struct Logged<P, S = P> {
     processes: usize,
@@ -80,7 +91,8 @@ pub struct Logged<P, S = P> {
 }
 
 impl Logged<Bytes> {
-    /// Creates one of so many processes, whose updates have up to [`BYTES`]. It asks for a snapshot after as many.
+    /// Creates one of `processes` processes, for opaque updates of up to [`BYTES`] each. It asks for a snapshot after
+    /// every [`BYTES`] of updates.
     pub fn bytes(processes: usize) -> Self {
         Logged::new(processes)
             .weighing(|update: &Bytes| update.len().max(OVERHEAD) as u64, BYTES as u64)
@@ -89,10 +101,10 @@ impl Logged<Bytes> {
 }
 
 impl<P, S> Logged<P, S> {
-    /// Creates one of so many processes.
+    /// Creates one of `processes` processes.
     ///
-    /// An update weighs 1 for each 4 KiB or part of it, as [`size::of`] estimates them; one above 256 MiB is refused. A
-    /// message has up to [`BYTES`] of updates, or a single larger one.
+    /// The weight of an update is its size, as estimated by [`size::of`], in units of 4 KiB and rounded up. An update
+    /// above 256 MiB is rejected. A message holds up to [`BYTES`] of updates, or a single larger one.
     pub fn new(processes: usize) -> Self {
         Logged {
             processes,
@@ -105,22 +117,26 @@ impl<P, S> Logged<P, S> {
         }
     }
 
-    /// Names type and version of the updates by a number of the application's choice. Peers and logs with another one are refused.
+    /// Sets a number, chosen by the application, that identifies the type and version of its updates. Peers and saved
+    /// logs with a different number are rejected.
     pub fn format(self, format: u32) -> Self {
         Logged { format, ..self }
     }
 
-    /// Sets the time after which a process asks all others for what it lacks.
+    /// Sets the anti-entropy interval: how often a process asks all peers for the updates that it lacks.
     pub fn interval(self, interval: Duration) -> Self {
         Logged { interval, ..self }
     }
 
-    /// Sets the weight of the updates after which a snapshot is wanted. Where the last one fills several messages, it takes their weight.
+    /// Sets the total weight of updates after which the application is asked for a snapshot. If the last snapshot fills
+    /// several messages and weighs more than `period`, its weight is used instead.
+    #[doc(alias = "snapshot interval")]
     pub fn period(self, period: u64) -> Self {
         Logged { period, ..self }
     }
 
-    /// Gives updates a weight, and limits that of a message. A heavier update is refused.
+    /// Sets the function that weighs an update, and the maximum weight `batch` of a message. An update that weighs more
+    /// than `batch` is rejected.
     pub fn weighing(self, weight: fn(&P) -> u64, batch: u64) -> Self {
         Logged { weight: Some(weight), batch, ..self }
     }

@@ -15,20 +15,20 @@ pub struct State<P, S> {
     pub log: Log<P, S>,
     /// The other processes.
     pub peers: BTreeMap<Id, Peer<S>>,
-    /// The weight of the updates since a snapshot was last wanted.
+    /// The total weight of the updates delivered since the last snapshot request.
     pub uncovered: u64,
 }
 
-/// What a process knows of another one.
+/// What a process knows about a peer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Peer<S> {
     /// The updates that the peer is known to have saved.
     pub version: VectorClock,
-    /// The snapshot on its way to the peer.
+    /// The snapshot that is being sent to the peer.
     pub leaving: Option<Snapshot<S>>,
-    /// The parts of a snapshot that have come from the peer.
+    /// The parts of a snapshot received from the peer so far.
     ///
-    /// While an [offer](Body::Part) of the peer is accepted, the version has an additional last entry, `u64::MAX`.
+    /// While an [offer](Body::Part) from the peer is accepted, the version has an additional last entry, `u64::MAX`.
     pub arriving: Option<Snapshot<S>>,
 }
 
@@ -95,7 +95,8 @@ impl<P: Data, S: Data> Process<'_, P, S> {
             Body::Part { of, number: probe @ PROBE.., .. } => return self.on_offer(from, of, probe - PROBE),
             Body::Part { of, number, count, part } => self.on_part(from, of, number, count, part),
         }
-        // One question is in flight: the first when the process falls behind, the next when an answer has brought it further.
+        // One question is in flight: the first when the process falls behind, the next when an answer has brought it
+        // further.
         let is_behind = !self.state.peers[&from].version.at_most(&self.state.log.version);
         if is_behind && (!was_behind || self.state.log.version.events() > before) {
             self.ask(from);

@@ -20,7 +20,8 @@ fn message(version: &[u64], body: Body<u8, u8>) -> Message<u8, u8> {
     Message { format: 0, version: version.to_vec().into(), body }
 }
 
-/// An application whose state is its version. An update is that of its sender, and a snapshot has a part for each entry.
+/// An application whose state is its version. An update is that of its sender, and a snapshot has a part for each
+/// entry.
 fn apply(cluster: &mut Cluster<Logged<VectorClock, u64>>, id: usize, has: &mut VectorClock) {
     for told in std::mem::take(&mut cluster.told[id]) {
         match told {
@@ -149,17 +150,20 @@ fn bad_input_is_named_and_changes_nothing() {
     };
     let [mut old, mut new] = [0, 1].map(|id| Process::new(Logged::bytes(2).format(id as u32 + 7), id, 2));
     let update = |size| Request::Broadcast(Bytes::from(vec![0; size]));
-    assert_eq!(said(old.request(update(BYTES + 1))), "an update of weight 1048577 fits into no message");
+    assert_eq!(
+        said(old.request(update(BYTES + 1))),
+        "update of weight 1048577 exceeds the limit for a message; split it"
+    );
     assert_eq!(
         said(old.request(Request::Snapshot(snapshot(&[1], vec![])))),
-        "the snapshot names updates that were not delivered"
+        "snapshot version includes undelivered updates; use the one from SnapshotWanted"
     );
     let (_, sent) = old.request(update(BYTES)).sent.remove(0);
-    assert_eq!(said(new.receive(0, sent)), "process 0 has updates of another format, 7");
+    assert_eq!(said(new.receive(0, sent)), "process 0 uses update format 7; all processes must use the same format");
     new.storage = old.storage;
     assert_eq!(
         [said(new.restart()), said(new.request(update(1)))],
-        ["the saved log has updates of another format, 7"; 2]
+        ["the saved log has update format 7; the configured format must match it"; 2]
     );
 }
 

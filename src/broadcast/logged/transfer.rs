@@ -44,7 +44,8 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         }
     }
 
-    /// Sends the part after those that have arrived. It keeps to one snapshot, or a slow peer would never get to the end.
+    /// Sends the part after those that have arrived. It keeps to one snapshot, or a slow peer would never get to the
+    /// end.
     pub(super) fn send_part(&mut self, to: Id, arrived: Option<(VectorClock, usize)>) {
         let has = &self.state.peers[&to].version;
         let needed = self.state.log.snapshots.iter().find(|snapshot| !snapshot.version.at_most(has)).cloned();

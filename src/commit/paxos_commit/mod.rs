@@ -1,26 +1,33 @@
-//! Paxos commit, as a layer on links and any consensus: the vote of each participant is decided by a consensus of its own. A participant
-//! proposes its vote there, and a process that has waited too long proposes no. The transaction commits if all are decided as yes.
+//! Paxos Commit, as a layer on links and any consensus: one consensus instance decides each participant's vote. The
+//! participant proposes its vote, and a process that times out proposes no. The transaction commits if every instance
+//! decides yes.
 //!
-//! **Guarantees** atomicity, validity and stability, whatever happens: a time-out that is too short may abort a transaction. Whoever has
-//! heard of a transaction decides it while consensus terminates, also without the coordinator. On Paxos that takes a majority.
+//! **Guarantees** atomicity, validity and stability, whatever happens: a time-out that is too short may abort a
+//! transaction. Whoever has heard of a transaction decides it while consensus terminates, also without the coordinator.
+//! On Paxos that takes a majority.
 //!
-//! **Model**: that of the consensus. On [Paxos](crate::consensus::paxos), processes crash and recover, and the network may lose, duplicate
-//! and reorder. The request to prepare is sent once, so on plain links its loss aborts the transaction.
+//! **Model**: that of the consensus. On [Paxos](crate::consensus::paxos), processes crash and recover, and the network
+//! may lose, duplicate and reorder. The request to prepare is sent once, so on plain links its loss aborts the
+//! transaction.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, which cites Gray and Lamport.
 //!
-//! **Cost** with k participants: k messages, and then k instances of consensus at once. Up to five saves at each participant.
+//! **Cost** with k participants: k messages, and then k instances of consensus at once. Up to five saves at each
+//! participant.
 //!
-//! **Bounds.** A transaction is forgotten when its participants and its coordinator have applied it, and all earlier ones of that coordinator.
-//! That takes a message from each of them, and one to every process. While one of them is down, that coordinator's later transactions are kept.
-//! A store that writes [changes](crate::patch) writes only the records that a step has changed, however many are kept.
-//! Each save of [`PaxosCommit`] copies them all in memory, though. On nodes, use [`PaxosCommit::scalable`].
+//! **Bounds.** A transaction is forgotten when its participants and its coordinator have applied it, and all earlier
+//! ones of that coordinator. That takes a message from each of them, and one to every process. While one of them is
+//! down, that coordinator's later transactions are kept. A store that writes [changes](crate::patch) writes only the
+//! records that a step has changed, however many are kept. Each save of [`PaxosCommit`] copies them all in memory,
+//! though. On nodes, use [`PaxosCommit::scalable`].
 //!
-//! **Checked by** systems of two and three processes on an arbiter and on Paxos, with stops, recoveries, losses and time-outs at any
-//! moment; what their applications see against `tla/commit/Commit.tla`; errors put into its source, each of which must be noticed.
-//! `docs/runs/paxos_commit.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes on an arbiter and on Paxos, with crashes, recoveries, losses and
+//! time-outs at any moment; conformance of the indications to `tla/commit/Commit.tla`; and mutation testing.
+//! `docs/runs/paxos_commit.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("non-blocking atomic commit"))]
 
 pub mod scalable;
 
@@ -46,7 +53,8 @@ pub struct PaxosCommit {
 }
 
 impl PaxosCommit {
-    /// Creates the layer of one of so many processes. It waits so long for the votes of a transaction, and as long again before it repeats a message.
+    /// Creates the layer of one of so many processes. It waits so long for the votes of a transaction, and as long
+    /// again before it repeats a message.
     pub fn new(processes: usize, patience: Range<Duration>) -> Self {
         PaxosCommit { processes, patience }
     }
@@ -260,7 +268,8 @@ impl PaxosCommit {
                 .update(state, transaction, out, |record, out| out.indicate_all(record.voter.withdraw(transaction)));
         };
         if record.is_applied {
-            // A participant may have missed the request to prepare, or its word that it has applied the decision may be lost.
+            // A participant may have missed the request to prepare, or its word that it has applied the decision may be
+            // lost.
             for participant in record.busy().filter(|_| me == transaction.coordinator) {
                 send(participant, Message::Prepare(transaction, participants), out);
                 out.set_timer(transaction, self.patience.clone());

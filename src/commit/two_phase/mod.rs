@@ -1,39 +1,40 @@
-//! Two-phase commit: the coordinator collects votes, decides, and tells everyone until everyone has acknowledged.
+//! Two-phase commit (2PC): the coordinator collects votes, decides, and retransmits the decision until every
+//! participant has acknowledged it.
 //!
 //! **Guarantees** atomicity, validity and stability, whatever happens; non-triviality; and a decision at every process
 //! once the coordinator and all others that have crashed are up again for long enough. Not termination while the
 //! coordinator is down: a participant that has voted yes is *in doubt*. It may neither commit nor abort, asks, and
 //! waits.
 //!
-//! **Model**: asynchronous processes that crash and recover with what they saved; a network that loses, duplicates and reorders
-//! messages, but does not forge them. Any number of processes may be down. Nothing depends on time but the decision: where
-//! votes come too late it is abort.
+//! **Model**: asynchronous processes that crash and recover with what they saved; a network that loses, duplicates and
+//! reorders messages, but does not forge them. Any number of processes may be down. Nothing depends on time but the
+//! decision: where votes come too late it is abort.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU CS351,
-//! 2025), §2.6.2, with its table of time-outs; Cambridge lecture slides on elections, commit and replication.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU
+//! CS351, 2025), §2.6.2, with its table of time-outs; Cambridge lecture slides on elections, commit and replication.
 //!
 //! | a process that waits | after the time-out |
 //! | --- | --- |
 //! | the coordinator for votes | it decides to abort |
-//! | a participant that is ready, for the coordinator's question; or that was asked, for its application's vote | it votes no |
+//! | a participant, for the prepare request or for its application's vote | it votes no |
 //! | a participant that has voted no | does not wait: it has aborted |
 //! | a participant that has voted yes, for the decision | it asks the coordinator, and waits on |
 //! | the coordinator for acknowledgements | it tells the decision again |
 //!
-//! **Cost** of a transaction with n participants besides the coordinator, where nothing fails: 4n messages (prepare, vote,
-//! decision, acknowledgement); two message delays until the coordinator decides, one more until everybody has, one more until
-//! the coordinator may forget. The coordinator writes three times (start, decision, end), a participant twice (vote,
-//! decision), and everyone once more when its application has applied the decision.
+//! **Cost** of a transaction with n participants besides the coordinator, where nothing fails: 4n messages (prepare,
+//! vote, decision, acknowledgement); two message delays until the coordinator decides, one more until everybody has,
+//! one more until the coordinator may forget. The coordinator writes three times (start, decision, end), a participant
+//! twice (vote, decision), and everyone once more when its application has applied the decision.
 //!
 //! Each save of [`TwoPhase`] copies and writes its whole [`Log`], so a step takes time linear in the open transactions,
 //! and so does each transaction that is recovered undecided. On nodes, use [`TwoPhase::scalable`], which has neither
 //! cost.
 //!
-//! **Memory**: transactions that are open, or whose decision is not applied yet; and at each participant, of each coordinator,
-//! the numbers that are over, from the oldest that this participant has not acknowledged, so that a late message starts
-//! nothing anew. A transaction that waits for an absent participant costs the others nothing.
+//! **Memory**: transactions that are open, or whose decision is not applied yet; and at each participant, of each
+//! coordinator, the numbers that are over, from the oldest that this participant has not acknowledged, so that a late
+//! message starts nothing anew. A transaction that waits for an absent participant costs the others nothing.
 //!
 //! **Deviations.** Rudder and the slides have the coordinator save the votes and ask again, after a crash, where
 //! answers are missing; here it saves that the transaction has begun, and aborts what it finds undecided, as Kleppmann
@@ -41,9 +42,11 @@
 //! participant. Acknowledgements are the slides'; that an application reports what it has applied is added, because
 //! decisions that no process may forget would pile up.
 //!
-//! **Checked by** systems of one to eight processes, with crashes, recoveries, losses, duplicates and partitions; its
-//! steps against `tla/commit/TwoPhase.tla`; the harness `proofs/commit/two_phase.rs`; errors put into its source,
-//! each of which must be noticed. `docs/runs/two_phase.md` shows what it does not guarantee.
+//! **Checked by** systems of one to eight processes, with crashes, recoveries, losses, duplicates and partitions;
+//! conformance of its steps to `tla/commit/TwoPhase.tla`; the harness `proofs/commit/two_phase.rs`; and mutation
+//! testing. `docs/runs/two_phase.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("2PC", "two-phase commit"))]
 
 mod backlog;
 mod coordinator;

@@ -1,10 +1,11 @@
-//! A text that several edit at once: each character has a position that never changes, and the text is the characters in that order.
+//! Text (sequence) CRDT for collaborative editing: each character has an immutable position, and the text is the
+//! characters in position order.
 //!
-//! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit stay together. Words
-//! that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
+//! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit
+//! stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
 //!
-//! **Model**: a broadcast in causal order, or [whole states](super::merged). An index means the copy as it is when the edit gets there. So an
-//! editor keeps a [`Versioned`] text in its own thread, and gives the updates to the broadcast.
+//! **Model**: a broadcast in causal order, or [whole states](super::merged). An index means the copy as it is when the
+//! edit gets there. So an editor keeps a [`Versioned`] text in its own thread, and gives the updates to the broadcast.
 //!
 //! **Faults**: crash, restart; others as the module below.
 //!
@@ -16,14 +17,16 @@
 //! update does not grow with the history, and an edit takes polylogarithmic time. `docs/data.md` compares it with other
 //! libraries, and says what earlier releases can read.
 //!
-//! **Deviations.** The source's positions are a fraction and a process. Such a position is used again after a deletion, and there is none between
-//! two equal fractions. Here they are paths, whose steps name their edit.
+//! **Deviations.** The source's positions are a fraction and a process. Such a position is used again after a deletion,
+//! and there is none between two equal fractions. Here they are paths, whose steps name their edit.
 //!
 //! **Bad input**: an edit beyond the end is refused.
 //!
-//! **Checked by** systems of two and three processes, with recoveries and snapshots; what their applications see against
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; errors put into its source, each of which must be noticed.
-//! `docs/runs/text.md` shows what it does not guarantee.
+//! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/runs/text.md` has
+//! counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("sequence CRDT", "text CRDT"))]
 
 mod anchors;
 mod encoding;

@@ -55,11 +55,12 @@ impl Ord for Position {
     }
 }
 
-/// Returns a position between two neighbours, with room [after](Position::after) it for any number of characters. Without a neighbour,
-/// the text ends on that side.
+/// Returns a position between two neighbours, with room [after](Position::after) it for any number of characters.
+/// Without a neighbour, the text ends on that side.
 ///
-/// Digits are less than `base`, which is at least 2. The new one halves the gap, but leaves no more than `stride` behind it, because people
-/// type forwards. Before the first step of a level it leaves the room in front instead, for those who type backwards.
+/// Digits are less than `base`, which is at least 2. The new one halves the gap, but leaves no more than `stride`
+/// behind it, because people type forwards. Before the first step of a level it leaves the room in front instead, for
+/// those who type backwards.
 pub fn between(left: Option<&Position>, right: Option<&Position>, dot: Dot, base: u64, stride: u64) -> Position {
     let (mut left, mut right) = (left.into_iter().flat_map(Position::steps), right.map(Position::steps));
     let mut stem = Vec::new();

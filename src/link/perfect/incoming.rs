@@ -7,7 +7,7 @@ use crate::received::Received;
 pub struct Incoming {
     /// The latest known incarnation of the sender.
     pub incarnation: u64,
-    /// The numbers of the messages of that incarnation that were received.
+    /// The sequence numbers received from that incarnation.
     pub received: Received,
 }
 

@@ -1,43 +1,49 @@
-//! Perfect links, over links that lose, duplicate and reorder: a message is sent again until it is acknowledged, and a
-//! copy that arrives again is dropped.
+//! Perfect (reliable) links over fair-loss links: the sender retransmits a message until it is acknowledged, and the
+//! receiver drops duplicates.
 //!
-//! **Guarantees.** Reliable delivery: a message from a correct process to a correct process is delivered. No
-//! duplication: a message is delivered at most once in an incarnation of its receiver. No creation. Not order: messages
-//! may overtake one another, unless links are made [`in_order`](PerfectLinks::in_order).
+//! **Guarantees** reliable delivery: a message from a correct process to a correct process is eventually delivered. No
+//! duplication: each incarnation of the receiver delivers a message at most once. No creation. Messages may be
+//! reordered, unless the links are made [`in_order`](PerfectLinks::in_order).
 //!
-//! **Model**: asynchronous processes, crash-stop or crash-recovery; fair-loss links: they may lose, duplicate and
-//! reorder, but of a message that is sent again and again some copy arrives. Messages that were not acknowledged when
-//! their sender crashed may be lost. Messages that a receiver had delivered and not acknowledged when it crashed, or
-//! that the network had copied, may be delivered once more in its next incarnation. A message in whose delivery its
-//! receiver crashed may have been acknowledged though the application was not told of it. (A layer on the links handles
-//! the delivery within the same step: what it saves is durable before the acknowledgement leaves.)
+//! **Model**: asynchronous crash-stop or crash-recovery processes, and fair-loss links, which may lose, duplicate and
+//! reorder messages, but eventually deliver a message that is retransmitted forever. A crash has these effects:
+//!
+//! - Messages that were unacknowledged when their sender crashed may be lost.
+//! - The receiver's next incarnation may deliver a message again if it was unacknowledged, or if the network duplicated
+//!   it.
+//! - If the receiver crashes during a delivery, the message may be acknowledged although the application never saw it.
+//!   A layer on the links does not have this problem: it handles the delivery in the same step, and what it saves is
+//!   durable before the acknowledgement is sent.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §2.3.
 //!
-//! **Cost** of a message where nothing is lost: two messages (itself and the acknowledgement), one message delay. One
-//! write of a number whenever a process starts, and no other.
+//! **Cost** of a message without loss: two messages (data and acknowledgement) and one message delay. The only write is
+//! that of the incarnation number at each start.
 //!
-//! **Bounds.** For each peer at most a window of messages is in flight, so a receiver remembers at most so many beyond
-//! the first gap. Messages beyond the window wait at the sender. Messages to a peer that never acknowledges are kept
-//! for ever: no process can know that another will not come back.
+//! **Bounds.** At most one window of messages is in flight to each peer, so a receiver remembers at most one window of
+//! sequence numbers beyond the first gap. Messages beyond the window wait at the sender. Messages to a peer that never
+//! acknowledges them are kept forever, because the sender cannot know that the peer will not recover.
 //!
 //! **Flow control.** The window is also bounded in [bytes](PerfectLinks::window_bytes). After a timeout the sender
-//! repeats only a probe: the oldest message, or up to 4 KiB of small ones. It repeats the rest of the window when it
-//! gets an acknowledgement. So no step depends on the backlog, an absent peer gets only probes, and recovery from a
-//! loss takes one timeout and one round trip. The interval is fixed: on a node, the TCP transport drops each copy whose
-//! original is still in flight, so a slow link or a slow receiver causes no retransmissions on the wire.
+//! retransmits only a probe: the oldest message, or up to 4 KiB of small ones. It retransmits the rest of the window
+//! when it gets an acknowledgement. So no step depends on the backlog, an unreachable peer gets only probes, and
+//! recovery from a loss takes one timeout and one round trip. The interval is fixed. On a node, the TCP transport drops
+//! a retransmission whose original is still in flight, so a slow link or a slow receiver causes no retransmissions on
+//! the wire.
 //!
-//! **Deviations.** The sources remember every message for ever, to recognise it when it comes again, and say nothing of
-//! recovery. Here each message carries the sender's incarnation, a sequence number, and the number below which all was
-//! acknowledged; a receiver forgets the numbers below that, and all those of an incarnation when a message of the next
-//! one arrives.
+//! **Deviations.** The sources remember every message forever to detect duplicates, and do not cover recovery. Here
+//! each message carries the sender's incarnation, a sequence number, and the number below which all messages were
+//! acknowledged. A receiver discards the numbers below that bound, and all numbers of an incarnation when a message
+//! from a later one arrives.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and partitions;
-//! its steps against `tla/link/Perfect.tla`; errors put into its source, each of which must be noticed.
-//! `docs/runs/perfect.md` shows what perfect links do not guarantee.
+//! conformance of its steps to `tla/link/Perfect.tla`; and mutation testing. `docs/runs/perfect.md` has counterexamples
+//! for the properties that it does not guarantee.
+
+#![doc(alias("reliable links", "reliable channels", "ARQ"))]
 
 use crate::event::{Data, Emit, Event};
 use crate::link::{Deliver, Send};
@@ -58,15 +64,15 @@ mod tests;
 pub use incoming::Incoming;
 pub use outgoing::Outgoing;
 
-/// The number of messages that may be in flight to one peer, unless [`PerfectLinks::window`] sets another.
+/// The default of [`PerfectLinks::window`].
 pub const WINDOW: u64 = 1024;
-/// The bytes that may be in flight to one peer, unless [`PerfectLinks::window_bytes`] sets another number: 2 MiB.
+/// The default of [`PerfectLinks::window_bytes`]: 2 MiB.
 pub const WINDOW_BYTES: u64 = 2 << 20;
-/// The time to wait for acknowledgements before messages are sent again, unless [`PerfectLinks::interval`] sets
-/// another.
+/// The default of [`PerfectLinks::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 
-/// A process's ends of its links to all others, for messages `M`.
+/// One process's perfect links to all processes, for messages `M`.
+#[doc(alias = "ReliableLinks")]
 #[derive(Clone, Debug)]
 pub struct PerfectLinks<M> {
     window: u64,
@@ -76,33 +82,36 @@ pub struct PerfectLinks<M> {
 }
 
 impl<M> PerfectLinks<M> {
-    /// Creates links with a window of [`WINDOW`] messages and [`WINDOW_BYTES`], which are sent again after
+    /// Creates links with a window of [`WINDOW`] messages and [`WINDOW_BYTES`] bytes, which retransmit after
     /// [`INTERVAL`].
     pub fn new() -> Self {
         PerfectLinks { window: WINDOW, bytes: WINDOW_BYTES, interval: INTERVAL, messages: PhantomData }
     }
 
-    /// Sets the number of messages that may be in flight to one peer. The two ends of a link should agree on it: a
-    /// receiver with a smaller window makes its sender send again what did not fit.
+    /// Sets the number of messages that may be in flight to one peer. Both ends of a link should use the same value: a
+    /// receiver with a smaller window drops what does not fit, and the sender has to retransmit it.
     ///
     /// # Panics
     ///
-    /// When `messages` is 0.
+    /// Panics if `messages` is 0.
     pub fn window(self, messages: u64) -> Self {
-        assert!(messages > 0, "a link with a window of no messages carries nothing");
+        assert!(messages > 0, "the window must be at least 1 message, but is 0");
         PerfectLinks { window: messages, ..self }
     }
 
-    /// Sets the bytes that may be in flight to one peer, as [`size::of`](crate::size::of) estimates them. A link
-    /// carries at most this much per round trip, so raise it for a fast link with a long delay. A probe is 1/512 of it.
+    /// Sets the number of bytes that may be in flight to one peer, as estimated by [`size::of`](crate::size::of). A
+    /// link carries at most `bytes` per round trip, so raise it for a link with high bandwidth and high latency. A
+    /// probe is 1/512 of it.
     ///
-    /// The oldest message is sent whatever its size, and the `n`-th after it if `n` messages of its size fit. Messages
-    /// of decreasing sizes can so exceed the bound, by a factor of up to 8 with the default [`WINDOW`].
+    /// The oldest message is sent whatever its size. The `n`-th message after it is sent if `n` messages of its size
+    /// fit. Messages of decreasing size can therefore exceed the bound, by a factor of up to 8 with the default
+    /// [`WINDOW`].
     pub fn window_bytes(self, bytes: u64) -> Self {
         PerfectLinks { bytes, ..self }
     }
 
-    /// Sets the time to wait for acknowledgements before messages are sent again.
+    /// Sets how long the sender waits for acknowledgements before it retransmits.
+    #[doc(alias = "retransmission timeout")]
     pub fn interval(self, interval: Range<Duration>) -> Self {
         PerfectLinks { interval, ..self }
     }
@@ -122,35 +131,35 @@ impl<M> Default for PerfectLinks<M> {
 /// A message between the two ends of a link.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Frame<M> {
-    /// A message of the application above.
+    /// Carries an application message.
     Data {
-        /// The number of times that the sender had been restarted when it sent the message.
+        /// The number of times that the sender had restarted when it sent the message.
         incarnation: u64,
-        /// The number below which the incarnation's messages on this link have all been acknowledged.
+        /// All of this incarnation's messages on this link with a smaller sequence number are acknowledged.
         #[serde(serialize_with = "crate::copies::varying")]
         base: u64,
-        /// The number of the message among those of the incarnation on this link, counted from 0.
+        /// The sequence number for this incarnation and link, starting at 0.
         sequence: u64,
         /// The message.
         message: M,
     },
-    /// The receiver has the message.
+    /// Acknowledges a message.
     Acknowledgement {
         /// The incarnation that sent the message.
         incarnation: u64,
-        /// The number of the message.
+        /// The sequence number of the message.
         sequence: u64,
     },
 }
 
-/// The timer of a process that waits for acknowledgements.
+/// The retransmission timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Retransmit;
 
 /// The state of a process's links.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<M> {
-    /// The number of times that the process has been restarted.
+    /// The number of times that the process has restarted.
     pub incarnation: u64,
     /// The messages that the process has sent, by receiver.
     pub outgoing: BTreeMap<Id, Outgoing<M>>,
@@ -161,7 +170,7 @@ pub struct State<M> {
 impl<M: Data> Actor for PerfectLinks<M> {
     type Msg = Event<Send<M>, Deliver<M>, Frame<M>>;
     type State = State<M>;
-    /// The number of the incarnation.
+    /// The incarnation number.
     type Storage = u64;
     type Timer = Retransmit;
     type Random = ();

@@ -13,13 +13,13 @@ const PROBES: u64 = 512;
 
 /// The messages that one process has sent to another.
 ///
-/// Invariant: the first number in `unacknowledged` is smaller than `next`. Messages with the number `next` or a larger
-/// one are held back, and the last of those has the largest number that was ever given.
+/// Invariant: the first sequence number in `unacknowledged` is smaller than `next`. Messages numbered `next` or higher
+/// are held back, and the last of those has the highest number assigned so far.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Outgoing<M> {
-    /// The number of the next message, unless messages are held back: then they have the numbers from here on.
+    /// The sequence number of the first message that is held back or, if there is none, of the next new message.
     pub next: u64,
-    /// The messages that have not been acknowledged, by number.
+    /// The unacknowledged messages, by sequence number.
     pub unacknowledged: BTreeMap<u64, M>,
 }
 

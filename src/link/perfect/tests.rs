@@ -110,7 +110,7 @@ fn unless_said_otherwise() {
 }
 
 #[test]
-#[should_panic = "a link with a window of no messages carries nothing"]
+#[should_panic = "the window must be at least 1 message"]
 fn a_window_of_none_is_refused() {
     let _ = Links::new().window(0);
 }

@@ -1,20 +1,21 @@
-//! The register of Attiya, Bar-Noy and Dolev (ABD), over quorum configurations.
+//! The ABD quorum register of Attiya, Bar-Noy and Dolev, on any quorum system.
 //!
-//! **Guarantees** that reads and writes are atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular ([`Abd::regular`]),
-//! whatever happens; and that every operation of a process that stays up ends, while a read quorum and a write quorum stay up
-//! and their messages arrive. An operation that a crash cuts off is not answered; a write among them may take effect later
-//! or never.
+//! **Guarantees** that reads and writes are atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular
+//! ([`Abd::regular`]), whatever happens; and that every operation of a process that stays up ends, while a read quorum
+//! and a write quorum stay up and their messages arrive. An operation that a crash cuts off is not answered; a write
+//! among them may take effect later or never.
 //!
-//! **Model**: asynchronous processes that crash for good, with perfect links, or that crash and recover with what they saved.
-//! Messages may be duplicated and reordered, but not forged; a lost one can keep an operation from ending, so over fair-loss
-//! links it runs as [`Linked`](crate::stack::Linked) or [`Stubborn`]. With majorities, fewer than half of the processes may be down; no register
-//! survives more.
+//! **Model**: asynchronous crash-stop processes, with perfect links, or that crash and recover with what they saved.
+//! Messages may be duplicated and reordered, but not forged; a lost one can keep an operation from ending, so over
+//! fair-loss links it runs as [`Linked`](crate::stack::Linked) or [`Stubborn`]. With majorities, fewer than half of the
+//! processes may be down; no register survives more.
 //!
 //! **Faults**: crash, restart, duplication, reordering.
 //!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; lecture notes after Cachin, Guerraoui and
-//! Rodrigues (Bern 2020), §§5.2, 5.4, 5.6; Lynch, MIT 6.852 (2009), class 23, for quorum configurations and the bound; Attiya,
-//! Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems* (1995). Every process is replica and client.
+//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; lecture notes after Cachin, Guerraoui
+//! and Rodrigues (Bern 2020), §§5.2, 5.4, 5.6; Lynch, MIT 6.852 (2009), class 23, for quorum configurations and the
+//! bound; Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems* (1995). Every process is
+//! replica and client.
 //!
 //! **Cost** among n processes, where nothing fails (a round trip is a message to each other process and an answer):
 //!
@@ -41,9 +42,11 @@
 //! which it does not need. A process handles one operation at a time, and refuses a request that comes too early:
 //! queueing is up to the application, which alone knows how long a queue it wants.
 //!
-//! **Checked by** systems of one to five processes, with crashes, recoveries, losses, duplicates and partitions; its
-//! steps against `tla/register/Abd.tla`; the harness `proofs/register/abd.rs`; errors put into its source, each of
-//! which must be noticed. `docs/runs/abd.md` shows what it does not guarantee.
+//! **Checked by** systems of one to five processes, with crashes, recoveries, losses, duplicates and partitions;
+//! conformance of its steps to `tla/register/Abd.tla`; the harness `proofs/register/abd.rs`; and mutation testing.
+//! `docs/runs/abd.md` has counterexamples for the properties that it does not guarantee.
+
+#![doc(alias("quorum register", "Attiya Bar-Noy Dolev", "read repair"))]
 
 mod answers;
 mod instance;
@@ -116,8 +119,9 @@ impl<V, Q: Quorums> Abd<V, Q> {
         Self::new(quorums, Some(writer), Reads::Regular)
     }
 
-    /// Creates a process of a regular register with read repair: a read that gets different answers returns at once, and sends the latest
-    /// version to all that have not answered with it. So replicas catch up that have missed a write.
+    /// Creates a process of a regular register with read repair: a read that gets different answers returns at once,
+    /// and sends the latest version to all that have not answered with it. So replicas catch up that have missed a
+    /// write.
     ///
     /// # Panics
     ///

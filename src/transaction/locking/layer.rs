@@ -1,7 +1,7 @@
 //! A process as shard and as coordinator, on links and two-phase commit.
 //!
-//! A transaction runs within the vote of its commit: a shard that is asked to prepare fetches its part, reads, and votes. So it grants a
-//! part once, and whatever it keeps of a transaction ends with a decision.
+//! A transaction runs within the vote of its commit: a shard that is asked to prepare fetches its part, reads, and
+//! votes. So it grants a part once, and whatever it keeps of a transaction ends with a decision.
 
 use super::queue::Queue;
 use super::{Control, Coordinated, Name, Shard};
@@ -15,7 +15,8 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
-/// The layer of keys `K` and values `V` under the control `C`, on `Both::new(links, TwoPhase::new(patience, interval))`.
+/// The layer of keys `K` and values `V` under the control `C`, on `Both::new(links, TwoPhase::new(patience,
+/// interval))`.
 #[derive(Clone, Debug)]
 pub struct Sharded<K, V, C> {
     placement: Placement<K>,

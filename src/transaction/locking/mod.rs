@@ -1,27 +1,31 @@
-//! Strict two-phase locking over shards, as a layer on links and two-phase commit: a transaction locks its keys, shard after shard, and keeps
-//! them until it is decided. Readers of a key share its lock.
+//! Strict two-phase locking (2PL) across shards, as a layer on links and two-phase commit: a transaction locks its keys
+//! shard by shard, and holds the locks until it is decided. Read locks are shared.
 //!
-//! **Guarantees** strict serializability, whatever happens; no deadlock; and that conflicting transactions get a shard's locks in the order
-//! of their asking. While a coordinator is down, the keys of its undecided transactions stay locked.
-//! After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
+//! **Guarantees** strict serializability, whatever happens; no deadlock; and that conflicting transactions get a
+//! shard's locks in the order of their asking. While a coordinator is down, the keys of its undecided transactions stay
+//! locked. After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
 //!
-//! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may lose, duplicate and
-//! reorder. On plain links a loss aborts the transaction; so does waiting for locks beyond the patience of the commit.
+//! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may
+//! lose, duplicate and reorder. On plain links a loss aborts the transaction; so does waiting for locks beyond the
+//! patience of the commit.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), definition 6.9.
 //!
-//! **Cost** with k shards: a two-phase commit, 3k more messages, and a round trip for each shard. The data is saved in the writes of the
-//! commit. A step of [`Sharded`] compares each waiting transaction with all undecided ones of its shard. On nodes, use
-//! [`Sharded::scalable`], which keeps a lock table.
+//! **Cost** with k shards: a two-phase commit, 3k more messages, and a round trip for each shard. The data is saved in
+//! the writes of the commit. A step of [`Sharded`] compares each waiting transaction with all undecided ones of its
+//! shard. On nodes, use [`Sharded::scalable`], which keeps a lock table.
 //!
-//! **Deviations.** The source does not speak of deadlock. Here a shard grants all keys of a transaction at once, and shards are visited in the
-//! order of their ids.
+//! **Deviations.** The source does not speak of deadlock. Here a shard grants all keys of a transaction at once, and
+//! shards are visited in the order of their ids.
 //!
-//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries, losses and time-outs; what their
-//! applications see against `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; random runs; errors put into its
-//! source, each of which must be noticed. `docs/runs/locking.md` shows what it does not guarantee.
+//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries, losses and time-outs;
+//! conformance of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; random
+//! runs; and mutation testing. `docs/runs/locking.md` has counterexamples for the properties that it does not
+//! guarantee.
+
+#![doc(alias("2PL", "two-phase locking"))]
 
 mod coordinator;
 mod layer;
