@@ -1,5 +1,5 @@
-//! Three nodes give one another coins, and never rest. That no coin is lost is checked in a small system; then a snapshot of the nodes is asked
-//! the same, while they go on.
+//! Three nodes exchange coins forever. The example model-checks that no coin is lost in a small system, and then checks
+//! the same invariant on a Chandy-Lamport snapshot of the running nodes.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -13,7 +13,7 @@ use synod::stack::Stack;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::System;
 
-/// Begins with so many coins, and gives one to the next node again and again.
+/// Starts with the given number of coins, and periodically sends one to the next node.
 #[derive(Clone)]
 struct Purse(u64);
 
@@ -74,7 +74,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut recorded = Vec::new();
     for node in &nodes {
         let Some(Indication::Recorded { state, under_way, .. }) = node.indications().next().await else {
-            return Err("a node has ended".into());
+            return Err("a node has stopped".into());
         };
         recorded.push((state, under_way));
     }

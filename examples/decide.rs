@@ -1,4 +1,4 @@
-//! Three nodes decide by Paxos, over TCP.
+//! Three nodes reach consensus with Paxos, over TCP.
 
 use synod::consensus::{Decide, Propose, paxos::Paxos};
 use synod::quorum::Majority;

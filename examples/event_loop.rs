@@ -1,4 +1,5 @@
-//! An algorithm in an event loop of your own: `step` has neither input nor output. Three processes of Paxos, with a queue for a network.
+//! Drives an algorithm from a custom event loop, since `step` performs no I/O. Three Paxos processes use a queue as
+//! their network.
 
 use std::collections::VecDeque;
 use synod::consensus::{Propose, paxos::Paxos};
@@ -20,7 +21,7 @@ fn main() -> Result<(), step::Misuse> {
         if let Some(state) = changed {
             states[process] = state;
         }
-        // In earnest: make `effects.saved` durable here, before anything else, and arm the timers.
+        // A real driver must first persist `effects.saved` here, and then arm the timers.
         for decided in effects.indications {
             println!("process {process}: {decided:?}");
         }

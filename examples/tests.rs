@@ -24,7 +24,7 @@ fn protocols_are_checked() {
     let said = run(env!("CARGO_BIN_EXE_lease"));
     assert!(said.contains("nobody writes after the next one: violated") && said.contains("\nverified: "), "{said}");
     assert!(
-        said.contains("\"nobody writes after the next one\" falls in ") && said.contains("nothing is wrong in "),
+        said.contains("\"nobody writes after the next one\" is violated in ") && said.contains("nothing is wrong in "),
         "{said}"
     );
     let said = run(env!("CARGO_BIN_EXE_shop"));

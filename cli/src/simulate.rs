@@ -122,7 +122,7 @@ mod tests {
         let (exit, results, _) = simulated(&["flood/fails"], 1_000, false);
         assert_eq!(exit, Exit::Fine, "{results}");
         assert!(results.starts_with("flood/fails: violated, as expected: delivered at most once, in the"), "{results}");
-        assert!(results.contains("\"delivered at most once\" falls in 2 of "), "{results}");
+        assert!(results.contains("\"delivered at most once\" is violated in 2 of "), "{results}");
         let (exit, results, _) = simulated(&["flood/broken"], 1_000, false);
         assert_eq!(exit, Exit::NotSo, "{results}");
         assert!(results.starts_with("flood/broken: violated: delivered at most once, in the run"), "{results}");

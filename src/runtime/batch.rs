@@ -1,41 +1,46 @@
-//! Several steps of one process, made durable at once.
+//! Group commit: make several steps of one process durable with one write.
 //!
-//! A disk takes a thousand times longer than a handler. So a driver lets the process handle all events that have
-//! arrived, makes the value that was saved last durable, and only then releases the messages and indications of the
-//! steps, in their order.
+//! A disk write takes about a thousand times longer than a handler. A driver therefore lets the process handle all
+//! pending events, persists the last saved value, and only then releases the messages and indications of those steps,
+//! in order.
 //!
-//! **Why this is allowed.** Take a run of a batched process in which it crashes at any moment. Before the commit is durable,
-//! nobody has seen anything of the batch: to everyone else it is as if the process had crashed before the first step of the
-//! batch, whose inputs are lost like any message to a crashed process. After the commit, every step of the batch has
-//! happened and everything it saved is durable; what has not left the process yet is lost, as messages of a crashed process may
-//! be, and the application has not been told of the indications that did not leave: it merely saw less. A step of the batch may
-//! save a value that a later step of the batch overwrites before anything is durable: that value never mattered, because nothing
-//! that rested on it had left. So each run is one of the `System` with its crash rule, in which the steps of the batch happen
-//! one after the other at the moment of the commit.
+//! **Why batching is safe.** Suppose that a batched process crashes at an arbitrary moment.
 //!
-//! **What may leave earlier.** A driver need not wait with the beginning of a batch, once all batches before it are durable:
+//! - Before the commit is durable, no output of the batch is visible. To all other processes, the crash happened before
+//!   the first step of the batch, and the batch's inputs are lost like any message to a crashed process.
+//! - After the commit, every step of the batch has happened and its saved value is durable. Unsent messages are lost,
+//!   as the messages of a crashed process may be, and the application receives only a prefix of the indications.
+//! - A later step may overwrite the value of an earlier step before it is durable. The overwritten value does not
+//!   matter, because no output that depends on it was released.
 //!
-//! - The steps before the first one that saves anything rest on nothing that is not durable. They are a batch of their own, of
-//!   which there is nothing to make durable.
-//! - The first messages of that step may leave if they are declared to [precede its save](MayPrecedeSave). If the process then
-//!   crashes before the commit is durable, the steps before have happened, and the process has crashed inside this one: a
-//!   [`System` with the same declaration](crate::system::System::sending_early) has that step. Of the steps behind it nobody has
-//!   seen anything, as above. Two steps of a batch that save cannot both do this: the system has no crash that undoes two.
+//! Every batched run is therefore a run of the `System` under its crash rule, in which the steps of the batch happen
+//! consecutively at the moment of the commit.
 //!
-//! What leaves early is the beginning of what leaves at all, so the order stays the same. [`Batch::release_early`] leaves the
-//! messages of the saving step with the others if a later step of the batch saves too: their receivers would make the first
-//! one durable alone, and the others after it, and two short writes take twice as long as one.
+//! **Early release.** Once all earlier batches are durable, a driver may release a prefix of the batch without waiting:
+//!
+//! - The steps before the first saving step depend only on durable state. They form a separate batch with nothing to
+//!   persist.
+//! - The leading messages of the first saving step may be sent if they are declared to [precede its
+//!   save](MayPrecedeSave). If the process then crashes before the commit is durable, the earlier steps have happened
+//!   and the process has crashed inside this one. A [`System` with the same
+//!   declaration](crate::system::System::sending_early) has that step. No output of the later steps is visible, as
+//!   above. Only one saving step per batch may send early, because the system has no crash that undoes two steps.
+//!
+//! The early outputs are a prefix of all outputs, so their order is preserved. If a later step of the batch also saves,
+//! [`Batch::release_early`] holds back the messages of the first saving step. Otherwise their receivers would persist
+//! those messages first and the rest separately, and two short writes take twice as long as one.
 
 use crate::event::Module;
 use crate::step::{Effects, MayPrecedeSave};
 use stateright::actor::Id;
 
-/// A message or an indication that leaves a process once the batch is durable.
+/// An output (a message or an indication) that a process releases once its batch is durable.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "output")]
 pub enum Departure<Wire, Indication> {
     /// A message to another process.
     Message {
-        /// The receiver.
+        /// The recipient.
         to: Id,
         /// The message.
         message: Wire,
@@ -47,8 +52,9 @@ pub enum Departure<Wire, Indication> {
 /// A [`Departure`] from actor `A`.
 pub type DepartureOf<A> = Departure<<A as Module>::Wire, <A as Module>::Indication>;
 
-/// The effects of steps that are to be made durable together.
+/// The effects of several steps that are made durable together.
 #[derive(Debug)]
+#[doc(alias = "group commit")]
 pub struct Batch<A: Module> {
     saved: Option<A::Storage>,
     departures: Vec<DepartureOf<A>>,
@@ -68,18 +74,18 @@ impl<A: Module> Default for Batch<A> {
 }
 
 impl<A: Module> Batch<A> {
-    /// Creates a batch without steps.
+    /// Creates an empty batch.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds the next step. The driver has to apply the step's changes to timers and choices before.
+    /// Appends a step. The driver must first apply the step's changes to timers and random choices.
     pub fn add(&mut self, effects: Effects<A>) {
         self.add_declared(effects, None, &|_, _| false);
     }
 
-    /// Does the same as [`Batch::add`], with the messages that [may precede](MayPrecedeSave) the step's save. `durable` is what
-    /// was durable before the batch.
+    /// Appends a step like [`Batch::add`], and notes which of its messages [may precede](MayPrecedeSave) its save.
+    /// `durable` is the value that was durable before the batch.
     pub fn add_declared(
         &mut self,
         effects: Effects<A>,
@@ -107,18 +113,18 @@ impl<A: Module> Batch<A> {
         self.steps
     }
 
-    /// Returns the number of messages and indications that leave the process once the batch is durable.
+    /// Returns the number of messages and indications that are released once the batch is durable.
     pub fn departures(&self) -> usize {
         self.departures.len()
     }
 
-    /// Returns whether nothing has to be made durable and nothing leaves.
+    /// Returns `true` if the batch has no saved value and no outputs.
     pub fn is_empty(&self) -> bool {
         self.saved.is_none() && self.departures.is_empty()
     }
 
-    /// Returns the value that has to be durable before the batch is [released](Batch::release): the last one saved in
-    /// it, if any was.
+    /// Returns the last value saved in the batch, if any. It must be durable before the batch is
+    /// [released](Batch::release).
     pub fn saved(&self) -> Option<&A::Storage> {
         self.saved.as_ref()
     }
@@ -128,16 +134,18 @@ impl<A: Module> Batch<A> {
         if self.saves == 1 { self.declared } else { 0 }
     }
 
-    /// Returns the messages and indications that may leave the process before [`Batch::saved`] is durable, in order. All batches
-    /// before this one have to be durable, and no step may be added after it.
+    /// Removes and returns, in order, the outputs that may be released before [`Batch::saved`] is durable.
+    ///
+    /// All earlier batches must be durable, and no step may be added afterwards.
     pub fn release_early(&mut self) -> impl Iterator<Item = DepartureOf<A>> + '_ {
         let early = self.free + self.declared();
         (self.free, self.declared) = (0, 0);
         self.departures.drain(..early)
     }
 
-    /// Returns the messages and indications that leave the process, in order, now that [`Batch::saved`] is durable. The
-    /// batch is empty afterwards, and keeps its room for the next.
+    /// Removes and returns all outputs, in order. [`Batch::saved`] must be durable.
+    ///
+    /// The batch is empty afterwards and keeps its capacity.
     pub fn release(&mut self) -> impl Iterator<Item = DepartureOf<A>> + '_ {
         self.saved = None;
         (self.steps, self.saves, self.free, self.declared) = (0, 0, 0, 0);

@@ -1,15 +1,15 @@
-//! A process without its surroundings: an event in, the effects out.
+//! The sans-I/O core of a process: it takes an event and returns the effects.
 //!
-//! [`Core`] is driven by every way of running an actor: a node, a simulation, the replay of a record, or an event loop
-//! of your own. It does no input or output, and reads no clock.
+//! Nodes, the simulation and replay all drive a [`Core`], and your own event loop can too. A `Core` performs no I/O and
+//! reads no clock.
 //!
-//! A driver keeps three promises:
+//! A driver must follow three rules:
 //!
-//! 1. It starts the process with the last value that was made durable, or with nothing if none ever was.
-//! 2. Of the [`Effects`] of a step, what is saved is durable before anything that is sent or indicated leaves the process,
-//!    but for messages that are declared to [precede the save](crate::step::MayPrecedeSave).
-//!    Several steps may be put into one [`Batch`](super::Batch) and made durable at once.
-//! 3. When an error comes back, or a handler panics, the process stops, as if it had crashed before that step.
+//! 1. Start the process with the last durable value, or with `None` if there is none.
+//! 2. Persist the saved value in a step's [`Effects`] before releasing the step's messages and indications. Messages
+//!    declared to [precede the save](crate::step::MayPrecedeSave) are exempt. Several steps may be collected in a
+//!    [`Batch`](super::Batch) and persisted together.
+//! 3. Stop the process when a step returns an error or a handler panics, as if it had crashed before that step.
 //!
 //! ```
 //! use synod::consensus::{Propose, paxos::Paxos};
@@ -18,13 +18,13 @@
 //! use synod::stateright::actor::Id;
 //! use synod::step::Input;
 //!
-//! // The acceptor's store, in place of a disk.
+//! // This variable plays the role of the acceptor's disk.
 //! let mut durable = None;
 //! let (mut core, effects) = Core::start(Paxos::new(Majority::new(3)), Id::from(0), 3, durable.clone())?;
 //! durable = effects.saved.or(durable);
 //!
 //! let effects = core.react(Input::Request(Propose("milk")))?;
-//! durable = effects.saved.or(durable); // … first, and only then:
+//! durable = effects.saved.or(durable); // Persist first, then send.
 //! for (to, message) in effects.sent {
 //!     println!("to {to:?}: {message:?}");
 //! }
@@ -40,8 +40,9 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// One process of actor `A`: its state, the timers that are armed and the choices that are due.
+/// One process of actor `A`: its state, its armed timers and its pending random choices.
 #[derive(Clone, Debug)]
+#[doc(alias = "sans-io")]
 pub struct Core<A: Module> {
     actor: Arc<A>,
     id: Id,
@@ -56,20 +57,20 @@ pub struct Core<A: Module> {
 }
 
 impl<A: Module> Core<A> {
-    /// Starts process `id` of `n`, or restarts it with what it had made durable.
+    /// Starts process `id` of `n`, or restarts it from its `durable` value.
     ///
     /// # Errors
     ///
-    /// [`Misuse`] when the actor breaks its contract.
+    /// Returns [`Misuse`] if the actor violates its contract.
     pub fn start(actor: A, id: Id, n: usize, durable: Option<A::Storage>) -> Result<(Self, Effects<A>), Misuse> {
         Core::sharing(Arc::new(actor), id, n, durable)
     }
 
-    /// Does the same as [`Core::start`], with an actor that the driver keeps for the next start.
+    /// Starts a process like [`Core::start`], with a shared actor that the driver can reuse for a restart.
     ///
     /// # Errors
     ///
-    /// The same as for [`Core::start`].
+    /// Returns [`Misuse`] if the actor violates its contract.
     pub fn sharing(actor: Arc<A>, id: Id, n: usize, durable: Option<A::Storage>) -> Result<(Self, Effects<A>), Misuse> {
         let (state, effects) = step::start(&*actor, id, n, &durable)?;
         let (armed, choices) = (BTreeSet::new(), BTreeMap::new());
@@ -79,35 +80,35 @@ impl<A: Module> Core<A> {
         Ok((core, effects))
     }
 
-    /// Lets the process handle one event.
+    /// Handles one event and returns its effects.
     ///
-    /// A timer that is not armed, because it was cancelled or has fired already, does nothing: so drivers may forget a
-    /// cancelled timer late. A [`Random`](Input::Random) event is the driver's own choice; see [`Core::choose`] for the
-    /// usual way.
+    /// A timeout is ignored if its timer was canceled or has already fired, so a driver may remove canceled timers
+    /// lazily. A [`Random`](Input::Random) event supplies a value that the driver chose itself; most drivers call
+    /// [`Core::choose`] instead.
     ///
     /// # Errors
     ///
-    /// [`Misuse`] when the actor breaks its contract. The process must not go on after that.
+    /// Returns [`Misuse`] if the actor violates its contract. The process must then stop.
     ///
     /// # Panics
     ///
-    /// When it is called again after an error or a panic, and when a handler panics.
+    /// Panics if a handler panics, or if an earlier step failed or panicked.
     pub fn react(&mut self, input: InputOf<A>) -> Result<Effects<A>, Misuse> {
         let mut effects = Effects::none();
         self.react_into(input, &mut effects)?;
         Ok(effects)
     }
 
-    /// Does the same as [`Core::react`], but replaces the given effects: a driver that passes the same value again and
-    /// again saves an allocation at every step.
+    /// Handles one event like [`Core::react`], and overwrites `effects`. Reusing one value saves an allocation per
+    /// step.
     ///
     /// # Errors
     ///
-    /// The same as for [`Core::react`].
+    /// See [`Core::react`].
     ///
     /// # Panics
     ///
-    /// The same as for [`Core::react`].
+    /// See [`Core::react`].
     #[inline]
     pub fn react_into(&mut self, input: InputOf<A>, effects: &mut Effects<A>) -> Result<(), Misuse> {
         self.step_into(input, effects)?;
@@ -115,8 +116,8 @@ impl<A: Module> Core<A> {
         Ok(())
     }
 
-    /// The first half of [`Core::react_into`], after which the changes have to be [remembered](Core::remember). To remember
-    /// thousands of timers takes a while, by which they would be late if nobody looked at the clock before.
+    /// The first half of [`Core::react_into`], after which the changes have to be [remembered](Core::remember). To
+    /// remember thousands of timers takes a while, by which they would be late if nobody looked at the clock before.
     #[inline]
     pub(super) fn step_into(&mut self, input: InputOf<A>, effects: &mut Effects<A>) -> Result<(), Misuse> {
         effects.clear();
@@ -125,39 +126,39 @@ impl<A: Module> Core<A> {
         {
             return Ok(());
         }
-        assert!(!self.is_broken, "a process whose step failed does not go on");
+        assert!(!self.is_broken, "cannot continue a process after a failed step");
         self.is_broken = true;
         step::advance(&*self.actor, self.id, self.n, &mut self.state, input, effects, &mut self.room)?;
         self.is_broken = false;
         Ok(())
     }
 
-    /// Makes the first choice that is due, and lets the process handle it. None is left when this returns `None`.
+    /// Resolves the first pending random choice uniformly, and handles it. Returns `None` if no choice is pending.
     ///
-    /// Each value is as likely as any other. Drivers call it after every step until nothing is due, so that a choice
-    /// resolves at once; a checked system lets anything else happen before, which allows this too.
+    /// Drivers call this after every step until it returns `None`, so choices resolve immediately. The model checker
+    /// allows any other event to come first, so it covers this order too.
     ///
     /// # Errors
     ///
-    /// The same as for [`Core::react`].
+    /// See [`Core::react`].
     ///
     /// # Panics
     ///
-    /// The same as for [`Core::react`].
+    /// See [`Core::react`].
     pub fn choose(&mut self, random: &mut Random) -> Option<Result<Effects<A>, Misuse>> {
         self.choose_by(|_, values| random.below(values.len()))
     }
 
-    /// Does the same as [`Core::choose`], with a choice of the driver's own: `pick` is given the key and the values,
-    /// and returns the place of one of them.
+    /// Resolves a choice like [`Core::choose`], using `pick`, which receives the key and the candidate values and
+    /// returns the index of one.
     ///
     /// # Errors
     ///
-    /// The same as for [`Core::react`].
+    /// See [`Core::react`].
     ///
     /// # Panics
     ///
-    /// The same as for [`Core::react`], and when there is no value at that place.
+    /// Panics if the index is out of bounds, and as [`Core::react`] does.
     pub fn choose_by(&mut self, pick: impl FnOnce(&str, &[A::Random]) -> usize) -> Option<Result<Effects<A>, Misuse>> {
         self.pick(pick).map(|choice| self.react(choice))
     }
@@ -168,7 +169,7 @@ impl<A: Module> Core<A> {
         Some(Input::Random(values.swap_remove(pick(&key, &values))))
     }
 
-    /// Returns the id of the process.
+    /// Returns the process's ID.
     pub fn id(&self) -> Id {
         self.id
     }
@@ -182,9 +183,9 @@ impl<A: Module> Core<A> {
     ///
     /// # Panics
     ///
-    /// When `n` is less than before: an id is never used again, so the number of processes never falls.
+    /// Panics if `n` is less than the current number. IDs are never reused, so the number never decreases.
     pub fn admit(&mut self, n: usize) {
-        assert!(n >= self.n, "{n} processes are fewer than the {} that there were: ids are never used again", self.n);
+        assert!(n >= self.n, "cannot reduce the number of processes from {} to {n}: IDs are never reused", self.n);
         self.n = n;
     }
 
@@ -192,9 +193,9 @@ impl<A: Module> Core<A> {
     ///
     /// # Panics
     ///
-    /// When an earlier step of the process failed.
+    /// Panics if an earlier step failed.
     pub fn state(&self) -> &A::State {
-        assert!(!self.is_broken, "a process whose step failed has no state");
+        assert!(!self.is_broken, "cannot read the state of a process after a failed step");
         &self.state
     }
 
@@ -203,17 +204,17 @@ impl<A: Module> Core<A> {
         &self.actor
     }
 
-    /// Returns the armed timers, in their order.
+    /// Returns the armed timers, in ascending order.
     pub fn armed(&self) -> impl Iterator<Item = &A::Timer> {
         self.armed.iter()
     }
 
-    /// Returns whether a timer is armed.
+    /// Returns `true` if `timer` is armed.
     pub fn is_armed(&self, timer: &A::Timer) -> bool {
         self.armed.contains(timer)
     }
 
-    /// Returns the choices that are due: under each key the values of which one is to be chosen.
+    /// Returns the pending random choices: the candidate values for each key.
     pub fn choices(&self) -> &BTreeMap<String, Vec<A::Random>> {
         &self.choices
     }

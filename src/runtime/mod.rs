@@ -1,19 +1,22 @@
-//! Runs an actor that was checked, unchanged, as a node: over TCP, with a durable store.
+//! The runtime: runs a model-checked actor, unchanged, as a node with TCP and durable storage.
+//!
+//! Start with [`Replica`] to replicate a state machine, or with [`Node`] to run any other algorithm.
+//!
+//! Synod's algorithms run on these nodes, not under stateright's `spawn`. That function treats each actor ID as a
+//! socket address, whereas the algorithms number their processes from 0.
 //!
 //! | module | contents |
 //! | --- | --- |
-//! | [`core`] | a process without its surroundings: an event in, the effects out |
-//! | [`batch`] | several steps, made durable at once |
-//! | [`node`] | a process as a task of an application: its loop, its configuration, its handle |
-//! | [`record`] | the record of a node's inputs and outputs |
-//! | [`replay`] | a record through the same actor, and the records of all nodes as one run |
-//! | [`replica`] | a replicated state machine behind one handle |
-//! | [`round_trip`] | a check that a value survives being written and read |
-//! | [`simulation`] | whole systems in virtual time, everything from a seed |
-//! | [`store`] | the storage that survives a crash |
-//! | [`transport`] | the transport of messages to the peers |
-//!
-//! All other modules drive [`Core`]; an event loop of your own can do so too.
+//! | [`node`] | one process as a tokio task, with its configuration and handle |
+//! | [`replica`] | state machine replication behind one handle |
+//! | [`store`] | node storage: the state of one process that survives a crash (not the key-value store) |
+//! | [`transport`] | message transport between nodes, over TCP or in memory |
+//! | [`core`] | the sans-I/O core of a process, for your own event loop |
+//! | [`batch`] | group commit: several steps made durable with one write |
+//! | [`round_trip`] | a check that a value survives serialization |
+//! | [`record`] | recording of a node's inputs and outputs |
+//! | `replay` | replay of recordings through the same actor, and merging them into one run |
+//! | `simulation` | deterministic simulation of a whole system in virtual time |
 
 pub mod batch;
 pub mod core;
@@ -39,13 +42,13 @@ pub use transport::Transport;
 use crate::event::Module;
 use serde::{Serialize, de::DeserializeOwned};
 
-/// An actor whose runs can be recorded: its requests, indications, messages and storage serialise.
+/// An actor whose runs can be recorded: its requests, indications, messages and storage are serializable.
 ///
-/// The trait need not be implemented by hand: every [`Module`] with such types is one.
+/// Every [`Module`] with such types implements this trait automatically.
 ///
-/// Saved and sent values must be read back as they were. So their types must not have serde's attributes `skip` on a
-/// variant, `skip_serializing_if`, `tag`, `untagged` or `flatten`: see [`round_trip`], which gives the reasons and has
-/// a function for tests.
+/// Saved and sent values must deserialize to what was serialized. Their types must not use the serde attributes `skip`
+/// (on a variant), `skip_serializing_if`, `tag`, `untagged` or `flatten`. [`round_trip`] explains why, and has a
+/// function for tests.
 pub trait Runnable:
     Module<
         Request: Serialize + DeserializeOwned,

@@ -1,30 +1,32 @@
-//! Whether what is written down is read back as what it was.
+//! Serialization round-trip checks: does a value deserialize to what was serialized?
 //!
-//! What a node saves, and what it sends over TCP, is written in [postcard](https://docs.rs/postcard)'s format, which has
-//! neither the names of fields nor the types of values: a reader must expect exactly what the writer wrote. Types that derive
-//! both `Serialize` and `Deserialize` do, unless they have one of these attributes of serde:
+//! A node encodes saved values and TCP messages with [postcard](https://docs.rs/postcard). The format contains neither
+//! field names nor types, so the reader must expect exactly what the writer wrote. Types that derive both `Serialize`
+//! and `Deserialize` meet this requirement unless they use one of these serde attributes:
 //!
-//! | attribute | what comes of it |
-//! | --- | --- |
-//! | `skip`, `skip_serializing` or `skip_deserializing` on a variant | the variants after it are read as others |
-//! | `skip_serializing_if`; `skip_serializing` or `skip_deserializing` alone, on a field | what follows is read in its place |
-//! | `tag`, `untagged` on an enum, `flatten` on a field | it cannot be read, for want of names; nor can `serde_json::Value` |
-//! | `skip` on a field | it comes back as its default: only for what can be computed anew |
+//! 1. `skip`, `skip_serializing` or `skip_deserializing` on a variant: later variants are decoded as different ones.
+//! 2. `skip_serializing_if` on a field, or only one of `skip_serializing` and `skip_deserializing`: the bytes that
+//!    follow are decoded into the wrong field.
+//! 3. `tag` or `untagged` on an enum, or `flatten` on a field: decoding fails, because it needs names. So does decoding
+//!    a `serde_json::Value`.
+//! 4. `skip` on a field: the field is decoded as its default. Use this only for data that can be recomputed.
 //!
-//! A [`Disk`](crate::runtime::store::Disk) refuses to save a value of the first three kinds, as does
-//! [`encode_tried`](crate::runtime::transport::tcp::frame::encode_tried) to write such a message. To find out costs more the
-//! larger the value is, so in builds without debug assertions only the first [`TRIED`] after a start are tried. Stores and
-//! transports in memory keep values as they are, so that tests with these show nothing; [`check`] is for the tests of a type,
-//! and knows the fourth kind too.
+//! A [`Disk`](crate::runtime::store::Disk) refuses to save a value with one of the first three problems, and
+//! [`encode_tried`](crate::runtime::transport::tcp::frame::encode_tried) refuses to encode such a message. The cost of
+//! the check grows with the value, so builds without debug assertions check only the first [`TRIED`] values after a
+//! start.
+//!
+//! In-memory storage and transports do not serialize, so tests that use them detect none of these problems. Test your
+//! types with [`check`], which also detects the fourth.
 
 use serde::{Serialize, de::DeserializeOwned};
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
 
-/// How many values are tried after a start, in builds without debug assertions.
+/// The number of values that are checked after a start, in builds without debug assertions.
 pub const TRIED: u64 = 100;
 
-/// A value that is not read back as what it was.
+/// The error for a value that does not survive a serialization round trip.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Misread {
     what: &'static str,
@@ -34,8 +36,8 @@ impl Display for Misread {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{}; its type must not have serde's attributes `skip` on a variant, `skip_serializing_if`, `tag`, `untagged` or \
-             `flatten` (see synod::runtime::round_trip)",
+            "{}; its type must not use the serde attributes `skip` (on a variant), `skip_serializing_if`, `tag`, \
+             `untagged` or `flatten` (see synod::runtime::round_trip)",
             self.what
         )
     }
@@ -43,8 +45,9 @@ impl Display for Misread {
 
 impl Error for Misread {}
 
-/// Whether a value comes back as what it is when it is saved, or sent over TCP. For tests: one value of each variant, and for
-/// each field that is sometimes left out one without it.
+/// Checks that a value is unchanged after being saved or sent over TCP.
+///
+/// In your tests, check one value of each variant, and one value without each optional field.
 ///
 /// ```
 /// use serde::{Deserialize, Serialize};
@@ -60,21 +63,21 @@ impl Error for Misread {}
 /// }
 ///
 /// assert!(round_trip::check(&Vote::Open).is_ok());
-/// assert!(round_trip::check(&Vote::Yes).is_err()); // It would come back as `No`.
+/// assert!(round_trip::check(&Vote::Yes).is_err()); // It would deserialize to `No`.
 /// ```
 ///
 /// # Errors
 ///
-/// [`Misread`] when it cannot be written or read, or comes back as something else.
+/// Returns [`Misread`] if the value cannot be serialized or deserialized, or deserializes to a different value.
 pub fn check<T: Serialize + DeserializeOwned + PartialEq>(value: &T) -> Result<(), Misread> {
-    let written = postcard::to_stdvec(value).map_err(|_| Misread { what: "it cannot be written" })?;
+    let written = postcard::to_stdvec(value).map_err(|_| Misread { what: "the value cannot be serialized" })?;
     match read_back::<T>(&written)? {
         same if same == *value => Ok(()),
         _ => Err(OTHER),
     }
 }
 
-const OTHER: Misread = Misread { what: "it would be read back as something else" };
+const OTHER: Misread = Misread { what: "the value would deserialize to a different value" };
 
 /// Whether the value of this number, counted from 0 at the start, is to be tried.
 pub(in crate::runtime) fn is_tried(number: u64) -> bool {
@@ -85,7 +88,7 @@ pub(in crate::runtime) fn is_tried(number: u64) -> bool {
 pub(in crate::runtime) fn read_back<T: Serialize + DeserializeOwned>(written: &[u8]) -> Result<T, Misread> {
     let value = match postcard::take_from_bytes(written) {
         Ok((value, [])) => value,
-        _ => return Err(Misread { what: "it could not be read back" }),
+        _ => return Err(Misread { what: "the value cannot be deserialized" }),
     };
     compare(postcard::to_stdvec(&value).ok().as_deref(), written).map(|()| value)
 }

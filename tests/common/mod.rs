@@ -1,4 +1,5 @@
-//! What the library's tests share: a tiny actor whose handlers a test writes where it uses them, and how its systems are counted.
+//! What the library's tests share: a tiny actor whose handlers a test writes where it uses them, and how its systems
+//! are counted.
 
 pub mod found;
 pub mod sample;
@@ -187,8 +188,8 @@ pub fn is_in<H>(id: usize, state: impl Into<Vec<u8>>) -> Predicate<Toy, H> {
     processes(move |p| p.get(Id::from(id)).state() == Some(&state))
 }
 
-/// Verifies a system whose states, and whose steps plus one, were counted by hand. The engine has to agree with one thread
-/// and with three, and so has stateright's breadth-first checker.
+/// Verifies a system whose states, and whose steps plus one, were counted by hand. The engine has to agree with one
+/// thread and with three, and so has stateright's breadth-first checker.
 #[track_caller]
 pub fn counted<A: Module, H: Data>(system: &System<A, H>, unique: u64, generated: u64) -> Report {
     let stateright = with_stateright(system);

@@ -74,5 +74,5 @@ async fn work_that_fails_stops_the_node_with_the_next_save() {
     soon(node.request(vec![Do::Save(1)])).await.unwrap();
     until(|| done.load(Relaxed) == 2).await;
     let error = soon(node.request(vec![Do::Save(2)])).await.unwrap_err();
-    assert_eq!(error.to_string(), "the store failed: the disk is worn out");
+    assert_eq!(error.to_string(), "storage failed: the disk is worn out");
 }

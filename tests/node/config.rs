@@ -16,7 +16,8 @@ fn what_is_left_out_has_its_usual_value() {
 
 #[test]
 fn everything_can_be_said() {
-    let all = "cluster = \"orders\"\nid = 0\naddresses = [\"a:1\", \"\", \"c:3\"]\ndata = \"/data\"\nseed = 7\nbatch = 10\n\
+    let all = "cluster = \"orders\"\nid = 0\naddresses = [\"a:1\", \"\", \"c:3\"]\ndata = \"/data\"\nseed = 7\n\
+               batch = 10\n\
                listen = \"0.0.0.0:1\"\n[queues]\nmessages = 1\nrequests = 2\nindications = 3\n[timers]\nscale = 2.5\n\
                [record]\nfolder = \"/record\"\nparts = 4\n[transport]\n\
                frame_limit = 1000\nsilence = 2500\n";
@@ -28,6 +29,36 @@ fn everything_can_be_said() {
     assert_eq!((config.transport.frame_limit, config.transport.silence), (1000, Duration::from_millis(2500)));
     assert_eq!((config.record.folder.as_deref(), config.record.parts.get()), (Some(Path::new("/record")), 4));
     assert_eq!(Config::from_toml(&toml::to_string(&config).unwrap()).unwrap(), config);
+}
+
+#[test]
+fn keys_have_standard_names_and_their_old_ones() {
+    let of = |[directory, bytes, files, handshake, handshakes, idle, write, ca]: [&str; 8]| {
+        Config::from_toml(&format!(
+            "{LEAST}[record]\n{directory} = \"/r\"\n{bytes} = 1\n{files} = 2\n[transport]\n{handshake} = 3\n\
+             {handshakes} = 4\n{idle} = 5555\n{write} = 6\n\
+             [transport.tls]\n{ca} = \"a\"\ncertificate = \"c\"\nkey = \"k\"\n"
+        ))
+        .unwrap()
+    };
+    assert_eq!(
+        of(["folder", "part_bytes", "parts", "handshake", "half_open", "silence", "stall", "authorities"]),
+        of([
+            "directory",
+            "max_file_bytes",
+            "max_files",
+            "handshake_timeout",
+            "max_handshakes",
+            "idle_timeout",
+            "write_timeout",
+            "ca"
+        ])
+    );
+    let error = |text: &str| Config::from_toml(&format!("{LEAST}{text}")).unwrap_err().to_string();
+    let path = error("[record]\ndirectory = \"~/r\"");
+    assert!(path.starts_with("configuration, line 5, record.directory: "), "{path}");
+    let idle = error("[transport]\nidle_timeout = 500");
+    assert!(idle.contains("idle_timeout (silence) must be longer than keep_alive, found 500ms and 1s; "), "{idle}");
 }
 
 #[test]
@@ -52,7 +83,10 @@ fn what_is_wrong_is_named_with_its_line_and_key() {
             "configuration, line 5, queues.letters: unknown field `letters`, expected one of `messages`, \
                                    `requests`, `indications`",
         ),
-        ("[timers]\nscale = 0.0", "configuration, line 5, timers.scale: 0 is not a positive number"),
+        (
+            "[timers]\nscale = 0.0",
+            "configuration, line 5, timers.scale: 0 must be a finite number greater than 0; the default is 1.0",
+        ),
         ("seed = \"7\"", "configuration, line 4, seed: invalid type: string \"7\", expected a whole number, 0 or more"),
         (
             "batch = \", expected u64\"",
@@ -64,7 +98,10 @@ fn what_is_wrong_is_named_with_its_line_and_key() {
             "[timers]\nscale = \"1\"",
             "configuration, line 5, timers.scale: invalid type: string \"1\", expected a number",
         ),
-        ("[timers]\nscale = nan", "configuration, line 5, timers.scale: NaN is not a positive number"),
+        (
+            "[timers]\nscale = nan",
+            "configuration, line 5, timers.scale: NaN must be a finite number greater than 0; the default is 1.0",
+        ),
         ("id = 1", "configuration, line 4: duplicate key"),
         ("seed = ", "configuration, line 4: string values must be quoted, expected literal string"),
         (
@@ -86,11 +123,11 @@ fn what_is_missing_or_does_not_fit_is_named() {
         ("cluster = \"c\"\nid = 0\n", "configuration, line 1: missing field `addresses`"),
         (
             "cluster = \"c\"\nid = 2\naddresses = [\"a:1\"]",
-            "configuration, line 2, id: 2 is not the place of one of the 1 addresses",
+            "configuration, line 2, id: 2 must be less than the number of addresses (1); IDs start at 0",
         ),
         (
             "cluster = \"c\"\nid = 0\naddresses = [\"\"]",
-            "configuration, line 2, id: process 0 was removed: its address is empty",
+            "configuration, line 2, id: 0 has an empty address, which marks a removed process; use another ID",
         ),
         (
             "cluster = \"c\"\nid = 0\naddresses = [\"a\"]",
@@ -112,11 +149,14 @@ fn what_nobody_can_mean_is_refused() {
         format!("configuration, line 3, addresses: \"{address}\" is not of the form host:port{hint}")
     };
     let twice = |ids: &str, address: &str| {
-        format!("configuration, line 3, addresses: processes {ids} have the same address, \"{address}\"")
+        format!(
+            "configuration, line 3, addresses: processes {ids} have the same address, \"{address}\"; \
+             give each its own"
+        )
     };
-    let bare = ": an address of IPv6 stands in brackets, [::1]:7000";
+    let bare = "; put an IPv6 address in brackets, as in [::1]:7000";
     let wrong = [
-        ("\"http://a:1\"", form("http://a:1", ": leave out http://")),
+        ("\"http://a:1\"", form("http://a:1", "; remove http://")),
         ("\"a:1\", \"::1:7000\"", form("::1:7000", bare)),
         ("\"[::1:7000\"", form("[::1:7000", bare)),
         ("\"a:1/\"", form("a:1/", "")),
@@ -133,13 +173,13 @@ fn what_nobody_can_mean_is_refused() {
         assert!(of("c", fine, "").is_ok(), "{fine}");
     }
 
-    let name = "configuration, line 1, cluster: the cluster needs a name, which no other cluster has";
+    let name = "configuration, line 1, cluster: \" \" must not be blank; choose a name that no other cluster uses";
     assert_eq!(of(" ", "\"a:1\"", "").unwrap_err().to_string(), name);
-    let home =
-        "configuration, line 4, data: only a shell replaces ~: write the whole path, or ./~/data if it is called that";
+    let home = "configuration, line 4, data: ~ is not expanded in \"~/data\"; write the full path, \
+                or ./~/data for that name";
     assert_eq!(of("c", "\"a:1\"", "data = \"~/data\"\n").unwrap_err().to_string(), home);
     let variable = of("c", "\"a:1\"", "\n[record]\nparts = 2\nfolder = \"$HOME/record\"\n").unwrap_err().to_string();
-    assert!(variable.starts_with("configuration, line 7, record.folder: only a shell replaces $HOME: "), "{variable}");
+    assert!(variable.starts_with("configuration, line 7, record.folder: $HOME is not expanded"), "{variable}");
     for fine in ["./~/data", "/home/~", "~data", "data"] {
         assert!(of("c", "\"a:1\"", &format!("data = \"{fine}\"\n")).is_ok(), "{fine}");
     }
@@ -170,13 +210,13 @@ fn a_file_is_read_however_it_was_saved() {
 
     let says = |bytes: &[u8], what: &str| {
         let error = load(bytes).unwrap_err();
-        assert!(error.starts_with(&*file.to_string_lossy()) && error.ends_with(what), "{error}");
+        assert!(error == format!("cannot read {}: {what}", file.display()), "{error}");
     };
     let unmarked = wide(u16::to_le_bytes).split_off(2);
     for bytes in [&unmarked[..], b"cluster = \"caf\xe9\"", &[0xFF, 0xFE, b'c']] {
-        says(bytes, " cannot be read: it is not UTF-8: save it as UTF-8");
+        says(bytes, "the file is not UTF-8; save it as UTF-8");
     }
-    says(&vec![b'\n'; (1 << 20) + 1], " cannot be read: it has more than 1048576 bytes, which no configuration needs");
+    says(&vec![b'\n'; (1 << 20) + 1], "the file exceeds the limit of 1048576 bytes; check the path");
 }
 
 #[test]
@@ -188,7 +228,7 @@ fn a_file_is_named() {
     let error = Config::load(&file).unwrap_err().to_string();
     assert!(error.starts_with(&format!("{}, line 4, batch: ", file.display())), "{error}");
     let absent = Config::load(folder.join("absent.toml")).unwrap_err().to_string();
-    assert!(absent.contains("absent.toml cannot be read: "), "{absent}");
+    assert!(absent.starts_with("cannot read ") && absent.contains("absent.toml: "), "{absent}");
     std::fs::remove_dir_all(&folder).unwrap();
 }
 
@@ -205,6 +245,6 @@ fn the_documented_file_is_true() {
     expected.record.folder = Some("/var/log/orders".into());
     expected.transport.tls.clone_from(&config.transport.tls);
     let tls = config.transport.tls.as_ref().expect("it is shown");
-    assert_eq!(tls.authorities, Path::new("/etc/orders/authorities.pem"));
+    assert_eq!(tls.authorities, Path::new("/etc/orders/ca.pem"));
     assert_eq!(config, expected);
 }

@@ -1,4 +1,5 @@
-//! A node that crashes at every point of a batch: what has left is durable, and what was acknowledged is there afterwards.
+//! A node that crashes at every point of a batch: what has left is durable, and what was acknowledged is there
+//! afterwards.
 
 use crate::kept::{Fate, Kept};
 use crate::puppet::{Do, Puppet, Said};

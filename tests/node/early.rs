@@ -1,4 +1,5 @@
-//! What leaves before its batch is durable: what rests on nothing that is not, and messages that are declared to need no save.
+//! What leaves before its batch is durable: what rests on nothing that is not, and messages that are declared to need
+//! no save.
 
 use crate::kept::{Kept, Opened};
 use crate::puppet::{Do, Puppet, Said};
@@ -57,7 +58,8 @@ async fn what_needs_no_save_may_depend_on_what_is_durable() {
     assert_eq!(*told.lock().unwrap(), [None, Some(1), Some(2), Some(3)]);
 }
 
-/// Two requests wait for the disk, and are taken together: what the first one is told rests on nothing that the second saves.
+/// Two requests wait for the disk, and are taken together: what the first one is told rests on nothing that the second
+/// saves.
 #[tokio::test]
 async fn what_rests_on_nothing_new_does_not_wait() {
     let (kept, wire) = (Kept::new(), Wire::new());

@@ -42,7 +42,7 @@ async fn an_actor_that_breaks_its_contract() {
 async fn a_store_that_fails() {
     let error = breaks(vec![Do::Save(1)], Kept::new().fates([Fate::Lost])).await;
     assert!(matches!(error, Error::Store(_)), "{error:?}");
-    assert_eq!(error.to_string(), "the store failed: the disk is broken");
+    assert_eq!(error.to_string(), "storage failed: the disk is broken");
 }
 
 #[tokio::test]
@@ -63,7 +63,7 @@ async fn a_transport_that_ends() {
 async fn a_transport_that_does_not_start_leaves_the_store_closed() {
     let kept = Kept::new();
     let error = soon(puppet(&Wire::refusing(), &kept)).await.err().unwrap();
-    assert_eq!(error.to_string(), "the transport could not start: the address is taken");
+    assert_eq!(error.to_string(), "cannot start the transport: the address is taken");
     assert!(!kept.is_open());
 }
 
@@ -83,9 +83,18 @@ async fn a_configuration_that_makes_no_sense() {
         let node = Node::builder(Puppet::default()).id(id).processes(n).time_scale(scale);
         node.transport(Wire::new()).store(Kept::new().store()).start().await.err().unwrap().to_string()
     };
-    assert_eq!(start(3, 3, 1.0).await, "configuration, id: 3 is not the place of one of the 3 addresses");
-    assert_eq!(start(0, 3, -1.0).await, "configuration, timers.scale: -1 is not a positive number");
-    assert_eq!(start(0, 3, f64::NAN).await, "configuration, timers.scale: NaN is not a positive number");
+    assert_eq!(
+        start(3, 3, 1.0).await,
+        "configuration, id: 3 must be less than the number of addresses (3); IDs start at 0"
+    );
+    assert_eq!(
+        start(0, 3, -1.0).await,
+        "configuration, timers.scale: -1 must be a finite number greater than 0; the default is 1.0"
+    );
+    assert_eq!(
+        start(0, 3, f64::NAN).await,
+        "configuration, timers.scale: NaN must be a finite number greater than 0; the default is 1.0"
+    );
 }
 
 #[test]

@@ -38,7 +38,9 @@ async fn another_nodes_store_is_refused_before_anything_is_counted() {
         let folder = tempfile::tempdir().unwrap();
         let error = start(config(cluster), &owner, folder.path()).await.unwrap_err();
         let own = cluster.unwrap_or("synod");
-        let said = format!("the store belongs to {owner}, and this is node 1 of cluster {own:?}; give it its own");
+        let said = format!(
+            "the storage belongs to {owner}, but this is node 1 of cluster {own:?}; use this node's own storage"
+        );
         assert_eq!(error.to_string(), said);
         let mut store: Disk<u64> = Disk::open(folder.path().join("store"), &owner).unwrap();
         assert_eq!(store.start().unwrap(), (1, None));

@@ -74,7 +74,7 @@ async fn requests_are_refused_and_nothing_of_them_is_done() {
     let refused = soon(node.call(vec![Do::Say(7)], |_, _| true)).await.unwrap_err();
     assert_eq!(
         refused.to_string(),
-        "the node takes no requests until it can save again; nothing was done: the disk is full"
+        "the node is suspended until it can save again; the request had no effect: the disk is full"
     );
     kept.make_room();
     soon(request).await.unwrap().unwrap();
@@ -114,7 +114,7 @@ async fn a_node_that_is_ended_meanwhile_has_crashed() {
         let (wire, kept) = (Wire::new(), Kept::new());
         let (node, request) = suspended(&wire, &kept, fate).await;
         let ended = soon(node.shutdown()).await.unwrap_err();
-        assert_eq!(ended.to_string(), "the store failed: the disk is full");
+        assert_eq!(ended.to_string(), "storage failed: the disk is full");
         assert!(matches!(soon(request).await.unwrap(), Err(Error::Store(_))));
         soon(node.resumed()).await;
         assert!(node.suspended().is_none() && !kept.is_open() && !wire.is_running());
@@ -142,12 +142,13 @@ async fn a_disk_that_is_full_and_then_breaks_stops_the_node() {
     let node = start(&wire, &kept).await;
     soon(everything(&node, 1)).await.unwrap().unwrap();
     let stopped = soon(everything(&node, 2)).await.unwrap().unwrap_err();
-    assert_eq!(stopped.to_string(), "the store failed: the disk is broken");
+    assert_eq!(stopped.to_string(), "storage failed: the disk is broken");
     assert_eq!((kept.begun(), kept.value(), wire.sent().len()), (4, Some(1), 1));
     assert_eq!(soon(node.stopped()).await.to_string(), stopped.to_string());
 }
 
-/// Room comes and goes under load: what has left or was acknowledged is durable, in order, and what was refused was not done.
+/// Room comes and goes under load: what has left or was acknowledged is durable, in order, and what was refused was not
+/// done.
 #[tokio::test]
 async fn whenever_there_is_no_room_nothing_leaves_that_is_not_durable() {
     const REQUESTS: u64 = 400;

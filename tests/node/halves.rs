@@ -16,8 +16,8 @@ const BATCH: u64 = 3;
 /// How many words each of them says.
 const WORDS: u64 = 2;
 
-/// An application that reads each indication in the very moment when it is made, and takes the node with it at the last that it
-/// reads.
+/// An application that reads each indication in the very moment when it is made, and takes the node with it at the last
+/// that it reads.
 struct Reader {
     told: Mutex<Indications<Said>>,
     seen: Mutex<Vec<Said>>,

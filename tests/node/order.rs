@@ -18,8 +18,8 @@ fn everything(number: u64) -> Vec<Do> {
     vec![Do::Send(1, number), Do::Say(number), Do::Save(number)]
 }
 
-/// Steps of one request after another and of many at once: at each message, indication and acknowledgement, the store holds
-/// what belongs to it, or something newer.
+/// Steps of one request after another and of many at once: at each message, indication and acknowledgement, the store
+/// holds what belongs to it, or something newer.
 #[tokio::test]
 async fn nothing_leaves_before_it_is_durable() {
     const REQUESTS: u64 = 300;

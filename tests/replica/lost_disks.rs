@@ -10,7 +10,7 @@ on_both_engines!(a_wiped_directory_is_no_first_start, an_old_copy_is_refused);
 
 fn assert_lost(error: Error) {
     assert!(matches!(error, Error::LostState(_)), "{error}");
-    assert!(error.to_string().contains("add a replica with a new id"), "{error}");
+    assert!(error.to_string().contains("add a replica with a new ID"), "{error}");
 }
 
 fn copy(from: &Path, to: &Path) {

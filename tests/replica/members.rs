@@ -36,7 +36,7 @@ async fn members_and_their_addresses_survive_restarts() {
         assert_eq!(cluster[kept].propose(push(101)).await.unwrap(), [102]);
         assert_eq!(roles(&cluster, kept), Vec::from_iter((0..4).filter(|id| *id != gone).map(|id| (id, true))));
         let error = cluster[kept].add_voter(gone, free_address()).await.unwrap_err();
-        assert!(matches!(&error, Error::Invalid(reason) if reason.contains("the next id is 4")), "{error}");
+        assert!(matches!(&error, Error::Invalid(reason) if reason.contains("the next ID is 4")), "{error}");
     })
     .await
 }

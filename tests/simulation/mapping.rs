@@ -110,7 +110,8 @@ fn drawn_runs_of_two_phase_commit_are_runs_of_its_system() {
     drawn_runs(atomic_commit(), 200);
 }
 
-/// Each batch of a run crashes once before its commit, and once after each number of its departures, each a run of its own.
+/// Each batch of a run crashes once before its commit, and once after each number of its departures, each a run of its
+/// own.
 fn each_point_of_each_batch<A: Module, H: Data>(system: impl Fn() -> System<A, H>, events: u64) {
     let conditions = || {
         let calm = Conditions::calm();
@@ -151,7 +152,8 @@ fn crashes_at_every_point_of_two_phase_commit_are_crashes_of_its_system() {
     each_point_of_each_batch(atomic_commit, 80);
 }
 
-/// A driver that lets messages leave though what they rest on is not durable: it takes the disk's word, and the disk lies.
+/// A driver that lets messages leave though what they rest on is not durable: it takes the disk's word, and the disk
+/// lies.
 fn is_refused<A: Module, H: Data>(system: System<A, H>) {
     let rough = rough();
     let conditions = Conditions { disk: Disk { lies: 0.3, ..rough.disk.clone() }, ..rough };
@@ -236,7 +238,10 @@ fn drawn_runs_with_messages_that_leave_early_are_runs_of_the_system() {
         for seed in 0..60 {
             let record = simulation.record(seed, 200);
             hold_against_system(&record).unwrap_or_else(|refusal| panic!("{network:?}: {refusal}"));
-            let is_one = |step: &&Action<Gambler>| matches!(step, Step::Act { local, death: Some(Death::BeforeSave(_)), .. } if matches!(**local, Local::Random(..)));
+            let is_one = |step: &&Action<Gambler>| match step {
+                Step::Act { local, death: Some(Death::BeforeSave(_)), .. } => matches!(**local, Local::Random(..)),
+                _ => false,
+            };
             crashes += record.steps.iter().filter(is_one).count();
         }
         assert!(crashes > 0, "{network:?}");

@@ -134,7 +134,7 @@ fn a_disk_that_lies_breaks_paxos_and_the_system_disowns_the_run() {
     let failure: Box<Failure<_, _>> = simulation.search(1, EVENTS).expect_err("amnesia breaks agreement");
     assert_eq!(failure.property, "agreement");
     assert_eq!(failure.shrink().trace, None, "the algorithm is not to blame");
-    assert!(failure.shrink().to_string().contains("what drives the actors"));
+    assert!(failure.shrink().to_string().contains("the driver broke its contract"));
 }
 
 #[test]

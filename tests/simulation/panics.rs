@@ -5,7 +5,8 @@ use synod::runtime::simulation::{Conditions, Simulation};
 use synod::system::{NO_PANIC, Script, System};
 use synod_tests::Toy;
 
-/// Searches a system that panics: returns its failure in words, the number of steps of the small run, and how that ends.
+/// Searches a system that panics: returns its failure in words, the number of steps of the small run, and how that
+/// ends.
 fn found(system: System<Toy>) -> (String, usize, String) {
     let simulation = Simulation::new(system).expect("it can be simulated").conditions(Conditions::calm());
     let failure = simulation.search(1, 100).expect_err("it panics");

@@ -152,8 +152,8 @@ impl Hand {
         Hand(TcpStream::connect(target).await.expect("the node listens"))
     }
 
-    /// Says hello as this node; gives the first byte of the answer: 0 welcome, 1 refused, 2 connected already, and the one after
-    /// it, or 0.
+    /// Says hello as this node; gives the first byte of the answer: 0 welcome, 1 refused, 2 connected already, and the
+    /// one after it, or 0.
     pub async fn hello(&mut self, from: u8, to: u8, incarnation: u8) -> (u8, u8) {
         self.0.write_all(&hello(CLUSTER, from, to, incarnation)).await.expect("the node reads");
         self.answer().await

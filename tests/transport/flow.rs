@@ -88,9 +88,9 @@ async fn a_taken_port_and_wrong_settings_are_told() {
             Transport::<String>::start(transport, identity, watch::Sender::default().subscribe(), inbox).await;
         started.err().map(|error| error.to_string())
     };
-    let rule = "the settings of the transport cannot be: half_open is at least 1";
+    let rule = "invalid transport settings: max_handshakes (half_open) must be at least 1";
     assert_eq!(start(CLUSTER, Settings { half_open: 0, ..quick() }).await.as_deref(), Some(rule));
-    let name = "the cluster's name \"\" must have from 1 to 200 bytes";
+    let name = "cluster name \"\" must be 1 to 200 bytes long";
     assert_eq!(start("", quick()).await.as_deref(), Some(name));
     assert_eq!(start(CLUSTER, quick()).await, None);
 }

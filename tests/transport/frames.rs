@@ -80,7 +80,8 @@ proptest! {
         frames in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..60), 0..60),
         at_most in 1_usize..300,
     ) {
-        let bytes: Vec<u8> = frames.iter().flat_map(|it| [&(it.len() as u32).to_be_bytes(), &it[..]].concat()).collect();
+        let bytes: Vec<u8> =
+            frames.iter().flat_map(|it| [&(it.len() as u32).to_be_bytes(), &it[..]].concat()).collect();
         let mut seen = Vec::new();
         arrive(&bytes, at_most, |frame| {
             let _ = frame::decode::<(String, Vec<u64>, Option<Vec<String>>)>(frame);
@@ -102,7 +103,8 @@ proptest! {
             bytes.extend_from_slice(&frame);
         }
         let mut read = Vec::new();
-        arrive(&bytes, at_most, |frame| read.push(frame::decode::<Vec<u8>>(frame).expect("it was written"))).expect("it fits");
+        arrive(&bytes, at_most, |frame| read.push(frame::decode::<Vec<u8>>(frame).expect("it was written")))
+            .expect("it fits");
         prop_assert_eq!(read, letters);
     }
 }
@@ -121,6 +123,6 @@ fn bytes_left_over_and_messages_beyond_the_limit_are_refused() {
     assert_eq!(frame::decode::<u8>(&[3, 4]).ok(), Some((3, 4)));
     assert!(frame::decode::<u8>(&[3, 4, 5]).is_err());
     let error = frame::encode(1, &"milk", 5, &mut Vec::new()).expect_err("6 bytes");
-    assert_eq!(error.to_string(), "a message of 6 bytes is longer than the 5 that are allowed");
+    assert_eq!(error.to_string(), "message of 6 bytes exceeds the limit of 5 bytes");
     assert!(frame::encode(1, &"milk", 6, &mut Vec::new()).is_ok());
 }

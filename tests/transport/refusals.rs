@@ -48,7 +48,8 @@ async fn a_handshake_that_is_too_long() {
     unharmed(zero, one, Refusal::Garbage).await;
 }
 
-/// As if the length were of something else: whoever does not know where a handshake ends cannot be believed about its beginning.
+/// As if the length were of something else: whoever does not know where a handshake ends cannot be believed about its
+/// beginning.
 #[tokio::test]
 async fn a_handshake_with_more_behind_it_than_it_says() {
     let (zero, one, target) = under_attack(quick()).await;

@@ -213,15 +213,16 @@ async fn what_cannot_be_used_is_told_at_the_start() {
     let authority = Authority::new();
     assert_eq!(
         start(CLUSTER, authority.tls(1)).await,
-        "cannot use the certificates: the certificate is not for node-0.dairy"
+        "cannot use the certificates: the certificate is not valid for node-0.dairy"
     );
     assert_eq!(
         start("our dairy", authority.tls(0)).await,
-        "\"node-0.our dairy\" is no name for a certificate: with TLS a cluster is named in letters, digits and hyphens"
+        "\"node-0.our dairy\" is not a valid certificate name; with TLS, use only letters, digits and hyphens in \
+         the cluster name"
     );
     let Signed { certificate, key } = authority.sign(0);
     let nothing = Tls::from_pem(b"", certificate.as_bytes(), key.as_bytes()).expect_err("no authority").to_string();
-    assert!(nothing.starts_with("cannot read the authorities: "), "{nothing}");
+    assert!(nothing.starts_with("cannot read the CA certificates: "), "{nothing}");
     let foreign = Tls::from_pem(authority.pem().as_bytes(), certificate.as_bytes(), authority.sign(0).key.as_bytes());
     let foreign = start(CLUSTER, foreign.expect("it can be read")).await;
     assert!(foreign.starts_with("cannot use the certificates: "), "{foreign}");
@@ -266,7 +267,7 @@ async fn the_settings_name_the_files() {
         (TlsFiles { authorities: folder.path().join("absent.pem"), ..good.clone() }, "absent.pem", "I/O error"),
         (TlsFiles { certificate: file("empty.pem", ""), ..good.clone() }, "empty.pem", "no items"),
         (TlsFiles { key: file("text.key", "milk"), ..good.clone() }, "text.key", "no items"),
-        (files(1, authority.sign(1)), "1.pem", "is not for node-0.dairy"),
+        (files(1, authority.sign(1)), "1.pem", "is not valid for node-0.dairy"),
         (
             TlsFiles { key: file("other.key", &authority.sign(0).key), ..good.clone() },
             "other.key",

@@ -105,6 +105,6 @@ fn record_and_alter(engine: Engine, algorithm: &str) {
     let (name, line) = (file.display(), place + 1);
     assert!(said.contains("node 0: 1 life, ") && said.contains("then the actor differs"), "{said}");
     let difference = said.lines().find(|text| text.contains(&format!("{name}"))).expect("the file is named");
-    assert!(difference.contains(&format!("{line}: ")) && difference.contains("changed: the record says "), "{said}");
+    assert!(difference.contains(&format!("{line}: ")) && difference.contains("changed: recorded "), "{said}");
     assert!(said.contains("spec: not judged: what the actor does not do is no run of it"), "{said}");
 }

@@ -74,7 +74,7 @@ fn fewer_records_are_judged_by_the_actor_alone() {
     let one = folder.path().join("node-1.life-1.part-0.ndjson");
     let ended = replay(&one, "");
     assert_eq!(ended.code, Some(0));
-    let spec = "spec: not judged: of 3 nodes, the records of nodes 0 and 2 are missing\n";
+    let spec = "spec: not judged: the recordings of nodes 0 and 2 are missing (3 nodes in total)\n";
     assert!(ended.stdout.ends_with(spec), "{}", ended.stdout);
 }
 
@@ -89,7 +89,7 @@ fn a_difference_is_named_with_its_line() {
     assert_eq!(ended.code, Some(1), "{}{}", ended.stdout, ended.stderr);
     let place = format!("{}, line {line}: ", file.display());
     assert!(
-        ended.stdout.contains(&place) && ended.stdout.contains("told[0]: the record says \"cheese\""),
+        ended.stdout.contains(&place) && ended.stdout.contains("told[0]: recorded \"cheese\""),
         "{}",
         ended.stdout
     );
@@ -114,9 +114,9 @@ fn what_cannot_be_replayed_is_refused_in_a_line() {
     assert!(refusal(&format!("replay eager {file}")).contains("these are records of \"paxos\", not of eager"));
     assert!(refusal(&format!("replay paxos {file} {file}")).contains("is the same part of the same record"));
     assert!(refusal("replay paxos").contains("<FILE>"));
-    assert!(refusal("replay paxos /no/such/file").contains("/no/such/file cannot be read"));
+    assert!(refusal("replay paxos /no/such/file").contains("cannot read /no/such/file"));
     fs::write(&file, text.replacen("\"record\":1", "\"record\":9", 1)).expect("it can be written");
-    assert!(refusal(&format!("replay paxos {file}")).contains("version 9 of the format"));
+    assert!(refusal(&format!("replay paxos {file}")).contains("format version 9"));
     fs::write(&file, text.replacen("\"line\":2", "\"line\":3", 1)).expect("it can be written");
     assert!(refusal(&format!("replay paxos {file}")).contains("lines are missing"));
     fs::write(&file, text.replacen("{\"step\"", "{\"stop\"", 1)).expect("it can be written");

@@ -57,14 +57,17 @@ fn fill_and_make_room(engine: Engine) {
     let unwell = health(address);
     assert_eq!(unwell.status, 503);
     assert!(
-        unwell.text().starts_with("the node cannot write to disk: ") && unwell.text().contains("its file may not grow"),
+        unwell.text().starts_with("the node cannot write to disk: ") && unwell.text().contains("a file cannot grow"),
         "{}",
         unwell.text()
     );
     let status = Client::connect(address).and_then(|mut client| client.get("/status")).expect("an answer").json();
     assert!(status["suspended"]["since"].as_u64().is_some_and(|since| since > 1_700_000_000_000), "{status}");
     assert!(status["suspended"]["attempts"].as_u64().is_some_and(|attempts| attempts > 0), "{status}");
-    assert!(status["suspended"]["why"].as_str().is_some_and(|why| why.contains("raise the limit")), "{status}");
+    assert!(
+        status["suspended"]["why"].as_str().is_some_and(|why| why.contains("raise the file size limit")),
+        "{status}"
+    );
     assert_eq!(status["stopped"], serde_json::Value::Null);
     let metrics = Client::connect(address).and_then(|mut client| client.get("/metrics")).expect("an answer").text();
     assert!(metrics.lines().any(|line| line.starts_with("synod_suspended{") && line.ends_with(" 1")), "{metrics}");

@@ -46,7 +46,7 @@ fn a_node_that_is_taken_for_another_is_named() {
     nodes.kill(0);
     // With what the log says when nobody asks for more.
     let _node = Running::start(synod(["serve", "--config"]).arg(nodes.config(0)), &nodes.log(0));
-    let said = format!("127.0.0.1:{two} is node 2, not 1: compare ids and addresses in the configurations");
+    let said = format!("127.0.0.1:{two} is node 2, not 1: compare the IDs and addresses in the configurations");
     until("the log says it", || tail(&nodes.log(0)).contains(&said).then_some(()));
 }
 
@@ -95,7 +95,7 @@ fn a_configuration_that_is_wrong_is_refused_with_the_key() {
     fs::write(&config, record).expect("a file");
     assert!(synod(["init", "--config"]).arg(&config).output().expect("the program starts").status.success());
     let line = refused(synod(["serve", "--config"]).arg(&config));
-    assert!(line.contains("the record could not be begun: ") && line.contains("node.toml: "), "{line}");
+    assert!(line.contains("cannot start recording: ") && line.contains("node.toml: "), "{line}");
     fs::remove_file(&config).expect("it was there");
     assert!(refused(synod(["serve", "--config"]).arg(&config)).contains("node.toml"));
 }

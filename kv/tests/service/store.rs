@@ -148,7 +148,7 @@ fn a_node_tells_how_it_is_doing() {
         let steps = steps.and_then(|line| line.rsplit(' ').next()?.parse::<f64>().ok());
         assert!(steps.is_some_and(|steps| steps >= 1.0), "{metrics}");
         assert!(metrics.contains("synod_commit_seconds_bucket{"), "{metrics}");
-        assert!(metrics.contains("# HELP synod_steps_total Events that were handled"), "{metrics}");
+        assert!(metrics.contains("# HELP synod_steps_total Events handled"), "{metrics}");
         let answered =
             metrics.lines().find(|line| line.starts_with("synod_answers_total{") && line.contains("\"200\""));
         let answered = answered.and_then(|line| line.rsplit(' ').next()?.parse::<f64>().ok());

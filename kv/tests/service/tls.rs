@@ -76,7 +76,7 @@ fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
     let wrong = [
         (good.replace("0.key", "absent.key"), "absent.key", "No such file"),
         (good.replace("0.authorities", "empty"), "empty", "no items found"),
-        (good.replace("0.certificate", "1.certificate"), "1.certificate", "is not for node-0.test"),
+        (good.replace("0.certificate", "1.certificate"), "1.certificate", "is not valid for node-0.test"),
         (good.replace("0.key", "1.key"), "1.key", "may not be consistent"),
         (good.replace("key = ", "kee = "), "kee", "unknown field"),
     ];

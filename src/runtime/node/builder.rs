@@ -39,20 +39,25 @@ use tracing::Instrument;
 /// The time between two reports of the transport's counters to the `metrics` facade.
 const ROUND: Duration = Duration::from_secs(1);
 
-/// The size of the largest request that a node accepts, unless [`Builder::request_limit`] sets another: 64 MiB.
+/// The default maximum request size: 64 MiB. [`Builder::request_limit`] changes it.
 pub const REQUEST_LIMIT: u64 = 64 << 20;
 
-/// A node that is being put together; [`Node::builder`](super::Node::builder) creates one.
+/// A builder for a node, created by [`Node::builder`](super::Node::builder).
 ///
-/// It needs an id and the addresses of all processes; and, if its actor saves anything, a store. All else has the
-/// default of a [`Config`] that does not mention it. Unless another transport is set, the node listens at its own
-/// address and talks over TCP, in the clear.
+/// A node needs an ID and the addresses of all processes. If its actor saves anything, it also needs
+/// [storage](Builder::store). All other settings have the defaults of [`Config`]. Unless you set another transport, the
+/// node listens on its own address and uses unencrypted TCP.
 #[must_use = "a node does nothing until it is started"]
 pub struct Builder<A: Module, T = OverTcp, S = Volatile> {
-    actor: A,
-    config: Config,
+    parts: Parts<A>,
     transport: T,
     store: S,
+}
+
+/// The settings of a [`Builder`] whose types do not change.
+struct Parts<A: Module> {
+    actor: A,
+    config: Config,
     durations: Option<Override<A::Timer>>,
     scribe: Option<Scribe<A>>,
     watcher: Option<Watcher<A>>,
@@ -65,11 +70,9 @@ pub struct Builder<A: Module, T = OverTcp, S = Volatile> {
 impl<A: Module> Builder<A> {
     pub(super) fn new(actor: A) -> Self {
         let config = Config::new(0, [] as [String; 0]);
-        Builder {
+        let parts = Parts {
             actor,
             config,
-            transport: OverTcp,
-            store: Volatile,
             durations: None,
             scribe: None,
             watcher: None,
@@ -77,187 +80,152 @@ impl<A: Module> Builder<A> {
             expected: 0,
             allows_restart: false,
             request_limit: REQUEST_LIMIT,
-        }
+        };
+        Builder { parts, transport: OverTcp, store: Volatile }
     }
 }
 
 impl<A: Module, T, S> Builder<A, T, S> {
-    /// Takes all settings from a configuration. Earlier settings are forgotten, except for actor, transport and store.
+    /// Takes the settings from `config`, replacing any earlier ones that a [`Config`] covers. The actor, transport and
+    /// storage are kept.
     pub fn config(mut self, config: Config) -> Self {
-        self.config = config;
+        self.parts.config = config;
         self
     }
 
-    /// Sets the name of the cluster. Nodes of different clusters never talk.
+    /// Sets the cluster name. Nodes of different clusters refuse each other's connections.
     pub fn cluster(mut self, name: impl Into<String>) -> Self {
-        self.config.cluster = name.into();
+        self.parts.config.cluster = name.into();
         self
     }
 
-    /// Sets the node's own id, its place among the addresses.
+    /// Sets the node's ID, which is its index in the list of addresses.
     pub fn id(mut self, id: usize) -> Self {
-        self.config.id = id;
+        self.parts.config.id = id;
         self
     }
 
-    /// Sets the address of each process, `host:port`, in the order of their ids, this one included. A process that was
-    /// removed has an empty string.
+    /// Sets the address (`host:port`) of every process, including this one, in ID order. Use an empty string for a
+    /// removed process.
     pub fn addresses(mut self, addresses: impl IntoIterator<Item = impl Into<String>>) -> Self {
-        self.config.addresses = addresses.into_iter().map(Into::into).collect();
+        self.parts.config.addresses = addresses.into_iter().map(Into::into).collect();
         self
     }
 
-    /// Sets the number of processes, for transports that do not need their addresses: these are only names then.
+    /// Sets the number of processes, with placeholder addresses. Use this with transports that need no addresses.
     pub fn processes(self, n: usize) -> Self {
         self.addresses((0..n).map(|id| format!("process-{id}")))
     }
 
-    /// Sets the transport, in place of TCP in the clear at the node's own address. The configuration's settings for TCP
-    /// are then ignored.
+    /// Replaces the default TCP transport. The configuration's TCP settings are then ignored.
     pub fn transport<U: Transport<A::Wire>>(self, transport: U) -> Builder<A, Named<U>, S> {
-        let Builder {
-            actor,
-            config,
-            store,
-            durations,
-            scribe,
-            watcher,
-            early,
-            expected,
-            allows_restart,
-            request_limit,
-            ..
-        } = self;
-        Builder {
-            actor,
-            config,
-            transport: Named(transport),
-            store,
-            durations,
-            scribe,
-            watcher,
-            early,
-            expected,
-            allows_restart,
-            request_limit,
-        }
+        Builder { parts: self.parts, transport: Named(transport), store: self.store }
     }
 
-    /// Sets the store for all that must survive a crash. It is used on a thread of its own. A store that names its
-    /// owner has to be this node's; and of this cluster, unless the configuration leaves the cluster at its default
-    /// name, "synod".
-    pub fn store<U: Store<A::Storage>>(self, store: U) -> Builder<A, T, U> {
-        let Builder {
-            actor,
-            config,
-            transport,
-            durations,
-            scribe,
-            watcher,
-            early,
-            expected,
-            allows_restart,
-            request_limit,
-            ..
-        } = self;
-        Builder {
-            actor,
-            config,
-            transport,
-            store,
-            durations,
-            scribe,
-            watcher,
-            early,
-            expected,
-            allows_restart,
-            request_limit,
-        }
-    }
-
-    /// Sets the number of ids that the actor may name from the beginning. An actor that changes its members itself may
-    /// learn of processes before the node does. A message to a process that the node has not been told of
-    /// ([`Peers::add`](super::Peers::add)) is lost.
-    pub fn expecting(mut self, processes: usize) -> Self {
-        self.expected = processes;
-        self
-    }
-
-    /// Lets the node restart even if its actor contains a [crash-stop](crate::crash_stop) algorithm. That is correct
-    /// only for a composition that you have checked with [recoveries](crate::system::System::crash_recovery), or if all
-    /// nodes restart together.
-    pub fn allow_restart(mut self) -> Self {
-        self.allows_restart = true;
-        self
-    }
-
-    /// Sets the size of the largest request, in bytes as [`size::of`](crate::size::of) estimates them, in place of
-    /// [`REQUEST_LIMIT`]. A larger request is refused with [`Error::TooLarge`] and has no effect.
+    /// Sets the node storage, which holds everything that must survive a crash. It runs on a dedicated thread.
     ///
-    /// The limit must stay well below the largest message of the transport, which for TCP is
-    /// [1 GiB by default](crate::runtime::transport::tcp::Settings::message_limit). A message delays those behind it,
-    /// heartbeats included, so timeouts must be longer than the largest request takes on the slowest link.
+    /// If the storage has an [owner](Store::owner), the owner's node ID must match. Its cluster name must match too,
+    /// unless the configuration has the default name, `synod`.
+    pub fn store<U: Store<A::Storage>>(self, store: U) -> Builder<A, T, U> {
+        Builder { parts: self.parts, transport: self.transport, store }
+    }
+
+    /// Sets how many process IDs the actor may use from the start.
+    ///
+    /// An actor that changes its own membership may learn of a process before the node does. Messages to a process are
+    /// dropped until it is added with [`Peers::add`](super::Peers::add).
+    pub fn reserve_ids(mut self, processes: usize) -> Self {
+        self.parts.expected = processes;
+        self
+    }
+
+    /// An alias of [`reserve_ids`](Builder::reserve_ids).
+    pub fn expecting(self, processes: usize) -> Self {
+        self.reserve_ids(processes)
+    }
+
+    /// Allows the node to restart even if its actor contains a [crash-stop](crate::crash_stop) algorithm.
+    ///
+    /// This is safe only if all nodes restart together, or if you have model-checked the composition with
+    /// crash-recovery faults (`System::crash_recovery`).
+    pub fn allow_restart(mut self) -> Self {
+        self.parts.allows_restart = true;
+        self
+    }
+
+    /// Sets the maximum request size, in bytes as estimated by [`size::of`](crate::size::of). The default is
+    /// [`REQUEST_LIMIT`]. A larger request fails with [`Error::TooLarge`] and has no effect.
+    ///
+    /// The limit must stay well below the transport's maximum message size, which for TCP is [1 GiB by
+    /// default](crate::runtime::transport::tcp::Settings::message_limit). A message delays those behind it, including
+    /// heartbeats, so timeouts must exceed the transfer time of the largest request on the slowest link.
     pub fn request_limit(mut self, bytes: u64) -> Self {
-        self.request_limit = bytes;
+        self.parts.request_limit = bytes;
         self
     }
 
-    /// Sets the number of real seconds in a second of the actor's timers.
+    /// Sets the factor by which the durations of the actor's timers are multiplied.
     pub fn time_scale(mut self, scale: f64) -> Self {
-        self.config.timers.scale = scale;
+        self.parts.config.timers.scale = scale;
         self
     }
 
-    /// Sets the durations of single timers. The function is given a timer and the range of durations that it would
-    /// have, scaled already, and returns the range from which one is drawn.
+    /// Overrides the durations of individual timers. `of` receives a timer and its range of durations, already scaled,
+    /// and returns the range from which the duration is drawn.
     pub fn durations(mut self, of: impl Fn(&A::Timer, Range<Duration>) -> Range<Duration> + Send + 'static) -> Self {
-        self.durations = Some(Box::new(of));
+        self.parts.durations = Some(Box::new(of));
         self
     }
 
-    /// Sets the seed of random choices and of the durations of timers: with the same seed they are the same, for the
-    /// same events in the same order. The id of the node is mixed in, so that nodes with the same seed do not choose
-    /// alike.
+    /// Sets the seed for random choices and timer durations. The same seed and the same sequence of events give the
+    /// same values. The node's ID is mixed in, so nodes that share a seed make different choices.
     pub fn seed(mut self, seed: u64) -> Self {
-        self.config.seed = Some(seed);
+        self.parts.config.seed = Some(seed);
         self
     }
 
-    /// Sets the largest number of steps that are made durable at once.
+    /// Sets the maximum number of steps that are made durable together.
     pub fn batch(mut self, steps: NonZeroUsize) -> Self {
-        self.config.batch = steps;
+        self.parts.config.batch = steps;
         self
     }
 
-    /// Sets the numbers of messages, requests and indications that may wait; see [`Bounds`](super::Bounds).
+    /// Sets the capacities of the message, request and indication queues; see [`Bounds`](super::Bounds).
     pub fn queues(mut self, messages: NonZeroUsize, requests: NonZeroUsize, indications: NonZeroUsize) -> Self {
-        let queues = &mut self.config.queues;
+        let queues = &mut self.parts.config.queues;
         (queues.messages, queues.requests, queues.indications) = (messages, requests, indications);
         self
     }
 
-    /// Shows the application the state of the process: `watcher` is called with it after each batch of steps, once that
-    /// is durable. The node waits for it, so it should be quick; if it panics, the node stops.
-    pub fn watched_by(mut self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
-        self.watcher = Some(Box::new(watcher));
+    /// Calls `watcher` with the state of the process after each batch of steps is durable.
+    ///
+    /// The node waits for `watcher`, so it should return quickly. If it panics, the node stops.
+    pub fn observe_state(mut self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
+        self.parts.watcher = Some(Box::new(watcher));
         self
     }
 
-    /// Lets messages leave while the disk writes what their step saves, where the algorithm declares that they
-    /// [may](MayPrecedeSave): a follower's disk then works at the same time as the leader's. By default, all messages wait.
+    /// An alias of [`observe_state`](Builder::observe_state).
+    pub fn watched_by(self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
+        self.observe_state(watcher)
+    }
+
+    /// Sends messages while their step is still being written to disk, where the algorithm declares that they [may
+    /// precede the save](MayPrecedeSave). A follower can then write in parallel with its leader. By default, all
+    /// messages wait for the write.
     ///
-    /// Check the actor in a [`System` with the same declaration](crate::system::System::sending_early). A node that is
-    /// [recorded](Builder::record_in) sends nothing early.
+    /// Model-check the actor with the same declaration (`System::sending_early`). A [recording](Builder::record_in)
+    /// node never sends early.
     pub fn sending_early(
         mut self,
         may_precede_save: impl Fn(Option<&A::Storage>, &A::Wire) -> bool + Send + Sync + 'static,
     ) -> Self {
-        self.early = Some(Arc::new(may_precede_save));
+        self.parts.early = Some(Arc::new(may_precede_save));
         self
     }
 
-    /// Records all events and effects, as a [record](crate::runtime::record) of this algorithm ("paxos"), if the
-    /// configuration names a folder for it.
+    /// Enables [recording](crate::runtime::record) under the name `algorithm`, such as `"paxos"`. Events and effects
+    /// are recorded only if a directory is configured too.
     pub fn recorded_as(self, algorithm: impl Into<String>) -> Self
     where
         A: Runnable,
@@ -265,59 +233,51 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self.recorded_with(algorithm, Saving::whole())
     }
 
-    /// Does the same as [`recorded_as`](Builder::recorded_as), and sets how saved values are recorded.
+    /// Enables recording like [`recorded_as`](Builder::recorded_as), and sets how saved values are recorded.
     pub fn recorded_with(mut self, algorithm: impl Into<String>, saving: Saving<A::Storage>) -> Self
     where
         A: Runnable,
     {
-        self.scribe = Some(Scribe::new(algorithm.into(), saving));
+        self.parts.scribe = Some(Scribe::new(algorithm.into(), saving));
         self
     }
 
-    /// Sets the folder of the record, if there is to be one; see [`Builder::recorded_as`].
+    /// Sets the directory for the recording. [`Builder::recorded_as`] must be called too.
     pub fn record_in(mut self, folder: impl Into<PathBuf>) -> Self {
-        self.config.record.folder = Some(folder.into());
+        self.parts.config.record.folder = Some(folder.into());
         self
     }
 }
 
 impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T, S> {
-    /// Starts the node, on the tokio runtime of the caller, whose clock and, for TCP, sockets must be enabled: opens
-    /// its port, reads its store, and starts the process with what it had saved.
+    /// Starts the node on the current tokio runtime: binds its port, reads its storage, and starts the process from its
+    /// saved value.
+    ///
+    /// The runtime must have its time driver enabled, and its I/O driver for TCP.
     ///
     /// # Errors
     ///
-    /// [`Error`] when the configuration is invalid, the store is another node's, the store or the transport cannot
-    /// start, the actor fails at once, or it is a [crash-stop](crate::crash_stop) algorithm that has run before.
+    /// Returns an [`Error`] if the configuration is invalid, the storage belongs to another node, the storage or the
+    /// transport fails to start, the actor fails on startup, or the actor is a [crash-stop](crate::crash_stop)
+    /// algorithm that has run before.
     pub async fn start(self) -> Result<Handle<A::Request, A::Indication>, Error> {
         in_runtime()?;
-        let Builder {
-            actor,
-            config,
-            transport,
-            store,
-            durations,
-            scribe,
-            watcher,
-            early,
-            expected,
-            allows_restart,
-            request_limit,
-        } = self;
+        let Builder { parts, transport, store } = self;
+        let Parts { actor, config, expected, .. } = parts;
         config.consistent()?;
-        can_record(&config, scribe.is_some())?;
+        can_record(&config, parts.scribe.is_some())?;
         is_own(&config, store.owner())?;
         let transport = transport.open(&config).await?;
         let id = Id::from(config.id);
-        let guards_restart = store.counts_starts() && !allows_restart;
+        let guards_restart = store.counts_starts() && !parts.allows_restart;
         let (committer, (incarnation, durable)) = Committer::start(format!("synod-store-{}", config.id), store).await?;
         let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
-        let early = early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
+        let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
         let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }
-            .and_then(|()| begin_record(&config, scribe, &identity))
-            .and_then(|tape| first_step(actor, &config, (tape, early), durations, durable));
+            .and_then(|()| begin_record(&config, parts.scribe, &identity))
+            .and_then(|tape| first_step(actor, &config, (tape, early), parts.durations, durable));
         let process = match started {
-            Ok(process) => process.watched_by(watcher),
+            Ok(process) => process.watched_by(parts.watcher),
             Err(error) => return committer.close().await.and(Err(error)),
         };
         let peers = Peers::new(id, &config.addresses, expected);
@@ -369,7 +329,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             id: config.id,
             incarnation,
             requests,
-            request_limit,
+            request_limit: parts.request_limit,
             size_of: crate::size::of,
             indications,
             peers,
@@ -393,7 +353,7 @@ fn can_record(config: &Config, can: bool) -> Result<(), ConfigError> {
     if can || config.record.folder.is_none() {
         return Ok(());
     }
-    let reason = "this program does not say what its records are to be called (`recorded_as`)".to_string();
+    let reason = "this program does not support recording; remove the key, or call Builder::recorded_as".to_string();
     Err(ConfigError::Invalid { file: None, line: None, key: Some("record.folder".to_string()), reason })
 }
 

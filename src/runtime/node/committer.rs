@@ -98,7 +98,7 @@ impl<A: Module> Committer<A> {
     /// Returns the reason why the thread has ended though there was work to do.
     fn ended(&mut self) -> Error {
         let panicked = self.thread.take().and_then(|thread| outcome(thread).err());
-        panicked.unwrap_or_else(|| Error::Panicked("the store's thread has ended before".to_string()))
+        panicked.unwrap_or_else(|| Error::Panicked("the storage thread has already exited".to_string()))
     }
 }
 
@@ -129,8 +129,9 @@ fn serve<A: Module>(
     }
 }
 
-/// Waits for the next batch. Meanwhile the store does the work that it has put off; at least a part of it before each batch, since a busy
-/// node always has a next one. If that fails, the next batch gets the error, and there is no batch after it.
+/// Waits for the next batch. Meanwhile the store does the work that it has put off; at least a part of it before each
+/// batch, since a busy node always has a next one. If that fails, the next batch gets the error, and there is no batch
+/// after it.
 fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &mpsc::Receiver<Commit<A>>) -> Option<Commit<A>> {
     loop {
         match store.catch_up() {
@@ -150,7 +151,8 @@ fn next<A: Module>(store: &mut impl Store<A::Storage>, commits: &mpsc::Receiver<
     }
 }
 
-/// Saves a value, again and again if it fails for a reason that may pass, until the node is `gone` for which it is done.
+/// Saves a value, again and again if it fails for a reason that may pass, until the node is `gone` for which it is
+/// done.
 fn save<S, T: Store<S>>(
     store: &mut T,
     value: &S,

@@ -1,56 +1,70 @@
-//! The configuration of a node: its identity, its peers, and its limits.
+//! Node configuration: identity, peers and limits.
 //!
 //! ```toml
-//! cluster = "orders"              # nodes of different clusters never talk
-//! id = 0                          # this node's place among the addresses
+//! cluster = "orders"              # nodes of different clusters refuse each other's connections
+//! id = 0                          # this node's index in `addresses`
 //! addresses = ["10.0.0.1:7000", "10.0.0.2:7000", "orders-3.example:7000"]
 //!
-//! # All that follows may be left out; these are the values that it has then, but for `data`,
-//! # `seed`, `listen`, the folder of the record and the files of `transport.tls`.
-//! data = "/var/lib/orders"        # the folder of the store; none, unless it is named
-//! seed = 7                        # of random choices and durations; another at each start, unless it is named
-//! batch = 256                     # steps that are made durable at once, at most
-//! listen = "0.0.0.0:7000"         # where the node listens; at its own address, unless it is named
+//! # Everything below is optional. The values shown are the defaults, except for
+//! # `data`, `seed`, `listen`, `record.directory` and `transport.tls`.
+//! data = "/var/lib/orders"        # directory of the node storage; default: none
+//! seed = 7                        # for random choices and timer durations; default: new at each start
+//! batch = 256                     # maximum steps that are made durable together
+//! listen = "0.0.0.0:7000"         # address to bind; default: this node's entry in `addresses`
 //!
-//! [queues]                        # how much may wait
-//! messages = 1024                 # that have arrived
-//! requests = 1024                 # of the application
-//! indications = 1024              # to the application
+//! [queues]                        # capacities
+//! messages = 1024                 # received messages
+//! requests = 1024                 # requests from the application
+//! indications = 1024              # indications to the application
 //!
 //! [timers]
-//! scale = 1.0                     # how many real seconds a second of the actor's timers is
+//! scale = 1.0                     # multiplies the durations of the actor's timers
 //!
-//! [record]                        # of what goes in and out; there is none, unless its folder is named
-//! folder = "/var/log/orders"
-//! part_bytes = 67108864           # of one file, before the next is begun
-//! parts = 16                      # files that are kept; beyond that, the oldest are removed
+//! [record]                        # recording of inputs and outputs; off without `directory`
+//! directory = "/var/log/orders"
+//! max_file_bytes = 67108864       # size at which the next file is started
+//! max_files = 16                  # files to keep; the oldest are deleted
 //!
-//! [transport]                     # all nodes of a cluster should have the same; times are in milliseconds
-//! frame_limit = 4194304           # bytes of one frame; messages up to 256 times as long are fragmented
-//! queue_messages = 16384          # that wait for a peer; beyond that, the oldest is dropped
-//! queue_bytes = 16777216          # that wait for a peer; beyond that, the oldest message is dropped
-//! handshake = 5000                # that a connection may take to be made
-//! half_open = 64                  # connections that may be in their handshake at a time
-//! keep_alive = 1000               # after which a sign of life is sent
-//! silence = 5000                  # after which a connection without a sign of life is given up
-//! stall = 10000                   # after which a connection is given up whose peer takes nothing
-//! backoff = 50                    # before a connection is made again, the first time; it doubles each time
-//! backoff_limit = 2000            # before a connection is made again, at most
+//! [transport]                     # should match on all nodes; times are in milliseconds
+//! frame_limit = 4194304           # bytes per frame; messages up to 256 times as large are fragmented
+//! queue_messages = 16384          # messages queued per peer; beyond this, the oldest is dropped
+//! queue_bytes = 16777216          # bytes queued per peer; beyond this, the oldest message is dropped
+//! handshake_timeout = 5000        # for establishing a connection
+//! max_handshakes = 64             # concurrent incoming handshakes
+//! keep_alive = 1000               # interval between keepalives
+//! idle_timeout = 5000             # closes a connection on which nothing is received
+//! write_timeout = 10000           # closes a connection whose peer reads nothing
+//! backoff = 50                    # first delay before reconnecting; doubles with each attempt
+//! backoff_limit = 2000            # maximum delay before reconnecting
 //!
-//! [transport.tls]                 # files of PEM; without this table, nodes talk in the clear
-//! authorities = "/etc/orders/authorities.pem"   # who signs for the cluster
-//! certificate = "/etc/orders/node-0.pem"        # this node's, for the name node-0.orders, and those that lead to it
+//! [transport.tls]                 # PEM files; without this table, traffic is unencrypted
+//! ca = "/etc/orders/ca.pem"                 # the cluster's certificate authorities
+//! certificate = "/etc/orders/node-0.pem"    # this node's certificate for node-0.orders, and its chain
 //! key = "/etc/orders/node-0.key"
 //!
-//! [application]                   # whatever the application wants to know; the node does not read it
+//! [application]                   # the application's own settings; the node ignores them
 //! ```
+//!
+//! Some keys can also be written as the name of their Rust field, which is the name that serialization uses. A file
+//! must not contain both names.
+//!
+//! | key | field name |
+//! | --- | --- |
+//! | `record.directory` | `folder` |
+//! | `record.max_file_bytes` | `part_bytes` |
+//! | `record.max_files` | `parts` |
+//! | `transport.handshake_timeout` | `handshake` |
+//! | `transport.max_handshakes` | `half_open` |
+//! | `transport.idle_timeout` | `silence` |
+//! | `transport.write_timeout` | `stall` |
+//! | `transport.tls.ca` | `authorities` |
 
 mod doubts;
 mod text;
 
 use crate::runtime::one_line::OneLine;
 use crate::runtime::record;
-use crate::runtime::transport::tcp::{self, Settings};
+use crate::runtime::transport::tcp::Settings;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize};
 use std::fmt;
@@ -59,60 +73,59 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use toml::de::DeTable;
 
-/// The configuration of a node; the [module](self) shows its form in a file.
+/// The configuration of a node. The [module documentation](self) shows the file format.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The name of the cluster. Nodes of different clusters never talk.
+    /// The cluster name. Nodes of different clusters refuse each other's connections.
     pub cluster: String,
-    /// The node's own id, its place among the addresses.
+    /// The node's ID, which is its index in `addresses`.
     pub id: usize,
-    /// The address of each process, `host:port`, at the place of its id. A process that was removed leaves its place
-    /// empty, because ids are never used again.
+    /// The address (`host:port`) of each process, indexed by ID. A removed process keeps an empty entry, because IDs
+    /// are never reused.
     #[serde(deserialize_with = "addresses")]
     pub addresses: Vec<String>,
-    /// The folder of the node's store, for programs that open one.
+    /// The directory of the node storage, for programs that open one.
     #[serde(default)]
     pub data: Option<PathBuf>,
-    /// The seed of random choices and of the durations of timers; if there is none, each start has another.
+    /// The seed for random choices and timer durations. Without it, each start uses a new seed.
     #[serde(default)]
     pub seed: Option<u64>,
-    /// The largest number of steps that are made durable at once.
+    /// The maximum number of steps that are made durable together.
     #[serde(default = "batch")]
     pub batch: NonZeroUsize,
-    /// The address at which the node listens, `host:port`, if that is not its own among the addresses.
+    /// The address (`host:port`) to bind, if it differs from the node's entry in `addresses`.
     #[serde(default, deserialize_with = "listen")]
     pub listen: Option<String>,
-    /// The numbers of messages, requests and indications that may wait.
+    /// The capacities of the message, request and indication queues.
     #[serde(default)]
     pub queues: Bounds,
-    /// The durations of timers.
+    /// The timer settings.
     #[serde(default)]
     pub timers: TimerConfig,
-    /// The folder and the size of the record of events and effects, for programs that
-    /// [can](super::Builder::recorded_as) make one.
+    /// The directory and size limits of the recording, for programs that [enable](super::Builder::recorded_as) it.
     #[serde(default)]
     pub record: record::Settings,
-    /// Limits and times of the transport, where that is TCP.
+    /// The limits and timeouts of the TCP transport.
     #[serde(default)]
     pub transport: Settings,
-    /// The settings of the application, which the node does not read.
+    /// The application's own settings, which the node ignores.
     #[serde(default)]
     pub application: toml::Table,
 }
 
-/// The bounds of a node's queues.
+/// The capacities of a node's queues.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Bounds {
-    /// The number of arrived messages that may wait; while it is reached, the transport takes in no more.
+    /// The capacity for received messages. While the queue is full, the transport stops reading.
     pub messages: NonZeroUsize,
-    /// The number of requests that may wait; while it is reached, further ones wait at their callers.
+    /// The capacity for requests. While the queue is full, callers wait.
     pub requests: NonZeroUsize,
-    /// The number of indications that may wait for the application; while it is reached, the node takes nothing in. The
-    /// indications of one batch come on top.
+    /// The capacity for unread indications. While the queue is full, the node handles no input. The last batch of steps
+    /// may exceed the capacity.
     pub indications: NonZeroUsize,
 }
 
@@ -123,12 +136,12 @@ impl Default for Bounds {
     }
 }
 
-/// The durations of a node's timers.
+/// The timer settings of a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct TimerConfig {
-    /// The number of real seconds in a second of the actor's timers.
+    /// The factor by which the durations of the actor's timers are multiplied.
     #[serde(deserialize_with = "scale")]
     pub scale: f64,
 }
@@ -140,8 +153,8 @@ impl Default for TimerConfig {
 }
 
 impl Config {
-    /// Creates the configuration of process `id` of the cluster `synod`, whose processes have these addresses; all else
-    /// has the default of a file that does not mention it.
+    /// Creates a configuration for process `id` of a cluster named `synod` with these addresses. All other settings
+    /// have their defaults.
     pub fn new(id: usize, addresses: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Config {
             cluster: "synod".to_string(),
@@ -159,11 +172,12 @@ impl Config {
         }
     }
 
-    /// Reads a configuration from a TOML file, of 1 MiB at most.
+    /// Reads a configuration from a TOML file of at most 1 MiB.
     ///
     /// # Errors
     ///
-    /// [`ConfigError`], with file, line and key, when the file cannot be read or something in it is wrong, unknown or missing.
+    /// Returns a [`ConfigError`] if the file cannot be read, or if a setting is invalid, unknown or missing. The error
+    /// names the file, line and key.
     pub fn load(file: impl AsRef<Path>) -> Result<Self, ConfigError> {
         let file = file.as_ref();
         let unreadable = |error| ConfigError::Unreadable { file: file.to_path_buf(), reason: format!("{error}") };
@@ -171,11 +185,11 @@ impl Config {
         Self::parse(&text, Some(file))
     }
 
-    /// Reads a configuration from the text of a TOML file.
+    /// Parses a configuration from TOML text.
     ///
     /// # Errors
     ///
-    /// [`ConfigError`], with line and key, when something in it is wrong, unknown or missing.
+    /// Returns a [`ConfigError`] with the line and key if a setting is invalid, unknown or missing.
     pub fn from_toml(text: &str) -> Result<Self, ConfigError> {
         Self::parse(text, None)
     }
@@ -194,6 +208,7 @@ impl Config {
         })?;
         config.consistent().and_then(|()| doubts::none(&config)).map_err(|error| match error {
             ConfigError::Invalid { key, reason, .. } => {
+                let key = key.map(|key| as_written(text, key));
                 let line = key.as_deref().and_then(|key| line_of(text, key));
                 ConfigError::Invalid { file: file.map(Path::to_path_buf), line, key, reason }
             }
@@ -202,11 +217,11 @@ impl Config {
         Ok(config)
     }
 
-    /// Returns the settings of the application, as a type of its own.
+    /// Deserializes the `application` table into `T`.
     ///
     /// # Errors
     ///
-    /// [`ConfigError`], with the key, when something in it is wrong, unknown or missing.
+    /// Returns a [`ConfigError`] with the key if a setting is invalid, unknown or missing.
     pub fn of_application<T: DeserializeOwned>(&self) -> Result<T, ConfigError> {
         serde_path_to_error::deserialize(toml::Value::Table(self.application.clone())).map_err(|error| {
             let path = error.path().to_string();
@@ -220,16 +235,16 @@ impl Config {
         let wrong = |key: &str, reason: String| Err(wrong(key, reason));
         match self.addresses.get(self.id) {
             None => {
-                wrong("id", format!("{} is not the place of one of the {} addresses", self.id, self.addresses.len()))
+                let (id, count) = (self.id, self.addresses.len());
+                wrong("id", format!("{id} must be less than the number of addresses ({count}); IDs start at 0"))
             }
             Some(own) if own.is_empty() => {
-                wrong("id", format!("process {} was removed: its address is empty", self.id))
+                wrong("id", format!("{} has an empty address, which marks a removed process; use another ID", self.id))
             }
             Some(_) if !sensible(self.timers.scale) => wrong("timers.scale", not_sensible(self.timers.scale)),
-            Some(_) => match self.transport.check() {
-                Err(tcp::Error::Settings { rule }) => wrong("transport", rule.to_string()),
-                _ => Ok(()),
-            },
+            Some(_) => self.transport.violation().map_or(Ok(()), |(rule, found)| {
+                wrong("transport", format!("{rule}, found {found}; correct the setting, or remove it for the default"))
+            }),
         }
     }
 
@@ -239,7 +254,7 @@ impl Config {
     }
 }
 
-/// An error in a configuration: one line, with the key and, of a file, the line.
+/// A configuration error. It is displayed on one line, with the key and, where known, the file and line number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ConfigError {
@@ -247,16 +262,16 @@ pub enum ConfigError {
     Unreadable {
         /// The file.
         file: PathBuf,
-        /// The error of the operating system.
+        /// The operating system's error message.
         reason: String,
     },
-    /// A setting is wrong, unknown or missing.
+    /// A setting is invalid, unknown or missing.
     Invalid {
-        /// The file, if it was read from one.
+        /// The file, if the configuration was read from one.
         file: Option<PathBuf>,
-        /// The line, counted from 1, if it is known.
+        /// The line number, from 1, if known.
         line: Option<usize>,
-        /// The key, with those of the tables around it, if it is about one.
+        /// The dotted path of the key, if the error concerns one.
         key: Option<String>,
         /// The reason.
         reason: String,
@@ -266,7 +281,7 @@ pub enum ConfigError {
 impl fmt::Display for ConfigError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            ConfigError::Unreadable { file, reason } => write!(f, "{} cannot be read: {reason}", file.display()),
+            ConfigError::Unreadable { file, reason } => write!(f, "cannot read {}: {reason}", file.display()),
             ConfigError::Invalid { file, line, key, reason } => {
                 match file {
                     Some(file) => write!(f, "{}", file.display())?,
@@ -292,6 +307,16 @@ fn line(text: &str, place: usize) -> usize {
     1 + text.as_bytes().iter().take(place).filter(|byte| **byte == b'\n').count()
 }
 
+/// Returns the name under which the file has `key`, for the keys with two names that are checked after parsing.
+fn as_written(text: &str, key: String) -> String {
+    let alias = match key.as_str() {
+        "record.folder" => "record.directory",
+        "transport.tls.authorities" => "transport.tls.ca",
+        _ => return key,
+    };
+    line_of(text, alias).map_or(key, |_| alias.to_string())
+}
+
 /// Returns the line in which a key has its value.
 fn line_of(text: &str, key: &str) -> Option<usize> {
     let document = DeTable::parse(text).ok()?;
@@ -309,7 +334,7 @@ fn in_words(reason: &str) -> String {
         "a nonzero usize" | "a nonzero u64" => "a whole number, 1 or more",
         "f64" => "a number",
         "path string" => "a path in quotes",
-        "a string" => "a text in quotes",
+        "a string" => "a string in quotes",
         "a sequence" => "a list in brackets",
         "a map" => "a table",
         other if other.starts_with("struct ") => "a table",
@@ -328,14 +353,14 @@ pub(super) fn is_address(text: &str) -> bool {
     is_host && port.parse::<u16>().is_ok()
 }
 
-/// Returns the reason why a text is not the address of a node, `host:port`, if it is not.
+/// Returns the reason why `text` is not a valid `host:port` address, or `None` if it is valid.
 pub fn no_address(text: &str) -> Option<String> {
     if is_address(text) {
         return None;
     }
     let hint = match text.split_once("://") {
-        Some((scheme, _)) => format!(": leave out {scheme}://"),
-        None if text.matches(':').count() > 1 => ": an address of IPv6 stands in brackets, [::1]:7000".to_string(),
+        Some((scheme, _)) => format!("; remove {scheme}://"),
+        None if text.matches(':').count() > 1 => "; put an IPv6 address in brackets, as in [::1]:7000".to_string(),
         None => String::new(),
     };
     Some(format!("\"{text}\" is not of the form host:port{hint}"))
@@ -354,7 +379,7 @@ fn sensible(scale: f64) -> bool {
 }
 
 fn not_sensible(scale: f64) -> String {
-    format!("{scale} is not a positive number")
+    format!("{scale} must be a finite number greater than 0; the default is 1.0")
 }
 
 fn scale<'d, D: Deserializer<'d>>(deserializer: D) -> Result<f64, D::Error> {

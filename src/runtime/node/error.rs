@@ -7,91 +7,96 @@ use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
-/// An error of a store or a transport, which is shared by all that ask for it.
+/// A shared error from the storage or the transport.
 pub type Cause = Arc<dyn std::error::Error + Send + Sync>;
 
-/// The reason why a node could not start, or has stopped. Every later call to a stopped node returns it.
+/// The reason why a node failed to start, rejected a request, or stopped. Once a node has stopped, every call returns
+/// the reason.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Error {
-    /// The node was started outside of a tokio runtime.
+    /// The node was started outside a tokio runtime.
     NoRuntime,
     /// The configuration is invalid.
     Config(ConfigError),
-    /// The transport could not start.
+    /// The transport failed to start.
     Transport(Cause),
-    /// The transport ended by itself while the node was running.
+    /// The transport stopped unexpectedly while the node was running.
     TransportEnded,
-    /// The store is that of another node, or of another cluster. Nothing of it was changed.
+    /// The storage belongs to another node or cluster. It was not modified.
     Foreign {
-        /// The owner of the store.
+        /// The owner of the storage.
         owner: Box<Owner>,
         /// The name of this node's cluster.
         cluster: String,
-        /// This node's id.
+        /// This node's ID.
         id: usize,
     },
-    /// The store shows that the node has run before, and this algorithm assumes [crash-stop](crate::crash_stop)
+    /// The storage shows that the node has run before, but the named algorithm assumes [crash-stop](crate::crash_stop)
     /// processes. The node has sent nothing.
     CrashStop(String),
-    /// The store failed. What the node had acknowledged before is durable.
+    /// The storage failed. Everything that the node acknowledged earlier is durable.
     Store(Cause),
-    /// The store cannot save at the moment, and until it can the node takes no requests. This request had no effect;
-    /// the node goes on by itself.
+    /// The storage is temporarily unable to save, so the node rejects requests. This request had no effect. The node
+    /// resumes automatically.
     Suspended(Cause),
-    /// The request is larger than the node's [limit](super::Builder::request_limit). It had no effect, and the node
-    /// goes on.
+    /// The request exceeds the node's [limit](super::Builder::request_limit). It had no effect, and the node keeps
+    /// running.
     TooLarge {
-        /// The size of the request in bytes, as [`size::of`](crate::size::of) estimates it.
+        /// The size of the request in bytes, as estimated by [`size::of`](crate::size::of).
         size: u64,
-        /// The size of the largest request that the node accepts.
+        /// The maximum request size in bytes.
         limit: u64,
     },
-    /// The record could not be begun.
+    /// The recording could not be started.
     Record(Cause),
-    /// The actor broke its contract.
+    /// The actor violated its contract.
     Misuse(Misuse),
-    /// A handler of the actor, the store or the transport panicked, with this message.
+    /// The actor, the storage or the transport panicked, with this message.
     Panicked(String),
-    /// The function that a caller gave to `call` panicked, with this message. The node goes on.
+    /// The predicate passed to `call` panicked, with this message. The node keeps running.
     AnswersPanicked(String),
-    /// The tokio runtime that ran the node ended.
+    /// The node's tokio runtime shut down.
     RuntimeEnded,
-    /// The application has shut the node down.
+    /// The application shut the node down.
     ShutDown,
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Error::NoRuntime => write!(f, "a node needs a tokio runtime: start it from a task of one"),
+            Error::NoRuntime => write!(f, "a node needs a tokio runtime; start it from a tokio task"),
             Error::Config(error) => error.fmt(f),
-            Error::Transport(error) => write!(f, "the transport could not start: {error}"),
-            Error::TransportEnded => write!(f, "the transport ended by itself: the node can no longer be reached"),
+            Error::Transport(error) => write!(f, "cannot start the transport: {error}"),
+            Error::TransportEnded => write!(f, "the transport stopped unexpectedly; the node is unreachable"),
             Error::Foreign { owner, cluster, id } => {
-                write!(f, "the store belongs to {owner}, and this is node {id} of cluster {cluster:?}; give it its own")
+                write!(
+                    f,
+                    "the storage belongs to {owner}, but this is node {id} of cluster {cluster:?}; use this node's own \
+                     storage"
+                )
             }
             Error::CrashStop(algorithm) => write!(
                 f,
                 "cannot restart this node: {algorithm} assumes crash-stop processes and has lost its state; leave the \
-                 node down, start all nodes with new stores, or use an algorithm that recovers"
+                 node down, start all nodes with new storage, or use an algorithm that recovers"
             ),
-            Error::Store(error) => write!(f, "the store failed: {error}"),
+            Error::Store(error) => write!(f, "storage failed: {error}"),
             Error::Suspended(error) => {
-                write!(f, "the node takes no requests until it can save again; nothing was done: {error}")
+                write!(f, "the node is suspended until it can save again; the request had no effect: {error}")
             }
             Error::TooLarge { size, limit } => write!(
                 f,
                 "request of {size} bytes exceeds the limit of {limit} bytes and had no effect; split it, or raise \
                  Builder::request_limit"
             ),
-            Error::Record(error) => write!(f, "the record could not be begun: {error}"),
-            Error::Misuse(error) => write!(f, "the actor broke its contract: {error}"),
+            Error::Record(error) => write!(f, "cannot start recording: {error}"),
+            Error::Misuse(error) => write!(f, "the actor violated its contract: {error}"),
             Error::Panicked(said) => write!(f, "the node panicked: {said}"),
             Error::AnswersPanicked(said) => {
-                write!(f, "the function that tells whether an indication answers the call panicked: {said}")
+                write!(f, "the call's response predicate panicked: {said}")
             }
-            Error::RuntimeEnded => write!(f, "the tokio runtime that ran the node has ended"),
+            Error::RuntimeEnded => write!(f, "the node's tokio runtime has shut down"),
             Error::ShutDown => write!(f, "the node has been shut down"),
         }
     }
@@ -125,5 +130,5 @@ impl From<ConfigError> for Error {
 /// Returns the message of a panic.
 pub(super) fn said(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().copied().or(panic.downcast_ref::<String>().map(String::as_str));
-    text.unwrap_or("nothing that can be shown").to_string()
+    text.unwrap_or("(the panic payload is not a string)").to_string()
 }

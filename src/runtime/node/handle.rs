@@ -20,8 +20,10 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// The end of a node; `None` while it runs.
 pub(super) type Outcome = Option<Result<(), Error>>;
 
-/// A running node. All clones stand for the same node; when the last is dropped, the node shuts down by itself, as by
-/// [`Handle::shutdown`], which alone tells when that is done.
+/// A handle to a running node.
+///
+/// Clones refer to the same node. When the last clone is dropped, the node shuts down in the background. Call
+/// [`Handle::shutdown`] to wait for the shutdown.
 pub struct Handle<Request, Indication> {
     pub(super) shared: Arc<Shared<Request, Indication>>,
 }
@@ -52,15 +54,24 @@ impl<R, I> Clone for Handle<R, I> {
 }
 
 impl<R, I> Handle<R, I> {
-    /// Makes a request, and returns once its step is durable. Its result comes as an indication.
+    /// Submits a request, and waits until the step that handles it is durable. Waits for space if the request queue is
+    /// full.
     ///
-    /// While the queue of requests is full, this waits. When the future is dropped, the request may or may not be made.
+    /// Success means that this node has handled the request. It does not mean that a peer has received a message, or
+    /// that the operation is complete: the result arrives later as an [indication](Self::indications). To wait for it,
+    /// use [`call`](Self::call).
     ///
     /// # Errors
     ///
-    /// [`Error::TooLarge`] for a request above the [limit](super::Builder::request_limit), and
-    /// [`Error::Suspended`] while the store cannot save: nothing was done. Otherwise the reason why the node has
-    /// stopped; the request may or may not have become durable, and its messages may or may not have left.
+    /// - [`Error::TooLarge`] if the request exceeds the [limit](super::Builder::request_limit). It had no effect.
+    /// - [`Error::Suspended`] while the storage cannot save. The request had no effect.
+    /// - Any other error is the reason why the node has stopped. The request may or may not be durable, and its
+    ///   messages may or may not have been sent.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is not cancel safe. If the future is dropped after it was polled, the request may or may not be
+    /// handled.
     pub async fn request(&self, request: R) -> Result<(), Error> {
         let (reply, durable) = oneshot::channel();
         self.ask(request, Reply::Durable(reply)).await?;
@@ -70,31 +81,64 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Makes a request and returns the indication that answers it: the first for which `answers` returns true, among
-    /// those that the process makes in the step of the request or later. One indication answers one call, the oldest
-    /// that it fits, and does not appear in [`Handle::indications`]; an indication that answers no call does.
+    /// Submits a request, and waits for the indication that answers it.
     ///
-    /// An answer may never come. To stop waiting, drop the future (as `tokio::time::timeout` does): the request may or
-    /// may not have been made and may still have its effects, and its answer, if there is one, goes to
-    /// [`Handle::indications`], like any other. Even an application that only makes calls has to read that stream; when
-    /// it does not, the node stalls eventually, and calls are answered no more until it reads.
+    /// The response is the first indication for which `answers` returns `true`, among those emitted in the request's
+    /// step or later. Each indication answers at most one call, the oldest that matches, and then does not appear in
+    /// [`Handle::indications`]. All other indications do.
     ///
-    /// `answers` is called by the node between its steps, for each indication and each older call that is pending: it should
-    /// be quick, and usually compares two numbers. Where many calls are open and their answers come out of order, use
+    /// Success does not mean that the operation succeeded, because the indication may itself be a refusal. A response
+    /// may also never arrive: there is no timeout, so use `tokio::time::timeout` for a deadline.
+    ///
+    /// Even an application that only makes calls must read [`Handle::indications`]. Otherwise the queue eventually
+    /// fills up, and the node answers no calls until it is read.
+    ///
+    /// The node runs `answers` between steps, for each indication and each older pending call, so it should be fast;
+    /// typically it compares two numbers. For many concurrent calls that are answered out of order, use
     /// [`call_numbered`](Self::call_numbered).
     ///
     /// # Errors
     ///
-    /// [`Error::TooLarge`] for a request above the [limit](super::Builder::request_limit), and
-    /// [`Error::Suspended`] while the store cannot save: nothing was done. [`Error::AnswersPanicked`] when `answers`
-    /// has panicked. Otherwise the reason why the node has stopped; the outcome of the request is unknown then.
+    /// - [`Error::TooLarge`] if the request exceeds the [limit](super::Builder::request_limit). It had no effect.
+    /// - [`Error::Suspended`] while the storage cannot save. The request had no effect.
+    /// - [`Error::AnswersPanicked`] if `answers` panics.
+    /// - Any other error is the reason why the node has stopped. The outcome of the request is unknown.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is not cancel safe. If the future is dropped after it was polled, the request may still take effect.
+    /// Its response, if any, then goes to [`Handle::indications`].
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use synod::consensus::{Decide, Propose};
+    /// use synod::runtime::{Handle, node::Error};
+    ///
+    /// /// Proposes a value and returns the decision, which may be another node's proposal.
+    /// async fn decide(node: &Handle<Propose<u64>, Decide<u64>>, value: u64) -> Result<u64, Error> {
+    ///     let Decide(decided) = node.call(Propose(value), |_, _| true).await?;
+    ///     Ok(decided)
+    /// }
+    /// ```
     pub async fn call(&self, request: R, answers: impl Fn(&R, &I) -> bool + Send + 'static) -> Result<I, Error> {
         self.wait_for(request, Matcher::Predicate(Box::new(answers))).await
     }
 
-    /// Makes a [call](Self::call) whose answer is the indication for which `number_of` returns `number`. The node finds
-    /// the call of an indication by a lookup, so this suits thousands of open calls that are answered out of order.
-    /// Pass the same function to all calls.
+    /// Makes a [call](Self::call) whose response is the indication for which `number_of` returns `number`.
+    ///
+    /// The node finds the call by lookup, so this scales to thousands of concurrent calls that are answered out of
+    /// order. Pass the same function to all calls. As with `call`, the response may be a refusal, or may never arrive.
+    ///
+    /// # Errors
+    ///
+    /// See [`call`](Self::call). If `number_of` panics, all pending calls that use it fail.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is not cancel safe; see [`call`](Self::call).
+    ///
+    /// # Examples
     ///
     /// ```
     /// use synod::link::call::{Answer, Call};
@@ -109,10 +153,6 @@ impl<R, I> Handle<R, I> {
     ///     node.call_numbered(Call { to: 1.into(), number, command: 1 }, number, number_of).await
     /// }
     /// ```
-    ///
-    /// # Errors
-    ///
-    /// The same as for [`call`](Self::call). If `number_of` panics, all open calls that use it fail.
     pub async fn call_numbered(&self, request: R, number: u64, number_of: fn(&I) -> Option<u64>) -> Result<I, Error> {
         self.wait_for(request, Matcher::Number(number, number_of)).await
     }
@@ -126,24 +166,33 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Makes a [call](Self::call), and makes it again, with pauses, for as long as its answer `is_too_early`, like
-    /// Raft's answer while there is no leader. Such an answer must mean that nothing was done.
+    /// Makes a [call](Self::call), and retries it after a short pause for as long as `is_too_early` returns `true` for
+    /// the response, as for Raft's response while there is no leader.
+    ///
+    /// Such a response must mean that the request had no effect. The number of retries is unlimited, and the final
+    /// response may still be a refusal of another kind.
+    ///
+    /// # Errors
+    ///
+    /// See [`call`](Self::call). Errors are not retried.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is not cancel safe; see [`call`](Self::call).
+    ///
+    /// # Examples
     ///
     /// ```
     /// use synod::consensus::raft::{Indication, Request};
     /// use synod::runtime::{Handle, node::Error};
     ///
-    /// /// Adds to a counter that Raft keeps, as soon as there is a leader.
+    /// /// Increments a counter that Raft replicates, as soon as there is a leader.
     /// async fn add(server: &Handle<Request<u64>, Indication<u64>>, number: u64) -> Result<Indication<u64>, Error> {
     ///     let request = Request::Propose { number, command: 1 };
-    ///     server.call_again(request, Request::is_answered_by, Indication::is_too_early).await
+    ///     server.call_with_retry(request, Request::is_answered_by, Indication::is_too_early).await
     /// }
     /// ```
-    ///
-    /// # Errors
-    ///
-    /// The same as for [`call`](Self::call).
-    pub async fn call_again(
+    pub async fn call_with_retry(
         &self,
         request: R,
         answers: impl Fn(&R, &I) -> bool + Clone + Send + 'static,
@@ -161,6 +210,23 @@ impl<R, I> Handle<R, I> {
         }
     }
 
+    /// An alias of [`call_with_retry`](Self::call_with_retry).
+    ///
+    /// # Errors
+    ///
+    /// See [`call`](Self::call).
+    pub async fn call_again(
+        &self,
+        request: R,
+        answers: impl Fn(&R, &I) -> bool + Clone + Send + 'static,
+        is_too_early: impl Fn(&I) -> bool,
+    ) -> Result<I, Error>
+    where
+        R: Clone,
+    {
+        self.call_with_retry(request, answers, is_too_early).await
+    }
+
     async fn ask(&self, request: R, reply: Reply<R, I>) -> Result<(), Error> {
         let (size, limit) = ((self.shared.size_of)(&request), self.shared.request_limit);
         if size > limit {
@@ -172,16 +238,15 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Returns the stream of the process's indications. Several streams share the indications.
+    /// Returns a stream of the process's indications. With several streams, each indication goes to one of them.
     ///
-    /// No indication is dropped: when as many wait as the bound of the queue allows, the node takes nothing in, neither
-    /// messages nor requests nor timers, says so in its [status](Handle::status), and goes on when the application
-    /// reads.
+    /// Indications are never dropped. While the indication queue is full, the node handles no messages, requests or
+    /// timers, and its [status](Handle::status) shows it as stalled. It resumes when the application reads.
     pub fn indications(&self) -> Indications<I> {
         Indications { queue: self.shared.indications.clone() }
     }
 
-    /// Returns a snapshot of the node.
+    /// Returns the node's current status.
     pub fn status(&self) -> Status {
         let Shared { cluster, id, incarnation, requests, indications, peers, outcome, told, .. } = &*self.shared;
         let addresses = peers.addresses().into_iter().map(|(id, address)| (usize::from(id), address));
@@ -206,9 +271,10 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Returns the reason why the node takes nothing in and lets nothing out at the moment, if that is because its
-    /// store cannot save. The node tries again by itself. New requests are refused with [`Error::Suspended`]; those
-    /// that it has taken in before wait.
+    /// Returns the details of the suspension if the storage is temporarily unable to save, and `None` otherwise.
+    ///
+    /// A suspended node handles no input and releases no output, and retries the save automatically. New requests fail
+    /// with [`Error::Suspended`]; requests that it has already accepted wait.
     pub fn suspended(&self) -> Option<Suspension> {
         if ended(&self.shared.outcome).is_some() {
             return None;
@@ -216,7 +282,11 @@ impl<R, I> Handle<R, I> {
         self.shared.trouble.borrow().as_ref().map(Failing::told)
     }
 
-    /// Waits until the node is not [suspended](Handle::suspended), or has stopped.
+    /// Waits until the node is no longer [suspended](Handle::suspended), or has stopped.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
     pub async fn resumed(&self) {
         let mut trouble = self.shared.trouble.clone();
         tokio::select! {
@@ -225,19 +295,24 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Returns the peers, to be read and changed.
+    /// Returns a handle for reading and changing the node's peers.
     pub fn peers(&self) -> Peers {
         self.shared.peers.clone()
     }
 
-    /// Stops the node and returns once its present steps are durable and their messages sent, its store is closed and
-    /// its port free. Requests that the node has not taken in yet are refused. Indications that were not read yet can
-    /// still be read.
+    /// Stops the node, and waits until its current steps are durable, its storage is closed and its port is released.
+    ///
+    /// Requests that the node has not accepted yet fail. Unread indications can still be read. Success does not
+    /// guarantee that peers have received the last messages: the node waits up to 1 s for them to be sent.
     ///
     /// # Errors
     ///
-    /// The reason why the node had stopped before. [`Error::Store`] when the store cannot save at the moment: the
-    /// present steps are lost, as in a crash.
+    /// Returns the reason if the node had already stopped. Returns [`Error::Store`] if the storage is currently unable
+    /// to save; the current steps are then lost, as in a crash.
+    ///
+    /// # Cancel safety
+    ///
+    /// Once the future has been polled, the shutdown continues even if the future is dropped.
     pub async fn shutdown(&self) -> Result<(), Error> {
         self.shared.stop.send_replace(true);
         match self.stopped().await {
@@ -246,7 +321,11 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Waits until the node has stopped, and returns the reason: [`Error::ShutDown`] when it was told to.
+    /// Waits until the node has stopped, and returns the reason: [`Error::ShutDown`] after a requested shutdown.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
     pub async fn stopped(&self) -> Error {
         self.why().await
     }

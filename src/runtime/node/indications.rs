@@ -88,22 +88,25 @@ impl<I> Queue<I> {
     }
 }
 
-/// A stream of the process's indications, in their order.
+/// A stream of the process's indications, in order.
 ///
-/// Several streams of one node share its indications: each indication goes to one of them. The stream ends when the node has
-/// stopped and everything is read. It does not keep the node running.
+/// If a node has several streams, each indication goes to one of them. The stream ends when the node has stopped and
+/// all indications are read. It does not keep the node running.
 pub struct Indications<I> {
     pub(super) queue: Arc<Queue<I>>,
 }
 
 impl<I> Indications<I> {
-    /// Returns the next indication, or `None` when the node has stopped and everything is read. Dropping the future
-    /// loses no indication.
+    /// Returns the next indication, or `None` once the node has stopped and all indications are read.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe: dropping the future loses no indication.
     pub async fn next(&mut self) -> Option<I> {
         std::future::poll_fn(|context| self.queue.poll(context)).await
     }
 
-    /// Returns the next indication, if there is one already.
+    /// Returns the next indication if one is available, without waiting.
     pub fn try_next(&mut self) -> Option<I> {
         match self.queue.poll(&mut Context::from_waker(Waker::noop())) {
             Poll::Ready(indication) => indication,

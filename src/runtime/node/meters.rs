@@ -1,37 +1,41 @@
-//! The metrics of a node, for the `metrics` facade. All of them carry the labels `cluster` and `node`.
+//! Node metrics, for the `metrics` facade. All have the labels `cluster` and `node`.
+//!
+//! These metrics are updated once per batch:
 //!
 //! | name | kind | meaning |
 //! | --- | --- | --- |
-//! | `synod_steps_total` | counter | events that were handled |
-//! | `synod_batches_total` | counter | groups of steps whose effects were released together |
-//! | `synod_messages_received_total` | counter | messages that were taken in |
-//! | `synod_messages_sent_total` | counter | messages that were handed to the transport |
-//! | `synod_messages_refused_total` | counter | messages of senders that are no members |
-//! | `synod_requests_total` | counter | requests that were taken in |
-//! | `synod_indications_total` | counter | indications to the application |
-//! | `synod_step_seconds` | histogram | how long a step took, on the average of its batch |
-//! | `synod_commit_seconds` | histogram | how long it took to make a batch durable |
-//! | `synod_messages_waiting` | gauge | messages that have arrived and are not handled yet |
-//! | `synod_requests_waiting` | gauge | requests that are not handled yet |
-//! | `synod_indications_waiting` | gauge | indications that the application has not read yet |
-//! | `synod_timers_armed` | gauge | timers that are armed |
-//! | `synod_stalled` | gauge | 1 while the application does not read, so that the node takes nothing in |
-//! | `synod_suspended` | gauge | 1 while the store cannot save, so that the node takes nothing in and lets nothing out |
+//! | `synod_steps_total` | counter | events handled |
+//! | `synod_batches_total` | counter | batches of steps whose effects were released together |
+//! | `synod_messages_received_total` | counter | messages handled |
+//! | `synod_messages_sent_total` | counter | messages passed to the transport |
+//! | `synod_messages_refused_total` | counter | messages rejected because the sender is not a member |
+//! | `synod_requests_total` | counter | requests handled |
+//! | `synod_indications_total` | counter | indications emitted to the application |
+//! | `synod_step_seconds` | histogram | step duration, averaged over each batch |
+//! | `synod_commit_seconds` | histogram | time to make a batch durable |
+//! | `synod_messages_waiting` | gauge | received messages waiting to be handled |
+//! | `synod_requests_waiting` | gauge | requests waiting to be handled |
+//! | `synod_indications_waiting` | gauge | indications that the application has not read |
+//! | `synod_timers_armed` | gauge | armed timers |
+//! | `synod_stalled` | gauge | 1 while the node is paused because the indication queue is full |
+//! | `synod_suspended` | gauge | 1 while the node is paused because its storage cannot save |
 //!
-//! These are updated once for each batch. The counters of the transport are reported once a second:
+//! Transport metrics are updated once per second:
 //!
-//! | name | kind | further labels | meaning |
+//! | name | kind | extra labels | meaning |
 //! | --- | --- | --- | --- |
-//! | `synod_peer_messages_sent_total`, `synod_peer_bytes_sent_total` | counter | `peer` | messages and bytes that have left |
-//! | `synod_peer_messages_received_total`, `synod_peer_bytes_received_total` | counter | `peer` | messages and bytes that have arrived |
-//! | `synod_peer_messages_dropped_total` | counter | `peer`, `reason` | messages that never left |
-//! | `synod_peer_copies_dropped_total` | counter | `peer` | retransmissions of messages that were still in flight |
-//! | `synod_peer_messages_queued` | gauge | `peer` | messages that wait for the peer |
-//! | `synod_peer_connected` | gauge | `peer` | 1 while messages can leave |
-//! | `synod_connections_refused_total` | counter | `reason` | connections that were refused or given up |
+//! | `synod_peer_messages_sent_total` | counter | `peer` | messages sent to the peer |
+//! | `synod_peer_bytes_sent_total` | counter | `peer` | bytes sent to the peer |
+//! | `synod_peer_messages_received_total` | counter | `peer` | messages received from the peer |
+//! | `synod_peer_bytes_received_total` | counter | `peer` | bytes received from the peer |
+//! | `synod_peer_messages_dropped_total` | counter | `peer`, `reason` | messages dropped before being sent |
+//! | `synod_peer_copies_dropped_total` | counter | `peer` | retransmissions skipped: the original was in flight |
+//! | `synod_peer_messages_queued` | gauge | `peer` | messages queued for the peer |
+//! | `synod_peer_connected` | gauge | `peer` | 1 while messages can be sent to the peer |
+//! | `synod_connections_refused_total` | counter | `reason` | connections rejected or aborted |
 //!
-//! All metrics are looked up when the node starts, so a recorder has to be installed before. [`describe`] gives the
-//! recorder their descriptions.
+//! Install the recorder before starting the node, which looks its metrics up at startup. [`describe`] registers their
+//! descriptions.
 
 use crate::runtime::transport::counters::PeerTraffic;
 use crate::runtime::transport::{Counters, Traffic};
@@ -81,35 +85,32 @@ impl Meters {
     }
 }
 
-/// Gives the descriptions of the metrics to the recorder, once that is installed.
+/// Registers the descriptions of the metrics. Call it after installing the recorder.
 pub fn describe() {
-    describe_counter!("synod_steps_total", "Events that were handled");
-    describe_counter!("synod_batches_total", "Groups of steps whose effects were released together");
-    describe_counter!("synod_messages_received_total", "Messages that were taken in");
-    describe_counter!("synod_messages_sent_total", "Messages that were handed to the transport");
-    describe_counter!("synod_messages_refused_total", "Messages of senders that are not there");
-    describe_counter!("synod_requests_total", "Requests that were taken in");
-    describe_counter!("synod_indications_total", "What the application was told");
-    describe_histogram!("synod_step_seconds", "How long a step took, on the average of its batch");
-    describe_histogram!("synod_commit_seconds", "How long it took to make a batch durable");
-    describe_gauge!("synod_messages_waiting", "Messages that have arrived and are not handled yet");
-    describe_gauge!("synod_requests_waiting", "Requests that are not handled yet");
-    describe_gauge!("synod_indications_waiting", "Indications that the application has not read yet");
-    describe_gauge!("synod_timers_armed", "Timers that are armed");
-    describe_gauge!("synod_stalled", "1 while the application does not read, so that the node takes nothing in");
-    describe_gauge!(
-        "synod_suspended",
-        "1 while the store cannot save, so that the node takes nothing in and lets nothing out"
-    );
-    describe_counter!("synod_peer_messages_sent_total", "What has left");
-    describe_counter!("synod_peer_bytes_sent_total", "What has left");
-    describe_counter!("synod_peer_messages_received_total", "What has arrived");
-    describe_counter!("synod_peer_bytes_received_total", "What has arrived");
-    describe_counter!("synod_peer_messages_dropped_total", "Messages that never left");
-    describe_counter!("synod_peer_copies_dropped_total", "Retransmissions of messages that were still in flight");
-    describe_gauge!("synod_peer_messages_queued", "Messages that wait for the peer");
-    describe_gauge!("synod_peer_connected", "1 while messages can leave");
-    describe_counter!("synod_connections_refused_total", "Connections that were refused or given up");
+    describe_counter!("synod_steps_total", "Events handled");
+    describe_counter!("synod_batches_total", "Batches of steps whose effects were released together");
+    describe_counter!("synod_messages_received_total", "Messages handled");
+    describe_counter!("synod_messages_sent_total", "Messages passed to the transport");
+    describe_counter!("synod_messages_refused_total", "Messages rejected because the sender is not a member");
+    describe_counter!("synod_requests_total", "Requests handled");
+    describe_counter!("synod_indications_total", "Indications emitted to the application");
+    describe_histogram!("synod_step_seconds", "Step duration, averaged over each batch");
+    describe_histogram!("synod_commit_seconds", "Time to make a batch durable");
+    describe_gauge!("synod_messages_waiting", "Received messages waiting to be handled");
+    describe_gauge!("synod_requests_waiting", "Requests waiting to be handled");
+    describe_gauge!("synod_indications_waiting", "Indications that the application has not read");
+    describe_gauge!("synod_timers_armed", "Armed timers");
+    describe_gauge!("synod_stalled", "1 while the node is paused because the indication queue is full");
+    describe_gauge!("synod_suspended", "1 while the node is paused because its storage cannot save");
+    describe_counter!("synod_peer_messages_sent_total", "Messages sent to the peer");
+    describe_counter!("synod_peer_bytes_sent_total", "Bytes sent to the peer");
+    describe_counter!("synod_peer_messages_received_total", "Messages received from the peer");
+    describe_counter!("synod_peer_bytes_received_total", "Bytes received from the peer");
+    describe_counter!("synod_peer_messages_dropped_total", "Messages dropped before being sent");
+    describe_counter!("synod_peer_copies_dropped_total", "Retransmissions skipped because the original was in flight");
+    describe_gauge!("synod_peer_messages_queued", "Messages queued for the peer");
+    describe_gauge!("synod_peer_connected", "1 while messages can be sent to the peer");
+    describe_counter!("synod_connections_refused_total", "Connections rejected or aborted");
 }
 
 fn labels(cluster: &str, id: usize) -> Vec<Label> {

@@ -1,12 +1,14 @@
-//! Runs one actor as a node, as a task of the application's own tokio runtime.
+//! Nodes: run one actor as a task on the application's tokio runtime.
+//!
+//! [`Node::builder`] configures and starts a node, and the application uses it through a [`Handle`].
 //!
 //! | module | contents |
 //! | --- | --- |
-//! | [`config`] | the configuration, from a TOML file or by hand |
-//! | [`meters`] | the metrics of a node, for the `metrics` facade |
-//! | [`peers`] | the peers, which may change |
+//! | [`config`] | configuration, from a TOML file or built in code |
+//! | [`meters`] | metrics, for the `metrics` facade |
+//! | [`peers`] | the set of peers, which can change at run time |
 //!
-//! Three processes decide together:
+//! Three processes reach consensus:
 //!
 //! ```
 //! use synod::consensus::{Decide, Propose, paxos::Paxos};
@@ -15,7 +17,7 @@
 //!
 //! # #[tokio::main(flavor = "current_thread")]
 //! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
-//! # #[cfg(any())] // Ports that are free, in place of these.
+//! # #[cfg(any())] // The test uses free ports instead.
 //! let addresses = ["127.0.0.1:7000", "127.0.0.1:7001", "127.0.0.1:7002"];
 //! # let free: Vec<_> = (0..3).map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap()).collect();
 //! # let addresses: Vec<_> = free.iter().map(|port| port.local_addr().unwrap().to_string()).collect();
@@ -34,37 +36,48 @@
 //! # }
 //! ```
 //!
-//! In production each is a program of its own, with a store on disk ([`Disk`](super::store::Disk)) and a [`Config`] from a file.
+//! In production, each node is a separate program, with [`Disk`](super::store::Disk) storage and a [`Config`] loaded
+//! from a file.
 //!
-//! **Guarantees of a node.** What a step saves is durable before anything that it sends or indicates leaves, and before
-//! the request that caused it is acknowledged; only messages that are declared to need no save
-//! [may leave earlier](Builder::sending_early). [`batch`](super::batch) shows why making several steps durable together
-//! changes nothing. A request or a call that has returned is never undone. No indication is dropped; a crash may keep
-//! the last ones from the application, even in the middle of a step, but never one that comes before another that was
-//! delivered. A node that cannot go on (a handler that panics, an actor that breaks its contract, a store that fails
-//! for good) stops as if it had crashed before the present batch, or before the first step of it that saves something, and returns
-//! the reason from every later call.
+//! # Guarantees
 //!
-//! **A store that cannot save.** Where the failure may pass, as with a full disk, the node stays up and is
-//! [suspended](Handle::suspended): it tries to save the same batch again, in pauses of 50 ms that double up to 2 s, and
-//! meanwhile takes nothing in and lets nothing out. New requests are refused without effect; requests of the batch, and
-//! messages and timers, wait. To all other processes the node looks like one with a slow disk, so its guarantees stay
-//! the same. A node that is ended meanwhile has crashed before the commit, or, if a failed attempt left its value
-//! behind all the same, after the commit and before any effect has left.
+//! - A step's saved value is durable before its messages and indications are released, and before its request is
+//!   acknowledged. Only messages declared independent of the save [may be sent earlier](Builder::sending_early).
+//!   [`batch`](super::batch) explains why group commit preserves this.
+//! - A request or call that has returned is never undone.
+//! - Indications are never dropped. A crash may lose the last ones, even in the middle of a step, but the application
+//!   always receives a prefix.
+//! - A node stops when a handler panics, the actor violates its contract, or the storage fails permanently. The effect
+//!   is that of a crash before the current batch, or before its first saving step. Every later call returns the reason.
 //!
-//! **Queues.** All queues are bounded. Peers are held up when messages are not handled in time; callers when requests
-//! are not; and the node itself when the application does not read its indications. A request above
-//! [`REQUEST_LIMIT`] is refused, and a batch takes no further request once it has 4 MiB of them.
+//! # Temporary storage failures
 //!
-//! Over TCP, about `queue_bytes` of each peer's messages wait to be handled at most. Requests also wait while the
-//! queues to more than half of the connected peers are more than half full, not counting what timers send. So a burst
-//! to all peers does not overflow the queues, and a slow minority holds up nothing: its oldest messages are dropped.
+//! After a transient failure such as a full disk, the node stays up and is [suspended](Handle::suspended). It retries
+//! the save with exponential backoff, from 50 ms up to 2 s, and meanwhile handles no input and releases no output. New
+//! requests are rejected without effect. Messages, timers and the requests in the batch wait.
 //!
-//! **Time.** A timer fires within two milliseconds or so of its deadline, on a machine that keeps up; never early, and never
-//! once it is cancelled or armed anew. A random choice is made at once.
+//! To other processes, a suspended node looks like a node with a slow disk, so the guarantees still hold. Stopping it
+//! is equivalent to a crash before the commit or, if a failed attempt did write the value, to a crash after the commit
+//! and before any output.
 //!
-//! A node needs the time driver of its runtime, and on a runtime of one thread shares that thread with the application:
-//! code that does not yield holds the node up, and one batch of handlers holds the application up.
+//! # Backpressure
+//!
+//! All queues are bounded. Peers wait when the node falls behind on messages, callers wait when it falls behind on
+//! requests, and the node waits when the application does not read its indications. Requests above [`REQUEST_LIMIT`]
+//! are rejected, and a batch accepts no more requests once it holds 4 MiB of them.
+//!
+//! Over TCP, at most about `queue_bytes` of each peer's messages wait to be handled. Requests also wait while the send
+//! queues to more than half of the connected peers are more than half full, not counting messages sent by timers. A
+//! burst to all peers therefore does not overflow the queues. A slow minority blocks nothing: the oldest messages to it
+//! are dropped.
+//!
+//! # Time
+//!
+//! Unless the machine is overloaded, a timer fires within about 2 ms of its deadline. It never fires early, and a
+//! canceled or replaced deadline never fires. Random choices are resolved immediately.
+//!
+//! A node needs tokio's time driver. On a current-thread runtime it shares the thread with the application: code that
+//! does not yield blocks the node, and a batch of handlers blocks the application.
 
 mod builder;
 mod calls;
@@ -102,7 +115,7 @@ use crate::event::Module;
 pub struct Node;
 
 impl Node {
-    /// Creates a builder of a node that runs this actor.
+    /// Returns a builder for a node that runs `actor`.
     pub fn builder<A: Module>(actor: A) -> Builder<A> {
         Builder::new(actor)
     }

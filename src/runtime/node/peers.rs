@@ -1,7 +1,7 @@
-//! The peers of a node and their addresses, which may change while the node runs.
+//! Peer management: a node's peers and their addresses, which can change while it runs.
 //!
-//! An id is given once. A process that was removed stays removed, so that no message, promise or vote of the process
-//! that had the id before is taken for its successor's. A process that takes its place is a new one, with the next id.
+//! IDs are never reused, so a message, promise or vote from a removed process cannot be attributed to its replacement.
+//! A replacement is a new process with the next ID.
 
 use super::config::is_address;
 use crate::runtime::transport::Addresses;
@@ -10,10 +10,10 @@ use std::fmt;
 use std::sync::Arc;
 use tokio::sync::watch;
 
-/// The peers of a node. They do not keep the node running.
+/// A handle to a node's set of peers. It does not keep the node running.
 ///
-/// Each node is told by itself; and an algorithm whose quorums are about certain processes goes on counting those:
-/// adding a process here lets the node talk to it, and no more.
+/// Changes are local, and must be made on each node. Adding a peer only lets the node communicate with it: it does not
+/// change an algorithm's membership or quorums.
 #[derive(Clone)]
 pub struct Peers {
     own: Id,
@@ -47,22 +47,22 @@ impl Members {
     }
 }
 
-/// The reason why the peers cannot be changed like this. Nothing was changed.
+/// The reason why a change to the peers was rejected. Nothing was changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum PeersError {
-    /// There is a process of this id already: its address can be changed.
+    /// A process with this ID already exists. Its address can be changed.
     Present(usize),
-    /// The process of this id was removed, and ids are never used again.
+    /// The process with this ID was removed, and IDs are never reused.
     Removed(usize),
-    /// There is no process of this id yet; the next to be added has the id `next`.
+    /// No process has this ID yet.
     Absent {
-        /// The id that was named.
+        /// The requested ID.
         id: usize,
-        /// The next id that is free.
+        /// The ID that the next added process must have.
         next: usize,
     },
-    /// The node itself can be neither changed nor removed.
+    /// A node cannot remove itself or change its own address.
     Itself,
     /// The address is not `host:port`.
     Address,
@@ -71,12 +71,12 @@ pub enum PeersError {
 impl fmt::Display for PeersError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            PeersError::Present(id) => write!(f, "process {id} is there already: change its address instead"),
-            PeersError::Removed(id) => write!(f, "process {id} was removed, and an id is never used again"),
+            PeersError::Present(id) => write!(f, "process {id} already exists; change its address instead"),
+            PeersError::Removed(id) => write!(f, "process {id} was removed, and IDs are never reused"),
             PeersError::Absent { id, next } => {
-                write!(f, "there is no process {id}; the next process to be added is {next}")
+                write!(f, "process {id} does not exist; the next ID is {next}")
             }
-            PeersError::Itself => write!(f, "a node can neither move nor remove itself"),
+            PeersError::Itself => write!(f, "a node cannot remove itself or change its own address"),
             PeersError::Address => write!(f, "the address is not of the form host:port"),
         }
     }
@@ -105,21 +105,22 @@ impl Peers {
         self.addresses.subscribe()
     }
 
-    /// Returns the number of ids that were ever given, those of processes that were removed included.
+    /// Returns the number of IDs ever assigned, including those of removed processes.
     pub fn processes(&self) -> usize {
         self.members.borrow().processes()
     }
 
-    /// Returns the address of each present process, this one included.
+    /// Returns the address of each current process, including this one.
     pub fn addresses(&self) -> Addresses {
         self.addresses.borrow().clone()
     }
 
-    /// Adds a process at `address`, `host:port`. Its id has to be the next one: the number of ids that were ever given.
+    /// Adds a process at `address` (`host:port`). `id` must be the next unused ID, which is
+    /// [`processes`](Self::processes).
     ///
     /// # Errors
     ///
-    /// [`PeersError`] when `id` is not the next one, or `address` is invalid.
+    /// Returns a [`PeersError`] if `id` is not the next ID, or `address` is invalid.
     pub fn add(&self, id: usize, address: impl Into<String>) -> Result<(), PeersError> {
         let address = checked(address.into())?;
         self.update(|members| {
@@ -132,16 +133,16 @@ impl Peers {
         })
     }
 
-    /// Skips the next id, whose process has come and gone already.
+    /// Skips the next ID, for a process that has already been added and removed.
     pub fn skip(&self) {
         self.members.send_modify(|members| members.present.push(false));
     }
 
-    /// Changes the address of process `id` to `address`, `host:port`.
+    /// Changes the address of process `id` to `address` (`host:port`).
     ///
     /// # Errors
     ///
-    /// [`PeersError`] when there is no such process, it is this one, or `address` is invalid.
+    /// Returns a [`PeersError`] if the process does not exist or is this node, or if `address` is invalid.
     pub fn change(&self, id: usize, address: impl Into<String>) -> Result<(), PeersError> {
         let address = checked(address.into())?;
         self.update(|members| {
@@ -151,11 +152,11 @@ impl Peers {
         })
     }
 
-    /// Removes process `id`: nothing is sent to it any more, and its messages are refused.
+    /// Removes process `id`. The node stops sending to it and rejects its messages.
     ///
     /// # Errors
     ///
-    /// [`PeersError`] when there is no such process, or it is this one.
+    /// Returns a [`PeersError`] if the process does not exist or is this node.
     pub fn remove(&self, id: usize) -> Result<(), PeersError> {
         self.update(|members| {
             members.look_up_other(id, self.own)?;

@@ -47,8 +47,8 @@ pub(super) struct Process<A: Module> {
     pub tape: Option<Tape<A>>,
     early: Option<Early<A>>,
     watcher: Option<Watcher<A>>,
-    /// Whether there are indications that may leave before the batch is durable, and the watcher was not shown the state
-    /// that belongs to them.
+    /// Whether there are indications that may leave before the batch is durable, and the watcher was not shown the
+    /// state that belongs to them.
     unshown: bool,
     timers: Timers<A::Timer>,
     durations: Durations<A::Timer>,

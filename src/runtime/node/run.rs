@@ -136,7 +136,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
     pub async fn run(mut self) -> Result<(), Error> {
         let outcome = self.go_on().await;
         if outcome.is_ok() && timeout(LINGER, all_sent(&self.counters)).await.is_err() {
-            tracing::warn!("messages that peers did not take within {LINGER:?} are lost");
+            tracing::warn!("shutdown: dropping messages that could not be sent within {LINGER:?}");
         }
         if let (Ok(()), Some(tape)) = (&outcome, self.process.tape.take()) {
             tape.end();
@@ -180,7 +180,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
             arrives = self.inbox.arrives(self.limit) => arrives.then_some(Woken::Letter).ok_or(Error::TransportEnded),
             ask = self.requests.recv(), if !is_congested => Ok(ask.map_or(Woken::Stop, Woken::Ask)),
             () = async { sleep(CONGESTED).await }, if is_congested => Ok(Woken::Due),
-            () = async { timers::passed(deadline.expect("polled only if there is one")).await }, if deadline.is_some() => {
+            () = async { timers::passed(deadline.expect("guarded by is_some")).await }, if deadline.is_some() => {
                 Ok(Woken::Due)
             }
         }
@@ -188,7 +188,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
 
     /// Waits for the application to read its indications; returns whether the node is to stop instead.
     async fn stall(&mut self) -> bool {
-        tracing::warn!("the application does not read its indications: the node takes nothing in until it does");
+        tracing::warn!("node stalled: the indication queue is full; the application must read its indications");
         self.told.stalled.store(true, Relaxed);
         self.meters.stalled.set(1.0);
         let stop = tokio::select! {
@@ -268,9 +268,9 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.process.react(Input::Request(request))
     }
 
-    /// Makes the batch durable, and only then lets out what it has sent, indicated and acknowledged, but for what
-    /// [need not wait](Batch::release_early). A node with a record lets nothing out early: the record has to be written first,
-    /// and says of each message that its step was durable.
+    /// Makes the batch durable, and only then lets out what it has sent, indicated and acknowledged, but for what [need
+    /// not wait](Batch::release_early). A node with a record lets nothing out early: the record has to be written
+    /// first, and says of each message that its step was durable.
     async fn commit(&mut self) -> Result<(), Error> {
         let Process { batch, tape, .. } = &mut self.process;
         let steps = batch.steps() as u64;
@@ -374,7 +374,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         drop(outbox);
         let closed = committer.close().await;
         if timeout(FAREWELL, inbox.ends()).await.is_err() {
-            tracing::warn!("the transport has not ended within {FAREWELL:?}");
+            tracing::warn!("the transport did not stop within {FAREWELL:?}");
         }
         closed
     }

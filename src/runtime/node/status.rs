@@ -6,29 +6,29 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 
-/// A snapshot of a node. Its numbers are taken one after the other while the node goes on.
+/// The status of a node. The fields are read one at a time while the node runs, so they are not an atomic snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Status {
     /// The name of the cluster.
     pub cluster: String,
-    /// The node's id.
+    /// The node's ID.
     pub id: usize,
-    /// The number of the node's incarnation.
+    /// The node's incarnation number.
     pub incarnation: u64,
-    /// The number of ids that were ever given.
+    /// The number of IDs ever assigned.
     pub processes: usize,
-    /// The address of each present process, this one included.
+    /// The address of each current process, including this one.
     pub addresses: BTreeMap<usize, String>,
-    /// Whether the node takes nothing in, because the application does not read its indications.
+    /// Whether the node is paused because the application is not reading its indications.
     pub stalled: bool,
-    /// Whether the node takes nothing in and lets nothing out, because its store cannot save at the moment.
+    /// The details of the suspension, if the node is paused because its storage cannot save.
     pub suspended: Option<Suspension>,
     /// The reason why the node has stopped, if it has.
     pub stopped: Option<String>,
     /// The work that the node has done in this incarnation.
     pub done: Done,
-    /// The queues and timers that wait.
+    /// The lengths of the queues, and the numbers of pending calls and timers.
     pub waiting: Waiting,
     /// The counters of the transport.
     pub traffic: Traffic,
@@ -38,33 +38,33 @@ pub struct Status {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Done {
-    /// Events that were handled and whose effects are released.
+    /// Events handled whose effects have been released.
     pub steps: u64,
-    /// Groups of steps whose effects were released together.
+    /// Batches of steps whose effects were released together.
     pub batches: u64,
-    /// Batches that had to be made durable first.
+    /// Batches that required a write to storage.
     pub commits: u64,
-    /// Messages that were taken in.
+    /// Messages handled.
     pub received: u64,
-    /// Messages that were handed to the transport.
+    /// Messages passed to the transport.
     pub sent: u64,
-    /// Messages that were refused, because their sender is no member.
+    /// Messages rejected because the sender is not a member.
     pub refused: u64,
 }
 
-/// The events that wait in a node.
+/// The pending work of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Waiting {
-    /// Messages that have arrived and are not handled yet.
+    /// Received messages waiting to be handled.
     pub messages: usize,
-    /// Requests that are not handled yet.
+    /// Requests waiting to be handled.
     pub requests: usize,
     /// Indications that the application has not read yet.
     pub indications: usize,
-    /// Calls that are not answered yet.
+    /// Calls waiting for a response.
     pub calls: usize,
-    /// Timers that are armed.
+    /// Armed timers.
     pub timers: usize,
 }
 

@@ -6,12 +6,11 @@ use serde::{Deserialize, Serialize};
 use std::time::{SystemTime, UNIX_EPOCH};
 use tokio::sync::watch;
 
-/// The state of a node that takes nothing in and lets nothing out, because its store cannot save, for a reason that may
-/// pass.
+/// The details of a suspension: the node is paused because a transient failure prevents its storage from saving.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Suspension {
-    /// The begin of the suspension, in milliseconds since 1970.
+    /// The start of the suspension, in milliseconds since the Unix epoch.
     pub since: u64,
     /// The number of failed attempts since then.
     pub attempts: u64,
@@ -63,7 +62,7 @@ pub(super) struct Suspended<'a>(&'a Meters);
 
 impl<'a> Suspended<'a> {
     pub fn new(meters: &'a Meters, cause: &Cause) -> Self {
-        tracing::error!("nothing is taken in or sent until the node can save again: {cause}");
+        tracing::error!("node suspended until it can save again: {cause}");
         meters.suspended.set(1.0);
         Suspended(meters)
     }
@@ -71,7 +70,7 @@ impl<'a> Suspended<'a> {
 
 impl Drop for Suspended<'_> {
     fn drop(&mut self) {
-        tracing::warn!("the node is suspended no longer");
+        tracing::warn!("node no longer suspended");
         self.0.suspended.set(0.0);
     }
 }

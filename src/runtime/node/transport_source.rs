@@ -7,7 +7,7 @@ use crate::runtime::transport::tcp::Tcp;
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;
 
-/// A source of a transport for messages of type `W`. It is implemented here alone.
+/// A source of a transport for messages of type `W`. Only this crate implements it.
 pub trait TransportSource<W> {
     /// The transport.
     type Transport: Transport<W>;
@@ -16,7 +16,8 @@ pub trait TransportSource<W> {
     fn open(self, config: &Config) -> impl Future<Output = Result<Self::Transport, Error>> + Send;
 }
 
-/// TCP in the clear, at the node's own address or at the one that its configuration names: the default transport.
+/// The default transport: TCP with the configuration's `transport` settings, bound to the `listen` address or the
+/// node's own. It is unencrypted unless those settings enable TLS.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OverTcp;
 
@@ -30,7 +31,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> TransportSource<W> for Ov
     }
 }
 
-/// A transport that the program gives.
+/// A transport supplied through [`Builder::transport`](super::Builder::transport).
 #[derive(Clone, Debug)]
 pub struct Named<T>(pub(super) T);
 

@@ -4,12 +4,11 @@ use crate::runtime::Store;
 use std::convert::Infallible;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// The store of a process whose storage is `()`, which has nothing to lose. It keeps nothing.
+/// The default node storage, for a process whose `Storage` is `()`. It stores nothing.
 ///
-/// The starts of such a process are not counted, so its clock numbers them: the number of an incarnation is the time of
-/// its start, in microseconds since 1970. After a clock was set back, peers listen to the process again only when its
-/// time has passed that of its earlier start. For the same reason a node cannot
-/// [refuse a restart](crate::crash_stop) with this store.
+/// It cannot count starts, so the incarnation number is the start time in microseconds since the Unix epoch. If the
+/// clock is set back, peers reject a restarted process until its start time is later than the previous one. A node with
+/// this storage also cannot [refuse a restart](crate::crash_stop).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Volatile;
 

@@ -1,48 +1,47 @@
-//! The format of a record: a head, and a line for each event.
+//! The recording format: a header line, then one line per event.
 //!
-//! The same types are written and read: for writing they borrow the actor's values, after reading they hold them as raw
-//! JSON.
+//! Writing and reading use the same types. They borrow the actor's values for writing, and hold raw JSON after reading.
 
 use crate::event::Module;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 use stateright::actor::Actor;
 
-/// The version of the format. A record of another version is refused.
+/// The format version. Recordings in any other version are rejected.
 pub const FORMAT: u32 = 1;
 
-/// The first line of a part.
+/// The header: the first line of each part (file) of a recording.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Head {
-    /// The version of the format.
+    /// The format version.
     pub record: u32,
     /// The name of the algorithm.
     pub algorithm: String,
     /// The name of the cluster.
     pub cluster: String,
-    /// The node's id.
+    /// The node's ID.
     pub node: usize,
-    /// The number of the incarnation, counted from 1.
+    /// The incarnation number, from 1.
     pub incarnation: u64,
-    /// The number of the part in the record of this incarnation, counted from 0.
+    /// The index of this part within the incarnation, from 0.
     pub part: u64,
-    /// The number of the part's first line in this incarnation, counted from 0.
+    /// The index of the part's first line within the incarnation, from 0.
     pub line: u64,
 }
 
-/// Any line after the head. `R`, `W`, `I` and `S` are requests, messages, indications and saved values.
+/// A line after the header. `R`, `W`, `I` and `S` are the types of requests, messages, indications and saved values.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[serde(bound(deserialize = "R: Deserialize<'de>, W: Deserialize<'de>, I: Deserialize<'de>, S: Deserialize<'de>"))]
 pub enum Line<R, W, I, S> {
-    /// The process was started.
+    /// The process started.
     Start {
-        /// The number of the line in this life.
+        /// The index of the line within the incarnation.
         line: u64,
         /// The number of processes.
         processes: usize,
-        /// The durable storage with which the process started, unless it started afresh.
+        /// The durable value that the process started with, or `None` for a fresh start.
         #[serde(default = "none", deserialize_with = "present", skip_serializing_if = "Option::is_none")]
         storage: Option<S>,
         /// The outputs of the step; `None` if the process failed.
@@ -54,7 +53,7 @@ pub enum Line<R, W, I, S> {
     },
     /// The process handled an event.
     Step {
-        /// The number of the line in this life.
+        /// The index of the line within the incarnation.
         line: u64,
         /// The event.
         #[serde(rename = "in")]
@@ -66,24 +65,24 @@ pub enum Line<R, W, I, S> {
         #[serde(default, skip_serializing_if = "is_false")]
         packed: bool,
     },
-    /// The number of processes has grown.
+    /// The number of processes increased.
     Admit {
-        /// The number of the line in this life.
+        /// The index of the line within the incarnation.
         line: u64,
         /// The new number of processes.
         processes: usize,
     },
-    /// The steps since the commit before make up a batch. This line is written before the batch is made durable and
-    /// released: if another line follows, that has happened.
+    /// The end of a batch, which consists of the steps since the previous commit. This line is written before the batch
+    /// is persisted and released; a following line proves that both happened.
     Commit {
-        /// The number of the line in this life.
+        /// The index of the line within the incarnation.
         line: u64,
-        /// The time: microseconds since 1970, by the node's clock.
+        /// The time on the node's clock, in microseconds since the Unix epoch.
         time: u64,
     },
-    /// The node was shut down in good order: all batches were released.
+    /// The node shut down cleanly, after releasing all batches.
     End {
-        /// The number of the line in this life.
+        /// The index of the line within the incarnation.
         line: u64,
     },
 }
@@ -92,26 +91,26 @@ pub enum Line<R, W, I, S> {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum In<R, W> {
-    /// A request of the application.
+    /// A request from the application.
     Request(R),
-    /// A message of another process.
+    /// A message from another process.
     Message {
         /// The sender.
         from: usize,
-        /// The number of the sender's incarnation.
+        /// The sender's incarnation number.
         incarnation: u64,
-        /// The number of the message among all that the sender sent in that incarnation, from 0.
+        /// The message's sequence number within the sender's incarnation, from 0.
         number: u64,
         /// The message.
         message: W,
     },
-    /// A timer that ran out, in its `Debug` form.
+    /// A timer that fired, in its `Debug` form.
     Timer(String),
-    /// A choice that was made.
+    /// A resolved random choice.
     Choice {
         /// The key of the choice.
         key: String,
-        /// The place of the value among those that could be chosen.
+        /// The index of the chosen value among the candidates.
         place: usize,
         /// The value, in its `Debug` form.
         value: String,
@@ -126,7 +125,7 @@ pub struct Out<W, I, S> {
     /// The value that was saved.
     #[serde(default = "none", deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub saved: Option<S>,
-    /// Or, in its place, its change since the save before.
+    /// The change since the previous save, recorded instead of `saved`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub changed: Option<Box<RawValue>>,
     /// The messages that were sent.
@@ -135,7 +134,7 @@ pub struct Out<W, I, S> {
     /// The indications to the application.
     #[serde(default = "Vec::new", skip_serializing_if = "Vec::is_empty")]
     pub told: Vec<I>,
-    /// The changes of timers and choices, in their `Debug` form.
+    /// The changes to timers and random choices, in their `Debug` form.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changes: Vec<String>,
 }
@@ -144,25 +143,25 @@ pub struct Out<W, I, S> {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sent<W> {
-    /// The receiver.
+    /// The recipient.
     pub to: usize,
-    /// The number of the message among all that were sent in this incarnation, from 0.
+    /// The message's sequence number within this incarnation, from 0.
     pub number: u64,
     /// The message.
     pub message: W,
 }
 
-/// A value as the hexadecimal digits of its postcard form, for values that JSON cannot express: maps whose keys are no
-/// strings.
+/// A value's postcard encoding in hexadecimal. It is used for values that JSON cannot express, such as maps with
+/// non-string keys.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Packed(pub String);
 
-/// A line of actor `A`, as it is written.
+/// A line of actor `A`, borrowed for writing.
 pub type LineOf<'a, A> =
     Line<&'a <A as Module>::Request, &'a <A as Module>::Wire, &'a <A as Module>::Indication, &'a <A as Actor>::Storage>;
 
 impl<R, W, I, S> Line<R, W, I, S> {
-    /// Returns the number of the line in its incarnation.
+    /// Returns the index of the line within its incarnation.
     pub fn number(&self) -> u64 {
         match self {
             Line::Start { line, .. }

@@ -1,8 +1,8 @@
-//! The record of a node: the inputs and outputs of its process, a line of JSON for each step.
+//! Recording: a trace of a node's inputs and outputs, with one line of JSON per step.
 //!
-//! It is off unless a folder is named. Then each life of a node writes its own files there, `node-0.life-3.part-0.ndjson`,
-//! the next part when one has become too large, and the oldest parts of the node are removed when there are too many; see
-//! [`Settings`]. [`replay`](crate::runtime::replay) reads them.
+//! Recording is off unless a directory is configured. Each incarnation of a node writes its own files there, with names
+//! like `node-0.life-3.part-0.ndjson` (`life` is the incarnation number). The node rotates to a new file, or *part*, at
+//! a size limit and deletes its oldest files; see [`Settings`]. The `replay` module reads the files.
 //!
 //! ```json
 //! {"record":1,"algorithm":"paxos","cluster":"orders","node":0,"incarnation":1,"part":0,"line":0}
@@ -12,31 +12,32 @@
 //! {"step":{"line":3,"in":{"message":{"from":1,"incarnation":1,"number":0,"message":{…}}},"out":{}}}
 //! ```
 //!
-//! [`form`] describes the lines. A file names node, cluster and incarnation once, in its head, because it belongs to
-//! one incarnation.
+//! [`form`] describes the lines. Each file belongs to one incarnation, and its header names the node, cluster and
+//! incarnation.
 //!
-//! **When it is written.** Before a batch is made durable, and so before anything of it can be seen outside of the process, its
-//! lines are handed to the operating system, by the thread that commits. So whatever happens to the process, its record knows
-//! of every message that anybody got from it, up to a crash of the machine, which may cost the end of a file. Nothing of a batch
-//! [leaves early](crate::runtime::node::Builder::sending_early) where there is a record: so the step of a message that anybody got
-//! was durable, and [`merge`](crate::runtime::replay::merge) never has to explain one that a crash has undone. A batch that
-//! neither saves nor tells anything waits for the next that does, or for 64 KiB to be written. There is no queue: a node waits for its record as it does for
-//! its disk. What the process failed in, because a handler panicked or the actor broke its contract, is recorded without what
-//! comes out.
+//! **When lines are written.** The commit thread hands a batch's lines to the operating system before the batch is
+//! persisted, and so before any of its output is visible. The recording therefore contains every message that the node
+//! has sent, even if the process crashes. A machine crash may lose the end of a file.
 //!
-//! **When it cannot be written**, because the disk is full, the node goes on: an error is logged, and nothing more is recorded
-//! in this life. A folder that cannot be used at all stops the start of the node.
+//! - A recording node never [sends early](crate::runtime::node::Builder::sending_early). Every received message comes
+//!   from a durable step, so `replay::merge` never meets a message whose step a crash has undone.
+//! - A batch that saves nothing and has no output is buffered until the next batch that does, or until 64 KiB are
+//!   buffered.
+//! - There is no queue: the node waits for the recording as it waits for its disk.
+//! - If a handler panics or the actor violates its contract, the failing step is recorded without outputs.
 //!
-//! **What it costs**: the values are written as JSON, and a batch costs a write; one that saves nothing costs a round trip to
-//! the thread that commits besides, which is most of it when every message makes a batch of its own. When many messages are
-//! under way, a node that does nothing else handles about half as many; `benches/recording.rs` measures it.
+//! **Write errors.** If a write fails, for example on a full disk, the node logs an error and continues without
+//! recording until it restarts. If the directory is unusable at startup, the node does not start.
 //!
-//! A saved value is recorded as a whole at each save, or, of a storage that can tell them, by its
-//! [changes](Saving::changes).
+//! **Cost.** Values are encoded as JSON, and each batch costs one write. A batch that saves nothing also costs a round
+//! trip to the commit thread, which dominates when each batch has a single message. With many messages in flight,
+//! recording roughly halves the throughput of a node that does no other work; `benches/recording.rs` measures this.
 //!
-//! **Limits of JSON**: JSON takes some values for the same that are not, such as `Some(())` and `None`. Maps whose keys
-//! are no strings are written as they are on the wire, which people cannot read. Timers and random values need not
-//! serialise, and are written in their `Debug` form.
+//! Each save records the whole value, or only its [changes](Saving::changes) if the storage type can compute them.
+//!
+//! **Limits of JSON.** JSON does not distinguish some values, such as `Some(())` and `None`. Maps with non-string keys
+//! are recorded in their wire encoding, which is not human-readable. Timers and random values need not be serializable,
+//! and are recorded in their `Debug` form.
 
 pub mod form;
 mod parts;

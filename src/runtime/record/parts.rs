@@ -28,7 +28,8 @@ impl Parts {
         Ok(parts)
     }
 
-    /// Writes whole lines, of which the first is line `first` of the life. When this returns they are the operating system's.
+    /// Writes whole lines, of which the first is line `first` of the life. When this returns they are the operating
+    /// system's.
     pub fn write(&mut self, lines: &[u8], first: u64) -> io::Result<()> {
         let length = lines.len() as u64;
         if first > self.head.line && self.written + length > self.limit {

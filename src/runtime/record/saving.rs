@@ -3,9 +3,10 @@
 use super::words;
 use crate::runtime::store::Patch;
 
-/// The way in which saved values are recorded: as a whole at each save, or by their change since the save before, where
-/// the type [can tell it](Patch). A large store should record changes only; the first save of an incarnation is
-/// recorded as a whole.
+/// How saved values are recorded: in full at each save, or as the change since the previous save if the type implements
+/// [`Patch`].
+///
+/// Record only the changes of large values. The first save of an incarnation is always recorded in full.
 pub struct Saving<S>(Option<fn(&S, &S) -> Option<String>>);
 
 impl<S> Saving<S> {

@@ -4,17 +4,22 @@ use serde::{Deserialize, Serialize};
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::PathBuf;
 
-/// The place and the size of a node's record: the table `record` of a configuration.
+/// The location and size limits of a node's recording: the `record` table of a configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Settings {
-    /// The folder of the files, which is made if it does not exist. Without it nothing is recorded.
+    /// The directory for the files, created if missing. Recording is off without it. The configuration key is
+    /// `directory` or `folder`.
+    #[serde(alias = "directory")]
     pub folder: Option<PathBuf>,
-    /// The size of a file, in bytes, at which another is begun. The lines of one batch are not divided.
+    /// The file size, in bytes, at which the next file is started. A batch is never split across files. The
+    /// configuration key is `max_file_bytes` or `part_bytes`.
+    #[serde(alias = "max_file_bytes")]
     pub part_bytes: NonZeroU64,
-    /// The number of files of the node that are kept, those of its earlier incarnations included. The oldest are
-    /// removed.
+    /// The number of files to keep for this node, across all incarnations. The oldest are deleted. The configuration
+    /// key is `max_files` or `parts`.
+    #[serde(alias = "max_files")]
     pub parts: NonZeroUsize,
 }
 

@@ -31,7 +31,8 @@ impl<A: Runnable> Scribe<A> {
 
 /// The record of one life of a node, while it is made.
 ///
-/// Lines are gathered until the node is about to release a batch; then it has them [written out](Tape::write_out) first.
+/// Lines are gathered until the node is about to release a batch; then it has them [written out](Tape::write_out)
+/// first.
 pub(in crate::runtime) struct Tape<A: Module> {
     scribe: Scribe<A>,
     /// None once something could not be written: then nothing more is recorded.
@@ -141,7 +142,7 @@ impl<A: Module> Tape<A> {
             && let Err(error) = parts.write(&self.lines, self.first)
         {
             let folder = parts.folder().display();
-            tracing::error!("nothing more is recorded: the record in {folder} cannot be written: {error}");
+            tracing::error!("recording stopped: cannot write to {folder}: {error}");
             self.parts = None;
         }
         self.lines.clear();

@@ -33,7 +33,7 @@ pub fn read<T: DeserializeOwned>(value: &RawValue, packed: bool) -> Result<T, St
         return serde_json::from_str(value.get()).map_err(|error| error.to_string());
     }
     let Packed(digits) = serde_json::from_str(value.get()).map_err(|error| error.to_string())?;
-    let bytes = bytes(&digits).ok_or_else(|| "an odd number of hexadecimal digits, or others".to_string())?;
+    let bytes = bytes(&digits).ok_or_else(|| "expected an even number of hexadecimal digits".to_string())?;
     postcard::from_bytes(&bytes).map_err(|error| error.to_string())
 }
 
@@ -119,7 +119,7 @@ fn packed_out<A: Runnable>(out: &Out<&A::Wire, &A::Indication, &A::Storage>) -> 
 }
 
 fn pack<T: Serialize>(value: &T) -> Packed {
-    let bytes = postcard::to_stdvec(value).expect("a value that is sent and stored can be serialised");
+    let bytes = postcard::to_stdvec(value).expect("values that are sent or saved must be serializable");
     let mut digits = String::with_capacity(2 * bytes.len());
     for byte in bytes {
         let _ = write!(digits, "{byte:02x}");

@@ -2,8 +2,7 @@
 
 use crate::runtime::record::Saving;
 
-/// The parts of a record that must be the same when its actor runs again, and the form in which saved values are
-/// recorded.
+/// Selects which outputs a replay compares with the recording, and how saved values were recorded.
 pub struct Comparison<S> {
     pub(super) saving: Saving<S>,
     /// Whether the durations of timers are compared.
@@ -13,13 +12,12 @@ pub struct Comparison<S> {
 }
 
 impl<S> Comparison<S> {
-    /// Compares everything but the indications: for a state machine that the replaying program does not have.
+    /// Ignores indications. Use this when the replaying program does not have the application's state machine.
     pub fn without_indications(self) -> Self {
         Comparison { indications: false, ..self }
     }
 
-    /// Compares everything but the durations of timers: they are configuration, which the replaying program may not
-    /// know.
+    /// Ignores timer durations, which depend on configuration that the replaying program may not know.
     pub fn without_durations(self) -> Self {
         Comparison { durations: false, ..self }
     }

@@ -7,18 +7,18 @@ use crate::runtime::record::form::Out;
 use serde_json::value::RawValue;
 use std::fmt;
 
-/// The first difference between the behaviour of an actor and its record.
+/// The first difference between an actor's behavior and its recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
-    /// The place in the record.
+    /// The location in the recording.
     pub place: Place,
     /// The event that the process was handling.
     pub input: String,
-    /// The output that differs: "saved", `sent[2]`, "the timer".
+    /// The output that differs, such as `saved`, `sent[2]` or `the timer`.
     pub about: String,
-    /// The output in the record.
+    /// The recorded output.
     pub recorded: String,
-    /// The output of the actor.
+    /// The actor's output during the replay.
     pub came: String,
 }
 
@@ -26,7 +26,7 @@ impl fmt::Display for Difference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Difference { place, input, about, recorded, came } = self;
         let [input, about, recorded, came] = [input, about, recorded, came].map(OneLine);
-        write!(f, "{place}: {input}: {about}: the record says {recorded}, the actor {came}")
+        write!(f, "{place}: {input}: {about}: recorded {recorded}, replayed {came}")
     }
 }
 

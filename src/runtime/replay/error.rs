@@ -5,12 +5,12 @@ use crate::runtime::record::form::FORMAT;
 use std::fmt;
 use std::path::PathBuf;
 
-/// A place in a record: a line of a file, counted from 1.
+/// A location in a recording: a file and a line number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
     /// The file.
     pub file: PathBuf,
-    /// The line.
+    /// The line number, from 1.
     pub line: usize,
 }
 
@@ -20,7 +20,7 @@ impl fmt::Display for Place {
     }
 }
 
-/// The reason why records cannot be read, or do not fit together.
+/// The reason why recordings cannot be read, or are inconsistent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Error {
@@ -28,35 +28,35 @@ pub enum Error {
     Unreadable {
         /// The file.
         file: PathBuf,
-        /// The error of the operating system.
+        /// The operating system's error message.
         reason: String,
     },
-    /// A file does not begin as a part of a record does.
+    /// A file does not start with a recording header.
     NoRecord {
         /// The file.
         file: PathBuf,
         /// The error in its first line.
         reason: String,
     },
-    /// A file is in another version of the format.
+    /// A file has an unsupported format version.
     OtherFormat {
         /// The file.
         file: PathBuf,
-        /// The version of the format.
+        /// The file's format version.
         version: u64,
     },
     /// The files belong to different algorithms, clusters or incarnations, or two of them are the same part.
     Mixed {
-        /// The first file that does not belong to those before.
+        /// The first file that conflicts with the preceding ones.
         file: PathBuf,
-        /// The difference.
+        /// The conflict.
         reason: String,
     },
-    /// There is no part to read.
+    /// No recording files were found.
     Nothing,
-    /// A line cannot be understood.
+    /// A line is invalid.
     Line {
-        /// The place of the line.
+        /// The location of the line.
         place: Place,
         /// The reason.
         reason: String,
@@ -65,9 +65,9 @@ pub enum Error {
     Gap {
         /// The line after the gap.
         place: Place,
-        /// The number that the line should have had.
+        /// The expected line index.
         expected: u64,
-        /// The number that the line has.
+        /// The actual line index.
         found: u64,
     },
 }
@@ -75,20 +75,20 @@ pub enum Error {
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Error::Unreadable { file, reason } => write!(f, "{} cannot be read: {reason}", file.display()),
+            Error::Unreadable { file, reason } => write!(f, "cannot read {}: {reason}", file.display()),
             Error::NoRecord { file, reason } => {
-                write!(f, "{} is no record of a node: {}", file.display(), OneLine(reason))
+                write!(f, "{} is not a node recording: {}", file.display(), OneLine(reason))
             }
             Error::OtherFormat { file, version } => {
-                write!(f, "{} is in version {version} of the format; this program reads {FORMAT}", file.display())
+                write!(f, "{} has format version {version}; this program supports version {FORMAT}", file.display())
             }
             Error::Mixed { file, reason } => {
-                write!(f, "{} does not belong to the files before it: {}", file.display(), OneLine(reason))
+                write!(f, "{} conflicts with the preceding files: {}", file.display(), OneLine(reason))
             }
-            Error::Nothing => write!(f, "there is no record: a node writes files that end in .ndjson"),
+            Error::Nothing => write!(f, "no recording found: expected files that end in .ndjson"),
             Error::Line { place, reason } => write!(f, "{place}: {}", OneLine(reason)),
             Error::Gap { place, expected, found } => {
-                write!(f, "{place}: lines are missing: this is line {found} of its life, and should be {expected}")
+                write!(f, "{place}: lines are missing: expected line index {expected}, found {found}")
             }
         }
     }

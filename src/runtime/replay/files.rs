@@ -11,41 +11,42 @@ use std::path::{Path, PathBuf};
 /// A line, whose values are not understood yet.
 pub(super) type Raw = Line<Box<RawValue>, Box<RawValue>, Box<RawValue>, Box<RawValue>>;
 
-/// The records of some nodes of a cluster.
+/// The recordings of some or all nodes of a cluster.
 #[derive(Clone, Debug)]
 pub struct Records {
     /// The name of the algorithm.
     pub algorithm: String,
     /// The name of the cluster.
     pub cluster: String,
-    /// The record of each node, in the order of their ids.
+    /// The recording of each node, in ID order.
     pub nodes: Vec<Record>,
 }
 
-/// The record of one node.
+/// The recording of one node.
 #[derive(Clone, Debug)]
 pub struct Record {
-    /// The node's id.
+    /// The node's ID.
     pub node: usize,
-    /// The incarnations of the node, in their order.
+    /// The node's incarnations, in order.
     pub lives: Vec<Life>,
 }
 
-/// The record of one incarnation of a node.
+/// The recording of one incarnation of a node.
 #[derive(Clone, Debug)]
+#[doc(alias = "Incarnation")]
 pub struct Life {
-    /// The number of the incarnation.
+    /// The incarnation number.
     pub incarnation: u64,
     parts: Vec<(PathBuf, Head)>,
 }
 
 impl Records {
-    /// Reads the heads of these files, which may come in any order, and sorts them. A folder stands for all files in it
-    /// that end in `.ndjson`.
+    /// Reads the headers of the files in `paths`, which may be in any order, and sorts the files. For a directory, all
+    /// its `.ndjson` files are read.
     ///
     /// # Errors
     ///
-    /// [`Error`] when one of them is no part of a record, or they do not belong together.
+    /// Returns an [`Error`] if a file is not part of a recording, or if the files do not belong together.
     pub fn open(paths: impl IntoIterator<Item = impl AsRef<Path>>) -> Result<Self, Error> {
         let mut records: Option<Records> = None;
         let mut lives = BTreeMap::<(usize, u64), BTreeMap<u64, (PathBuf, Head)>>::new();
@@ -56,11 +57,11 @@ impl Records {
                 let foreign = |reason| Error::Mixed { file: file.clone(), reason };
                 if (&head.algorithm, &head.cluster) != (&known.algorithm, &known.cluster) {
                     let (mine, theirs) = (described(&head.algorithm, &head.cluster), known.described());
-                    return Err(foreign(format!("it is about {mine}, they are about {theirs}")));
+                    return Err(foreign(format!("it records {mine}, but they record {theirs}")));
                 }
                 let parts = lives.entry((head.node, head.incarnation)).or_default();
                 if let Some((other, _)) = parts.insert(head.part, (file.clone(), head)) {
-                    return Err(foreign(format!("{} is the same part of the same record", other.display())));
+                    return Err(foreign(format!("{} is the same part of the same recording", other.display())));
                 }
             }
         }
@@ -89,7 +90,8 @@ fn described(algorithm: &str, cluster: &str) -> String {
 }
 
 impl Life {
-    /// Returns whether the beginning of the record exists. The oldest parts are removed when there are too many.
+    /// Returns `true` if the start of this incarnation's recording still exists. File rotation deletes the oldest
+    /// parts.
     pub fn is_whole(&self) -> bool {
         self.parts.first().is_some_and(|(_, head)| head.line == 0)
     }
@@ -138,7 +140,7 @@ impl Lines<'_> {
                     self.reading = None;
                     return Ok(None);
                 }
-                return Err(Error::Line { place, reason: "it has no end, but the record goes on".to_string() });
+                return Err(Error::Line { place, reason: "truncated line before the last file".to_string() });
             };
             let line: Raw = serde_json::from_str(whole)
                 .map_err(|error| Error::Line { place: place.clone(), reason: error.to_string() })?;

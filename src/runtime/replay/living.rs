@@ -14,8 +14,8 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 use stateright::actor::Id;
 
-/// How many processes a record is believed to be about. What an actor tells all others would fill the memory otherwise, and may
-/// take time that grows with their square.
+/// How many processes a record is believed to be about. What an actor tells all others would fill the memory otherwise,
+/// and may take time that grows with their square.
 const MOST_PROCESSES: usize = 1 << 10;
 
 /// What came out, as it is recorded.
@@ -94,7 +94,9 @@ impl<A: Runnable> Living<A> {
     ) -> Result<Option<Act<A>>, Stop> {
         let place = recorded.place;
         let what = told(input);
-        let Some(core) = &mut self.core else { return Err(wrong(place, "nothing happens after the end of a life")) };
+        let Some(core) = &mut self.core else {
+            return Err(wrong(place, "invalid recording: event after the node stopped"));
+        };
         let heard = heard(core, input, recorded, &what)?;
         let react = || match &heard.pick {
             Some((_, pick)) => core.choose_by(|_, _| *pick).expect("it was looked up"),
@@ -107,9 +109,11 @@ impl<A: Runnable> Living<A> {
 
     /// From now on there are so many processes.
     pub fn admit(&mut self, processes: usize, place: &Place) -> Result<(), Stop> {
-        let Some(core) = &mut self.core else { return Err(wrong(place, "nothing happens after the end of a life")) };
+        let Some(core) = &mut self.core else {
+            return Err(wrong(place, "invalid recording: event after the node stopped"));
+        };
         if processes < core.processes() {
-            return Err(wrong(place, "there are never fewer processes than before"));
+            return Err(wrong(place, "invalid recording: the number of processes decreased"));
         }
         believed(processes, place)?;
         core.admit(processes);
@@ -163,8 +167,8 @@ impl<A: Runnable> Living<A> {
                 self.core = None;
                 Ok(None)
             }
-            (Some(_), Err(failure)) => Err(differs("the outcome", "that it went on".to_string(), failure)),
-            (None, Ok(_)) => Err(differs("the outcome", "that it failed".to_string(), "goes on".to_string())),
+            (Some(_), Err(failure)) => Err(differs("the outcome", "success".to_string(), failure)),
+            (None, Ok(_)) => Err(differs("the outcome", "a failure".to_string(), "success".to_string())),
         }
     }
 
@@ -174,7 +178,7 @@ impl<A: Runnable> Living<A> {
             return Ok(None);
         }
         if !self.comparison.saving.is_by_changes() {
-            return Err(wrong(place, "it says what has changed, which cannot be told of what this algorithm saves"));
+            return Err(wrong(place, "saves were recorded as changes, but this replay expects whole values"));
         }
         Ok(self.comparison.saving.change(effects.saved.as_ref(), self.latest.as_ref()))
     }
@@ -210,7 +214,7 @@ fn heard<A: Runnable>(
     let plain = |input| Heard { input, origin: None, pick: None };
     let not_there = |about: &str, came: String| {
         let (place, input, about) = (place.clone(), what.to_string(), about.to_string());
-        Stop::Difference(Box::new(Difference { place, input, about, recorded: "it".to_string(), came }))
+        Stop::Difference(Box::new(Difference { place, input, about, recorded: "this event".to_string(), came }))
     };
     Ok(match input {
         In::Request(request) => plain(Input::Request(understood(place, request, packed)?)),
@@ -222,8 +226,8 @@ fn heard<A: Runnable>(
             let mut such = core.armed().filter(|timer| format!("{timer:?}") == *shown);
             match (such.next(), such.next()) {
                 (Some(timer), None) => plain(Input::Timeout(timer.clone())),
-                (None, _) => return Err(not_there("the timer", "has not armed it".to_string())),
-                _ => return Err(wrong(place, "several timers that are armed are shown like this one")),
+                (None, _) => return Err(not_there("the timer", "no such armed timer".to_string())),
+                _ => return Err(wrong(place, "ambiguous timer: several armed timers have this Debug form")),
             }
         }
         In::Choice { key, place: pick, value } => {
@@ -232,8 +236,8 @@ fn heard<A: Runnable>(
                 Some(chosen) if format!("{chosen:?}") == *value => {
                     Heard { input: Input::Random(chosen.clone()), origin: None, pick: Some((key.clone(), *pick)) }
                 }
-                Some(other) => return Err(not_there("the choice", format!("has {other:?} at its place"))),
-                None => return Err(not_there("the choice", "does not ask for it".to_string())),
+                Some(other) => return Err(not_there("the choice", format!("{other:?} at that index"))),
+                None => return Err(not_there("the choice", "no such pending choice".to_string())),
             }
         }
     })
@@ -241,7 +245,7 @@ fn heard<A: Runnable>(
 
 fn believed(processes: usize, place: &Place) -> Result<(), Stop> {
     match processes > MOST_PROCESSES {
-        true => Err(wrong(place, &format!("{processes} processes are more than any record is about"))),
+        true => Err(wrong(place, &format!("{processes} processes exceed the replay limit of {MOST_PROCESSES}"))),
         false => Ok(()),
     }
 }
@@ -258,7 +262,7 @@ fn told(input: &In<Box<RawValue>, Box<RawValue>>) -> String {
 
 pub(super) fn understood<T: DeserializeOwned>(place: &Place, value: &RawValue, packed: bool) -> Result<T, Stop> {
     words::read(value, packed).map_err(|reason| {
-        let reason = format!("{} is no value of this algorithm: {reason}", value.get());
+        let reason = format!("{} is not a valid value for this algorithm: {reason}", value.get());
         Error::Line { place: place.clone(), reason }.into()
     })
 }
@@ -270,7 +274,7 @@ pub(super) fn wrong(place: &Place, reason: &str) -> Stop {
 /// Why a process did not come back from a step, if it did not.
 fn outcome<T>(step: Result<Result<T, Misuse>, String>) -> Result<T, String> {
     match step {
-        Ok(outcome) => outcome.map_err(|misuse| format!("breaks its contract: {misuse}")),
-        Err(message) => Err(last_panic().map_or(format!("panics: {message}"), |last| format!("panics {last}"))),
+        Ok(outcome) => outcome.map_err(|misuse| format!("a contract violation: {misuse}")),
+        Err(message) => Err(last_panic().map_or(format!("a panic: {message}"), |last| format!("a panic {last}"))),
     }
 }

@@ -1,12 +1,13 @@
 //! The records of all nodes as one run.
 //!
-//! Nobody's clock is trusted: a message that was received carries who sent it, in which life and as which number, and that
-//! orders the steps of different nodes as far as anything can. Of the orders in which nothing is received before it was sent
-//! one is chosen; to the processes they are all the same.
+//! Nobody's clock is trusted: a message that was received carries who sent it, in which life and as which number, and
+//! that orders the steps of different nodes as far as anything can. Of the orders in which nothing is received before
+//! it was sent one is chosen; to the processes they are all the same.
 //!
-//! A batch happens when it is committed. Of the last batch before a crash, the node's record may not tell whether it was. Then it
-//! counts as if: the messages of it that nobody received are lost with the crash, and if it saved anything, the node's next start
-//! does tell. A node with a record sends nothing before its step is durable, so a message of a step that a crash has undone is a defect.
+//! A batch happens when it is committed. Of the last batch before a crash, the node's record may not tell whether it
+//! was. Then it counts as if: the messages of it that nobody received are lost with the crash, and if it saved
+//! anything, the node's next start does tell. A node with a record sends nothing before its step is durable, so a
+//! message of a step that a crash has undone is a defect.
 
 use super::error::Place;
 use super::history::{Act, History, LastBatch, Past};
@@ -19,35 +20,35 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-/// The records of all nodes as one run of a [`System`](crate::system::System).
+/// The recordings of all nodes, merged into one run of a [`System`](crate::system::System).
 ///
-/// The system needs an unordered network with unlimited loss and duplication, crash-recovery with as many
-/// crashes, and for each process the script of its requests, in order at any time.
+/// The system must have an unordered network with unlimited loss and duplication, and must allow `crashes`
+/// crash-recoveries. Each process's script must issue its `requests` in order, at any time.
 #[derive(Debug)]
 pub struct Merged<A: Module> {
-    /// The steps after the start of all processes. The system may have no step for a delivery that changes nothing.
+    /// The steps after all processes have started. The system may have no step for a delivery that changes nothing.
     pub steps: Vec<Action<A>>,
-    /// The place of each step in the records.
+    /// The location of each step in the recordings.
     pub places: Vec<Place>,
-    /// Of each step that receives a message, the origin of the message.
+    /// For each step that receives a message, the origin of the message.
     pub origins: Vec<Option<Origin>>,
     /// The requests to each process.
     pub requests: Vec<Vec<A::Request>>,
-    /// The number of crashes, regular ends of incarnations included.
+    /// The number of crashes, including clean shutdowns before a restart.
     pub crashes: usize,
 }
 
 /// The origin of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
-    /// The step in which the message was sent, counted from 0; `None` for the first start of its sender.
+    /// The index of the step that sent the message, or `None` if it was sent at the sender's first start.
     pub step: Option<usize>,
-    /// The place of the message among all that were sent in that step.
+    /// The index of the message among those sent in that step.
     pub place: usize,
 }
 
 impl<A: Module> Merged<A> {
-    /// Returns the first steps, as a run of their own.
+    /// Returns the run truncated to its first `steps` steps.
     pub fn first(mut self, steps: usize) -> Self {
         self.steps.truncate(steps);
         self.places.truncate(steps);
@@ -66,15 +67,15 @@ impl<A: Module> Merged<A> {
     }
 }
 
-/// The reason why records cannot be merged.
+/// The reason why recordings cannot be merged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unmerged {
-    /// Records are missing that belong to the run; those that exist are correct.
+    /// Some recordings of the run are missing. The existing ones are valid.
     Incomplete(String),
-    /// A message was received that its sender has not sent, has not sent yet, or has sent in a step that it forgot.
+    /// A message was received that was never sent, was sent only later, or was sent in a step that a crash undid.
     Impossible {
-        /// The place where the message is received.
+        /// The location at which the message is received.
         place: Place,
         /// The reason.
         reason: String,
@@ -92,11 +93,11 @@ impl fmt::Display for Unmerged {
 
 impl std::error::Error for Unmerged {}
 
-/// Merges the histories of all nodes of a cluster.
+/// Merges the histories of all nodes of a cluster into one run, in which no message is received before it is sent.
 ///
 /// # Errors
 ///
-/// [`Unmerged`] when something is missing, or when no order of the steps is possible.
+/// Returns [`Unmerged`] if a recording is missing, or if no valid order of the steps exists.
 pub fn merge<A: Module>(histories: &[History<A>]) -> Result<Merged<A>, Unmerged> {
     complete(histories)?;
     let happened = Happened::find(histories)?;
@@ -111,7 +112,9 @@ pub fn merge<A: Module>(histories: &[History<A>]) -> Result<Merged<A>, Unmerged>
     };
     while merge.advance() {}
     match merge.queues.iter().find_map(|queue| queue.acts.get(queue.next)) {
-        Some((_, act)) => Err(impossible(act, "it is received before it is sent, in whatever order".to_string())),
+        Some((_, act)) => {
+            Err(impossible(act, "in every order, this message is received before it is sent".to_string()))
+        }
         None => {
             let Merge { steps, places, origins, requests, crashes, .. } = merge;
             Ok(Merged { steps, places, origins, requests, crashes })
@@ -127,7 +130,7 @@ fn complete<A: Module>(histories: &[History<A>]) -> Result<(), Unmerged> {
     let incomplete = |text: String| Err(Unmerged::Incomplete(text));
     let mut lives = histories.iter().flat_map(|history| &history.lives);
     let Some(processes) = lives.next().map(|past| past.processes) else {
-        return incomplete("nothing is recorded".to_string());
+        return incomplete("the recordings are empty".to_string());
     };
     if lives.any(|past| past.processes != processes)
         || histories.iter().flat_map(|h| &h.lives).any(|past| past.admitted)
@@ -137,24 +140,27 @@ fn complete<A: Module>(histories: &[History<A>]) -> Result<(), Unmerged> {
     let missing: Vec<_> = (0..processes).filter(|id| histories.iter().all(|history| history.node != *id)).collect();
     match missing.as_slice() {
         [] => {}
-        [one] => return incomplete(format!("of {processes} nodes, the record of node {one} is missing")),
+        [one] => return incomplete(format!("the recording of node {one} is missing ({processes} nodes in total)")),
         many if many.len() > NAMED => {
-            return incomplete(format!("of {processes} nodes, the records of {} are missing", many.len()));
+            return incomplete(format!("the recordings of {} of {processes} nodes are missing", many.len()));
         }
         several => {
             let several: Vec<_> = several.iter().map(usize::to_string).collect();
             let several = several.join(" and ");
-            return incomplete(format!("of {processes} nodes, the records of nodes {several} are missing"));
+            return incomplete(format!("the recordings of nodes {several} are missing ({processes} nodes in total)"));
         }
     }
     for history in histories {
         let node = history.node;
         if !history.whole || history.lives.first().is_none_or(|past| !past.fresh) {
-            return incomplete(format!("the beginning of the record of node {node} is missing"));
+            return incomplete(format!("the beginning of the recording of node {node} is missing"));
         }
         let skips = |pair: &[Past<A>]| !pair[1].fresh && pair[0].incarnation + 1 != pair[1].incarnation;
         if let Some(pair) = history.lives.windows(2).find(|pair| skips(pair)) {
-            return incomplete(format!("of node {node}, what happened before life {} is missing", pair[1].incarnation));
+            return incomplete(format!(
+                "the recording of node {node} has a gap before incarnation {}",
+                pair[1].incarnation
+            ));
         }
     }
     Ok(())
@@ -179,15 +185,18 @@ impl Happened {
         for (history, _, act) in acts(histories) {
             let Some((name, message)) = received(act) else { continue };
             let (from, incarnation, number) = name;
-            let who = format!("message {number} of node {from} in its life {incarnation}");
+            let who = format!("message {number} from incarnation {incarnation} of node {from}");
             let lived = |past: &Past<A>| past.incarnation == incarnation;
             match sent.get(&name) {
                 None if !histories.iter().any(|h| h.node == from && h.lives.iter().any(lived)) => {
-                    return Err(Unmerged::Incomplete(format!("life {incarnation} of node {from} is missing")));
+                    return Err(Unmerged::Incomplete(format!("incarnation {incarnation} of node {from} is missing")));
                 }
-                None => return Err(impossible(act, format!("{who} is received, but no record says that it was sent"))),
+                None => return Err(impossible(act, format!("{who} is received, but was never recorded as sent"))),
                 Some((to, said, _)) if usize::from(*to) != history.node || *said != message => {
-                    return Err(impossible(act, format!("{who} is received, but what was sent is {said:?} to {to}")));
+                    return Err(impossible(
+                        act,
+                        format!("{who} is received, but the sender recorded {said:?} to {to}"),
+                    ));
                 }
                 Some((_, _, batch)) => {
                     let latest = got.entry((from, incarnation)).or_insert((*batch, act));
@@ -226,7 +235,7 @@ fn batches<A: Module>(past: &Past<A>, got: Option<&(u64, &Act<A>)>) -> Result<u6
     };
     match got {
         Some((batch, act)) if *batch >= certain => {
-            let reason = format!("this message left life {} before its step was durable", past.incarnation);
+            let reason = format!("incarnation {} sent this message before its step was durable", past.incarnation);
             Err(impossible(act, reason))
         }
         _ => Ok(certain),

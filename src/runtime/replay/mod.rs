@@ -1,17 +1,17 @@
-//! Replays the records of nodes.
+//! Deterministic replay of node [recordings](super::record).
 //!
 //! | function | result |
 //! | --- | --- |
-//! | [`Records::open`] | the nodes, incarnations and parts to which these files belong |
-//! | [`replay`] | whether the actor behaves as one node's record says, and the first difference |
-//! | [`history`] | the same, and the history of the node |
-//! | [`merge`] | the records of all nodes as one run of a [`System`](crate::system::System) |
+//! | [`Records::open`] | the nodes, incarnations and parts that a set of files contains |
+//! | [`replay`] | whether the actor reproduces one node's recording, and the first difference |
+//! | [`history`] | the result of a replay, together with the node's steps |
+//! | [`merge`] | the recordings of all nodes as one run of a [`System`](crate::system::System) |
 //! | [`observe`] | the requests and indications of all nodes, in one order |
 //!
-//! A record of a life can only be run from its start: of a life whose oldest parts are gone nothing is judged, and [`Replayed`]
-//! says so. A last line that a crash has cut is passed over; anything else that cannot be understood is an error.
+//! An incarnation can be replayed only from its start. If its oldest files were deleted, it is skipped and counted in
+//! [`Replayed`]. A last line that a crash truncated is ignored; any other invalid content is an error.
 //!
-//! The caller makes the actors. Settings that are not recorded, such as the quorum system, must be the same as for the
+//! The caller constructs the actors. Settings that are not recorded, such as the quorum system, must match those of the
 //! recorded run.
 
 mod comparison;

@@ -15,21 +15,21 @@ use std::collections::{BTreeMap, VecDeque};
 pub enum Observed<R, I> {
     /// The process handled a request.
     Request(R),
-    /// The process made an indication.
+    /// The process emitted an indication.
     Indication(I),
     /// The node crashed or was shut down.
     Stop,
-    /// The node started again.
+    /// The node restarted.
     Restart,
 }
 
-/// An event in a record.
+/// An event in a recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Observation<R, I> {
-    /// The node's id.
+    /// The node's ID.
     pub node: usize,
-    /// The place of the event's step in the record.
+    /// The location of the event's step in the recording.
     pub place: Place,
     /// The event.
     pub event: Observed<R, I>,
@@ -37,12 +37,12 @@ pub struct Observation<R, I> {
 
 /// Returns the requests and indications of all nodes, without running an actor.
 ///
-/// In the returned order no message is received before it is sent. Concurrent steps are ordered by the nodes' clocks.
-/// The last batch before a crash may not have become durable, so its indications are left out if the node restarted.
+/// In the returned order, no message is received before it is sent. Concurrent steps are ordered by the nodes' clocks.
+/// The last batch before a crash may not have become durable, so its indications are omitted if the node restarted.
 ///
 /// # Errors
 ///
-/// [`Unmerged`] when a record is missing, incomplete or unreadable, or when no order of the steps is possible.
+/// Returns [`Unmerged`] if a recording is missing, incomplete or unreadable, or if no valid order of the steps exists.
 pub fn observe<R: DeserializeOwned, I: DeserializeOwned>(
     records: &Records,
 ) -> Result<Vec<Observation<R, I>>, Unmerged> {
@@ -86,7 +86,7 @@ fn steps<R: DeserializeOwned, I: DeserializeOwned>(
     let mut steps = VecDeque::new();
     for (earlier, life) in record.lives.iter().enumerate() {
         if !life.is_whole() || life.incarnation != earlier as u64 + 1 {
-            return Err(Unmerged::Incomplete(format!("a part of the record of node {} is missing", record.node)));
+            return Err(Unmerged::Incomplete(format!("part of the recording of node {} is missing", record.node)));
         }
         let mut committed = committed(life, nodes, earlier + 1 < record.lives.len())?;
         if let Some(first) = committed.first_mut().filter(|_| !steps.is_empty()) {
@@ -114,7 +114,7 @@ fn committed<R: DeserializeOwned, I: DeserializeOwned>(
         released = committed;
         let (input, out, packed) = match line {
             Line::Start { processes, .. } | Line::Admit { processes, .. } if processes != nodes => {
-                return Err(Unmerged::Incomplete(format!("there are records of {nodes} nodes, not of {processes}")));
+                return Err(Unmerged::Incomplete(format!("found recordings of {nodes} nodes, expected {processes}")));
             }
             Line::Start { out, packed, .. } => (None, out, packed),
             Line::Step { input, out, packed, .. } => (Some(input), out, packed),

@@ -12,38 +12,39 @@ use crate::runtime::record::Saving;
 use crate::runtime::record::form::Line;
 use serde_json::value::RawValue;
 
-/// The result of replaying a node's record.
+/// The result of replaying a node's recording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replayed {
-    /// The node's id.
+    /// The node's ID.
     pub node: usize,
     /// The number of incarnations that were checked.
     pub lives: usize,
-    /// The number of incarnations that were not, because their beginnings are gone.
+    /// The number of incarnations that were skipped because the start of their recording was deleted.
     pub unjudged: usize,
-    /// The number of steps that were checked, starts included.
+    /// The number of steps that were checked, including starts.
     pub steps: u64,
     /// The first difference. Nothing after it was checked.
     pub difference: Option<Difference>,
 }
 
-/// Replays a node's record through its actor, which `actor` makes for a number of processes. With the recorded inputs,
-/// the outputs must be the recorded ones, and an incarnation must start with the value that the one before had made
-/// durable.
+/// Replays a node's recording through the actor that `actor` constructs for a given number of processes.
+///
+/// Given the recorded inputs, the actor must produce the recorded outputs, and each incarnation must start from the
+/// value that the previous one made durable.
 ///
 /// # Errors
 ///
-/// [`Error`] when the record cannot be read.
+/// Returns an [`Error`] if the recording cannot be read.
 pub fn replay<A: Runnable>(record: &Record, actor: impl Fn(usize) -> A) -> Result<Replayed, Error> {
     replay_with(record, actor, Saving::whole())
 }
 
-/// Does the same as [`replay`], for a node that was [recorded with](crate::runtime::node::Builder::recorded_with) this
-/// setting, or compares only a part of the outputs.
+/// Replays a recording like [`replay`], with a [`Comparison`] or the setting that the node was [recorded
+/// with](crate::runtime::node::Builder::recorded_with).
 ///
 /// # Errors
 ///
-/// The same as for [`replay`].
+/// Returns an [`Error`] if the recording cannot be read.
 pub fn replay_with<A: Runnable>(
     record: &Record,
     actor: impl Fn(usize) -> A,
@@ -52,20 +53,20 @@ pub fn replay_with<A: Runnable>(
     play(record, actor, comparison.into(), None)
 }
 
-/// Does the same as [`replay`], and returns the history of the node, up to the first difference.
+/// Replays a recording like [`replay`], and also returns the node's history up to the first difference.
 ///
 /// # Errors
 ///
-/// The same as for [`replay`].
+/// Returns an [`Error`] if the recording cannot be read.
 pub fn history<A: Runnable>(record: &Record, actor: impl Fn(usize) -> A) -> Result<(Replayed, History<A>), Error> {
     history_with(record, actor, Saving::whole())
 }
 
-/// Does the same as [`history`], with the comparison of [`replay_with`].
+/// Returns a node's history like [`history`], with a comparison as in [`replay_with`].
 ///
 /// # Errors
 ///
-/// The same as for [`replay`].
+/// Returns an [`Error`] if the recording cannot be read.
 pub fn history_with<A: Runnable>(
     record: &Record,
     actor: impl Fn(usize) -> A,
@@ -135,13 +136,13 @@ impl<A: Runnable, F: Fn(usize) -> A> Player<'_, A, F> {
         let mut lines = life.lines();
         let Some((place, first)) = lines.next()? else { return Ok(()) };
         let Line::Start { processes, storage, out, packed, .. } = &first else {
-            return Err(wrong(&place, "a life begins with its start"));
+            return Err(wrong(&place, "invalid recording: the first event is not a start"));
         };
         let recorded = Recorded { place: &place, out: out.as_ref(), packed: *packed };
         let mut living = self.start(life, &Started { processes: *processes, storage: storage.as_deref(), recorded })?;
         while let Some((place, line)) = lines.next()? {
             if living.is_over() {
-                return Err(wrong(&place, "nothing happens after the end of a life"));
+                return Err(wrong(&place, "invalid recording: event after the node stopped"));
             }
             living.goes_on();
             self.line(&mut living, &place, &line)?;
@@ -154,7 +155,7 @@ impl<A: Runnable, F: Fn(usize) -> A> Player<'_, A, F> {
         let Started { processes, storage, recorded } = *started;
         let place = recorded.place;
         if self.node >= processes {
-            return Err(wrong(place, &format!("node {} is none of {processes} processes", self.node)));
+            return Err(wrong(place, &format!("node ID {} is out of range for {processes} processes", self.node)));
         }
         let storage = storage.map(|value| understood::<A::Storage>(place, value, recorded.packed)).transpose()?;
         let last = self.last_batch(life.incarnation, place, storage.as_ref())?;
@@ -197,16 +198,16 @@ impl<A: Runnable, F: Fn(usize) -> A> Player<'_, A, F> {
             (false, _) => Err(Stop::Difference(Box::new(Difference {
                 place: place.clone(),
                 input: "the start".to_string(),
-                about: "what was durable".to_string(),
+                about: "the durable value".to_string(),
                 recorded: shown(storage),
-                came: format!("had saved {}", shown(kept.open.unwrap_or(kept.released).as_ref())),
+                came: shown(kept.open.unwrap_or(kept.released).as_ref()),
             }))),
         }
     }
 
     fn line(&mut self, living: &mut Living<A>, place: &Place, line: &Raw) -> Result<(), Stop> {
         match line {
-            Line::Start { .. } => return Err(wrong(place, "a life has one start")),
+            Line::Start { .. } => return Err(wrong(place, "invalid recording: second start in one incarnation")),
             Line::Step { input, out, packed, .. } => {
                 let out: Option<&RawOut> = out.as_ref();
                 let act = living.step(input, Recorded { place, out, packed: *packed })?;

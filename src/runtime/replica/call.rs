@@ -3,9 +3,20 @@
 use super::Error;
 use super::encoding::Blob;
 use super::machine::Command;
+use super::transfer::Transfer;
+use stateright::actor::Id;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use tokio::sync::{OwnedSemaphorePermit, oneshot};
+
+/// A message to the driver.
+pub(super) enum Input<O> {
+    Call(Call<O>),
+    /// The machine on disk is durable up to this index.
+    Stored(u64),
+    Send(Id, Transfer),
+    Stop(Error),
+}
 
 pub(super) struct Call<O> {
     pub command: Command,

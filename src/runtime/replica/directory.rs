@@ -82,7 +82,7 @@ impl Content {
         match serde_json::from_slice::<Content>(&text) {
             Ok(content) if content.format == FORMAT => Ok(Some(content)),
             Ok(Content { format, .. }) => Err(unreadable(format!("run the version that wrote format {format}"))),
-            Err(error) => Err(unreadable(format!("{error}; replace this replica by one with a new id"))),
+            Err(error) => Err(unreadable(format!("{error}; replace this replica with one that has a new ID"))),
         }
     }
 
@@ -165,7 +165,7 @@ impl Directory {
     pub fn refusal(&self) -> Option<Error> {
         let (peer, path) = (usize::from(*self.refused_by.get()?), self.path.display());
         Some(Error::LostState(format!(
-            "replica {peer} has seen it with another or a newer store, so {path} was wiped or is an old copy"
+            "replica {peer} has seen it with different or newer storage, so {path} was wiped or is an old copy"
         )))
     }
 

@@ -5,16 +5,16 @@
 //! proposal, the engine itself carries it across leader changes and applies it once.
 
 use super::Error;
-use super::call::{Call, Committed};
+use super::call::{Call, Committed, Input};
 use super::directory::lock;
-use super::disk::Transfer;
 use super::encoding::Blob;
 use super::engine::View;
-use super::handle::Shared;
 use super::host::{Indication, Note, Readiness, Request};
 use super::machine::{Command, Output};
 use super::members::Roster;
 use super::options::Limits;
+use super::shared::Shared;
+use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::runtime::{Handle, node};
 use stateright::actor::Id;
@@ -32,14 +32,6 @@ const RETRY: Duration = Duration::from_millis(100);
 
 /// The time between two saves of the directory's file, and between two announcements of the roster.
 const ROUND: Duration = Duration::from_secs(1);
-
-pub(super) enum Input<O> {
-    Call(Call<O>),
-    /// The machine on disk is durable up to this index.
-    Stored(u64),
-    Send(Id, Transfer),
-    Stop(Error),
-}
 
 /// The place where committed commands take effect: in the engine, or on disk.
 pub(super) trait Backend<R, O>: Send + 'static {

@@ -6,9 +6,9 @@ use std::fmt::{self, Display, Formatter};
 /// An error of a [`DiskStateMachine`](super::DiskStateMachine).
 pub type MachineError = Box<dyn std::error::Error + Send + Sync>;
 
-/// The reason why a replica could not be opened, has stopped, or did not complete a call.
+/// The reason why a replica failed to open, stopped, or did not complete a call.
 ///
-/// [`outcome`](Self::outcome) says whether the command of a failed call was applied.
+/// [`outcome`](Self::outcome) reports whether the command of a failed call was applied.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Error {
@@ -30,11 +30,11 @@ pub enum Error {
     LostState(String),
     /// The state machine on disk failed, and the replica has stopped.
     Machine(Cause),
-    /// The node below the replica could not start, or has stopped.
+    /// The underlying node failed to start, or has stopped.
     Node(node::Error),
 }
 
-/// What became of the command of a failed call.
+/// Whether the command of a failed call was applied. The three cases (no, yes, unknown) are exhaustive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// The command was not applied, and never will be. It is safe to propose it again.
@@ -46,7 +46,7 @@ pub enum Outcome {
 }
 
 impl Error {
-    /// Returns what became of the command or the membership change.
+    /// Returns whether the command or membership change was applied.
     pub fn outcome(&self) -> Outcome {
         match self {
             Error::Unknown(_) => Outcome::Unknown,
@@ -64,7 +64,7 @@ impl Display for Error {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Error::TooLarge { bytes } => {
-                write!(f, "the command has {bytes} bytes, and the limit is {}; split it", super::COMMAND_LIMIT)
+                write!(f, "command of {bytes} bytes exceeds the limit of {} bytes; split it", super::COMMAND_LIMIT)
             }
             Error::Invalid(reason) => f.write_str(reason),
             Error::Unavailable(reason) => write!(f, "timed out: {reason}"),
@@ -75,7 +75,7 @@ impl Display for Error {
             Error::LostState(evidence) => write!(
                 f,
                 "this replica has lost data: {evidence}; start it on its current directory if that still exists, \
-                 or else remove it from the cluster and add a replica with a new id"
+                 or else remove it from the cluster and add a replica with a new ID"
             ),
             Error::Machine(error) => write!(f, "the state machine failed: {error}"),
             Error::Node(error) => error.fmt(f),

@@ -1,23 +1,21 @@
 //! The handle by which an application uses a replica.
 
-use super::applied::{Applied, Subscribers};
-use super::call::{Call, Claim};
-use super::directory::{Directory, lock};
-use super::driver::Input;
+use super::applied::Applied;
+use super::call::{Call, Claim, Input};
 use super::encoding::Blob;
 use super::engine::View;
 use super::machine::Command;
 use super::members::{Member, Role};
-use super::options::{FIXED_MEMBERS, Limits};
+use super::options::FIXED_MEMBERS;
+use super::shared::Shared;
 use super::{COMMAND_LIMIT, Engine, Error};
 use crate::runtime::node::{self, config::no_address};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
-use tokio::sync::{Semaphore, mpsc, oneshot, watch};
-use tokio::time::{Instant, sleep, timeout};
+use std::sync::Arc;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::timeout;
 
 /// A running replica of a state machine with commands `C` and outputs `O`. See [the module](super) for an example.
 ///
@@ -44,87 +42,28 @@ impl<O> Drop for Inputs<O> {
     }
 }
 
-/// What the handles, the driver and the backend share.
-pub(super) struct Shared {
-    pub id: usize,
-    pub engine: Engine,
-    pub timeout: Duration,
-    pub limits: Limits,
-    pub directory: Arc<Directory>,
-    pub subscribers: Subscribers,
-    /// A permit for each byte that may be in flight.
-    pub room: Arc<Semaphore>,
-    pub view: watch::Receiver<View>,
-    /// The reason why the replica has stopped, once it has.
-    pub end: watch::Receiver<Option<Error>>,
-    /// The last time at which a proposal or a read was answered.
-    pub progress: Mutex<Instant>,
-    /// The last noted obstacle, with the time of the note.
-    pub obstacle: Mutex<Option<(Instant, String)>>,
-}
-
-impl Shared {
-    /// Notes an obstacle, which explains the timeouts of the calls that it holds up.
-    pub fn note(&self, obstacle: String) {
-        let mut noted = lock(&self.obstacle);
-        if noted.as_ref().is_none_or(|(_, before)| *before != obstacle) {
-            tracing::warn!(replica = self.id, "{obstacle}");
-        }
-        *noted = Some((Instant::now(), obstacle));
-    }
-
-    /// Returns the error of a call that has timed out.
-    fn unavailable(&self) -> Error {
-        let (awaited, view) = (self.directory.awaited(), self.view.borrow().clone());
-        let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
-        Error::Unavailable(if view.roster.is_removed(self.id) {
-            "this replica was removed from the cluster; use another".to_string()
-        } else if !awaited.is_empty() {
-            format!("this replica is new, and waits for its first contact with the replicas {awaited:?}; start them")
-        } else if let Some((_, obstacle)) = obstacle {
-            obstacle
-        } else if let Some(leader) = view.leader {
-            format!("no answer from replica {}, the leader; check that a majority is reachable", usize::from(leader))
-        } else {
-            "no leader is known; check that a majority of the replicas is running and reachable".to_string()
-        })
-    }
-
-    /// Waits until no call was answered for the length of the timeout.
-    async fn stalled(&self) {
-        let mut rest = self.timeout;
-        while !rest.is_zero() {
-            sleep(rest).await;
-            rest = self.timeout.saturating_sub(lock(&self.progress).elapsed());
-        }
-    }
-
-    async fn stopped(&self) -> Error {
-        let mut end = self.end.clone();
-        let reason = end.wait_for(Option::is_some).await.ok().and_then(|reason| reason.clone());
-        reason.unwrap_or(Error::Node(node::Error::RuntimeEnded))
-    }
-}
-
 impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// Replicates a command, and returns its output once this replica has applied it.
     ///
-    /// Any replica takes proposals. On success the command is durable on a majority, and is applied exactly once on
-    /// every replica, whichever leaders fail and whichever other replicas restart meanwhile.
+    /// Any replica accepts proposals. On success, the command is durable on a majority and is applied exactly once on
+    /// every replica, even across leader failures and restarts of other replicas. Success does not mean that other
+    /// replicas have applied it yet.
     ///
     /// # Errors
     ///
-    /// [`Error::outcome`] says whether the command was applied.
+    /// [`Error::outcome`] reports whether the command was applied.
     ///
     /// - [`Error::TooLarge`], [`Error::Invalid`]: the command is too large, or cannot be encoded. It is not applied.
     /// - [`Error::Unavailable`], or the reason why the replica has stopped: the command is not applied.
-    /// - [`Error::Unknown`]: one of those happened after the command was submitted. It is applied at most once.
+    /// - [`Error::Unknown`]: the call timed out or the replica stopped after the command was submitted. It is applied
+    ///   at most once.
     /// - [`Error::OutputLost`]: the command is applied.
     ///
     /// # Timeouts
     ///
-    /// The call fails when the replica has answered no call for the length of the [timeout](super::Options::timeout).
-    /// So a call that waits in a queue that moves does not time out. For a deadline, use `tokio::time::timeout`.
+    /// The call fails when the replica has answered no call for the length of the [timeout](super::Options::timeout). A
+    /// queued call therefore does not time out while the queue makes progress. For a deadline, use
+    /// `tokio::time::timeout`.
     ///
     /// # Backpressure
     ///
@@ -134,7 +73,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     /// # Cancel safety
     ///
     /// This method is not cancel safe. If the future is dropped after it was polled, the outcome is unknown: a command
-    /// that was submitted is applied at most once, and any other is discarded. The replica is not affected.
+    /// that was already submitted is applied at most once, and one that was not is discarded. The replica is not
+    /// affected.
     pub async fn propose(&self, command: C) -> Result<O, Error> {
         let command = encode(command)?;
         self.call(command, false).await?.ok_or(Error::OutputLost)
@@ -144,7 +84,8 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
     ///
     /// The read is linearizable on any replica: it sees every command that was acknowledged, anywhere, before the call.
     /// Timeouts and backpressure are those of [`propose`](Self::propose). A machine with a large state should implement
-    /// [`read`](crate::consensus::replicated_log::StateMachine::read), because the default applies the query to a clone.
+    /// [`read`](crate::consensus::replicated_log::StateMachine::read), because the default applies the query to a
+    /// clone.
     ///
     /// # Errors
     ///
@@ -160,9 +101,9 @@ impl<C: Serialize + DeserializeOwned, O> Replica<C, O> {
 
     /// Returns a stream of the commands that this replica applies from now on, whichever replica proposed them.
     ///
-    /// A stream never holds up the replica. When 16 MiB wait in it, or the replica catches up from a snapshot, it skips
-    /// commands and yields [`Lagged`](super::Lagged), like a broadcast channel of tokio. After a restart a replica
-    /// applies recent commands again, with the same indices.
+    /// A stream never blocks the replica. When 16 MiB are buffered, or the replica catches up from a snapshot, the
+    /// stream skips commands and yields [`Lagged`](super::Lagged), like tokio's broadcast channel. After a restart, a
+    /// replica applies recent commands again, with the same indices.
     pub fn applied(&self) -> Applied<C> {
         self.shared.subscribers.subscribe()
     }
@@ -177,7 +118,7 @@ fn encode<C: Serialize + DeserializeOwned>(command: C) -> Result<Command, Error>
 }
 
 impl<C, O> Replica<C, O> {
-    /// Returns the id of the leader as this replica knows it, which may be out of date.
+    /// Returns the leader's ID as known to this replica, which may be out of date.
     pub fn leader(&self) -> Option<usize> {
         self.shared.end.borrow().is_none().then(|| self.shared.view.borrow().leader.map(usize::from))?
     }
@@ -196,7 +137,7 @@ impl<C, O> Replica<C, O> {
 
     /// Adds a voter at `address`, promotes a learner, or changes the address of a voter. Raft only.
     ///
-    /// A new replica must have the lowest id that was never used, and is opened with
+    /// A new replica must have the lowest ID that was never used, and is opened with
     /// [`Options::join`](super::Options::join). It is a learner until it has caught up; the call returns when it votes.
     /// Members and their addresses are replicated, and survive restarts.
     ///
@@ -204,7 +145,7 @@ impl<C, O> Replica<C, O> {
     ///
     /// [`Error::Invalid`] if the change is impossible, and those of [`propose`](Self::propose). [`Error::Unknown`] if
     /// the change is not complete within the [timeout](super::Options::timeout), as when a large snapshot is being
-    /// sent. It then goes on in the background. Membership changes are idempotent, so it is safe to call again.
+    /// sent. It then continues in the background. Membership changes are idempotent, so it is safe to call again.
     ///
     /// # Cancel safety
     ///
@@ -217,25 +158,25 @@ impl<C, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// Those of [`add_voter`](Self::add_voter).
+    /// See [`add_voter`](Self::add_voter).
     pub async fn add_learner(&self, id: usize, address: impl Into<String>) -> Result<(), Error> {
         self.change(id, Role::Learner(address.into())).await
     }
 
-    /// Removes another replica, which may be the leader. Its id can never be used again. Raft only.
+    /// Removes another replica, which may be the leader. Its ID can never be used again. Raft only.
     ///
     /// # Errors
     ///
-    /// Those of [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
+    /// See [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
     pub async fn remove(&self, id: usize) -> Result<(), Error> {
         self.change(id, Role::Removed).await
     }
 
-    /// Stops the replica, and returns once its directory and its port are free. Pending calls fail.
+    /// Stops the replica, and returns once its directory and port are released. Pending calls fail.
     ///
     /// # Errors
     ///
-    /// The reason why the replica had stopped before, or could not stop cleanly.
+    /// Returns the reason if the replica had already stopped, or could not stop cleanly.
     pub async fn shutdown(&self) -> Result<(), Error> {
         self.inputs.stop();
         match self.stopped().await {
@@ -263,7 +204,7 @@ impl<C, O> Replica<C, O> {
             Ok(true) => return Ok(()),
             Ok(false) => self.stopped().await,
             Err(_) => Error::Unavailable(format!(
-                "the change of replica {id} is recorded but not complete; it goes on once a majority and any new \
+                "the change of replica {id} is recorded but not complete; it continues once a majority and any new \
                  voter are running and have caught up"
             )),
         };

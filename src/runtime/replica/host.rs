@@ -9,11 +9,11 @@
 //!   a replica never acknowledges a snapshot without having its data;
 //! - it carries commands, and too many wait for the machine on disk.
 
-use super::disk::Transfer;
 use super::encoding::Blob;
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};
 use super::machine::{Application, Command, Output};
 use super::members::Roster;
+use super::transfer::Transfer;
 use crate::consensus::raft;
 use crate::event::{Emit, Event};
 use serde::{Deserialize, Serialize};

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Member {
-    /// The id of the replica.
+    /// The replica's ID.
     pub id: usize,
     /// The address of the replica, `host:port`.
     pub address: String,
@@ -65,13 +65,13 @@ impl Roster {
         let next = self.changes.keys().map(|id| id + 1).fold(self.founders, usize::max);
         let is_removal = role == Role::Removed;
         if self.is_removed(id) && !is_removal {
-            return Err(format!("replica {id} was removed, and ids are never reused; the next id is {next}"));
+            return Err(format!("replica {id} was removed, and IDs are never reused; the next ID is {next}"));
         }
         if id > next || id == next && is_removal {
-            return Err(format!("there is no replica {id}; the next id is {next}"));
+            return Err(format!("there is no replica {id}; the next ID is {next}"));
         }
         if id >= ProcessSet::LIMIT {
-            return Err(format!("all {} ids of the cluster are used; move the data to a new one", ProcessSet::LIMIT));
+            return Err(format!("all {} IDs of the cluster are used; move the data to a new one", ProcessSet::LIMIT));
         }
         if !matches!(role, Role::Voter(_)) && self.voters().iter().eq([Id::from(id)]) {
             return Err(format!("replica {id} is the last voter; add another first"));
@@ -132,7 +132,7 @@ mod tests {
         let (before, voter) = (roster.clone(), Role::Voter("a:1".into()));
         for (id, role, reason) in [
             (1, voter.clone(), "never reused"),
-            (3, voter, "the next id is 2"),
+            (3, voter, "the next ID is 2"),
             (2, Role::Removed, "no replica 2"),
             (0, Role::Removed, "last voter"),
             (0, Role::Learner("a:1".into()), "last voter"),

@@ -1,9 +1,9 @@
-//! State machine replication in one call: a handle for [Raft](crate::consensus::raft) and
-//! [Multi-Paxos](crate::consensus::multi_paxos) on TCP and disks.
+//! State machine replication: one handle for [Raft](crate::consensus::raft) or
+//! [Multi-Paxos](crate::consensus::multi_paxos), with TCP and on-disk storage.
 //!
-//! [`Replica::open`] starts a replica of a [`StateMachine`](crate::consensus::replicated_log::StateMachine) in memory, and
-//! [`Replica::open_on_disk`] one of a [`DiskStateMachine`]. Any replica takes [proposals](Replica::propose) and
-//! linearizable [reads](Replica::read). There is nothing to poll or drain.
+//! [`Replica::open`] starts a replica of an in-memory [`StateMachine`](crate::consensus::replicated_log::StateMachine),
+//! and [`Replica::open_on_disk`] starts one of a [`DiskStateMachine`]. Any replica accepts
+//! [proposals](Replica::propose) and linearizable [reads](Replica::read). There is nothing to poll or drain.
 //!
 //! ```
 //! use synod::runtime::replica::{Options, Replica};
@@ -32,9 +32,9 @@
 //!
 //! # Guarantees
 //!
-//! A proposal that succeeds is applied exactly once, in the same order on all replicas. One that fails says
-//! [whether it was applied](Error::outcome). The outcome is unknown only if the replica that took the proposal stops,
-//! or loses the majority for longer than the timeout. To retry such a command safely, give it an id that the state
+//! A successful proposal is applied exactly once, in the same order on all replicas. A failed one reports [whether it
+//! was applied](Error::outcome). The outcome is unknown only if the replica that accepted the proposal stops, or loses
+//! contact with the majority for longer than the timeout. To retry such a command safely, give it an ID that the state
 //! machine remembers.
 //!
 //! A state machine must be deterministic, and must not panic on any command: every replica would stop at that command,
@@ -42,23 +42,25 @@
 //!
 //! # Lost disks
 //!
-//! A replica that has lost its directory, or runs on an old copy, has forgotten its votes and must not take part again.
-//! Replicas record one another's stores, and such a replica fails with [`Error::LostState`]: in `open` if the directory
-//! is empty and a peer is reachable, and otherwise when it first reaches a peer that knows better.
+//! A replica that has lost its directory, or runs on an old copy, has forgotten its votes and must not participate
+//! again. Replicas record one another's storage IDs, and such a replica fails with [`Error::LostState`]: in `open` if
+//! the directory is empty and a peer is reachable, and otherwise when it first reaches a peer that has evidence of the
+//! loss.
 //!
-//! - An empty directory is noticed unless those of all other founders are lost too. For that, a new cluster starts only
-//!   once all of its founders have met. A replica that joins later must meet a majority of the others.
-//! - An old copy is noticed by any peer that has seen a later state. Peers record that about once a second. The copy
-//!   goes unnoticed while it reaches only peers that have been down since it was made, so never restore one replica
-//!   from a backup.
+//! - An empty directory is detected unless all other founders (the cluster's initial members) have lost theirs too. To
+//!   ensure this, a new cluster starts only once all founders have connected to one another. A replica that joins later
+//!   must connect to a majority of the others.
+//! - An old copy is detected by any peer that has seen a later state. Peers record that about once a second. The copy
+//!   goes undetected while it reaches only peers that have been down since it was made, so never restore a single
+//!   replica from a backup.
 //!
-//! To recover, [remove](Replica::remove) the replica and [add](Replica::add_voter) one with a new id.
+//! To recover, [remove](Replica::remove) the replica and [add](Replica::add_voter) one with a new ID.
 //!
 //! # What is checked
 //!
-//! The engines are the model-checked actors, unchanged. They provide the order, the deduplication of proposals, reads,
-//! compaction and joint consensus. The code of this module, which includes the transfer of a machine on disk, is tested
-//! on real nodes and is not model-checked.
+//! The engines are the model-checked actors, unchanged. They provide ordering, deduplication of proposals, reads, log
+//! compaction and joint consensus. The code of this module, including snapshot transfer for on-disk state machines, is
+//! tested on real nodes and is not model-checked.
 
 mod applied;
 mod call;
@@ -74,6 +76,8 @@ mod machine;
 mod members;
 mod open;
 mod options;
+mod shared;
+mod transfer;
 
 pub use applied::{Applied, Entry, Lagged};
 pub use disk::DiskStateMachine;
@@ -82,5 +86,5 @@ pub use handle::Replica;
 pub use members::Member;
 pub use options::{Engine, Options};
 
-/// The largest size of an encoded command or query, in bytes: 1 MiB.
+/// The maximum size of an encoded command or query, in bytes: 1 MiB.
 pub const COMMAND_LIMIT: usize = 1 << 20;

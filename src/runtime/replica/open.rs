@@ -1,13 +1,15 @@
 //! Opens a replica: its directory, its port, its node, and the tasks around it.
 
 use super::applied::Subscribers;
+use super::call::Input;
 use super::directory::{self, Content, Directory};
 use super::disk::{DiskStateMachine, OnDisk, StandIn};
-use super::driver::{Backend, Driver, InMemory, Input};
+use super::driver::{Backend, Driver, InMemory};
 use super::engine::{Consensus, View};
-use super::handle::{Inputs, Shared};
+use super::handle::Inputs;
 use super::host::{Body, Host, Indication, Readiness, Request, State, Wire};
 use super::machine::{Application, Machine};
+use super::shared::Shared;
 use super::{Engine, Error, MachineError, Options, Replica, encoding};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::{Raft, StateMachine};
@@ -48,7 +50,7 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
     ///
     /// - [`Error::Invalid`] if the options are invalid.
     /// - [`Error::LostState`] if the directory is incomplete, or is empty although a peer knows this replica.
-    /// - [`Error::Node`] if the address is taken, or the directory is in use, damaged, or another replica's.
+    /// - [`Error::Node`] if the address is in use, or the directory is in use, damaged, or another replica's.
     pub async fn open<M>(machine: M, options: Options) -> Result<Self, Error>
     where
         M: StateMachine<Command = C, Output = O, Part: Serialize + DeserializeOwned>,
@@ -59,13 +61,15 @@ impl<C: Serialize + DeserializeOwned, O: Send + 'static> Replica<C, O> {
         Ok(started.drive(backend, mpsc::unbounded_channel()))
     }
 
-    /// Starts a replica of a state machine that keeps its state on disk. In all else it is like [`open`](Self::open).
+    /// Starts a replica of a state machine that keeps its state on disk. Otherwise it behaves like
+    /// [`open`](Self::open).
     ///
-    /// The machine's files may be in the replica's directory. They belong to the log: keep or discard both together.
+    /// The machine's files may be in the replica's directory. They must stay consistent with the log: keep or discard
+    /// both together.
     ///
     /// # Errors
     ///
-    /// Those of [`open`](Self::open), and [`Error::Machine`] if the machine fails.
+    /// Returns the errors of [`open`](Self::open), and [`Error::Machine`] if the machine fails.
     pub async fn open_on_disk<M>(mut machine: M, options: Options) -> Result<Self, Error>
     where
         M: DiskStateMachine<Command = C, Output = O>,
@@ -142,14 +146,14 @@ async fn start_on<E: Consensus<M>, M: Application>(
     let node = Node::builder(host)
         .config(config)
         .addresses(addresses)
-        .expecting(crate::quorum::ProcessSet::LIMIT)
+        .reserve_ids(crate::quorum::ProcessSet::LIMIT)
         .transport(tcp)
         .store(store)
         .sending_early(|durable, message: &Wire<E::Wire>| match &message.body {
             Body::Engine(message) => E::may_precede_save(durable, message),
             Body::Note(_) => false,
         })
-        .watched_by(move |state: &State<E::State>| {
+        .observe_state(move |state: &State<E::State>| {
             let Some(now) = state.engine.as_ref().map(E::view) else { return };
             views.send_if_modified(|view| std::mem::replace(view, now) != *view);
         });
@@ -184,7 +188,7 @@ async fn check_first_start(options: &Options, stored: Option<u64>) -> Result<(),
     let (Config { cluster, id, addresses, transport, .. }, path) = (&options.config, options.directory.display());
     if options.directory.join("synod.store").exists() {
         return Err(Error::Invalid(format!(
-            "{path} holds the store of a plain node; give the replica a new directory"
+            "{path} holds the storage of a plain node; give the replica a new directory"
         )));
     }
     if let Some(applied @ 1..) = stored {
@@ -201,7 +205,7 @@ async fn check_first_start(options: &Options, stored: Option<u64>) -> Result<(),
     }
     for answer in inquiries.join_all().await {
         if let (peer, true) = answer.map_err(|error| node::Error::Transport(Arc::new(error)))? {
-            return Err(Error::LostState(format!("replica {peer} has seen it with a store, but {path} has none")));
+            return Err(Error::LostState(format!("replica {peer} has seen it with storage, but {path} has none")));
         }
     }
     match addresses[..options.founders].iter().position(String::is_empty).filter(|_| *id < options.founders) {

@@ -15,7 +15,7 @@ pub enum Engine {
     /// [Raft](crate::consensus::raft), with pre-vote and check-quorum.
     #[default]
     Raft,
-    /// [Multi-Paxos](crate::consensus::multi_paxos) on majorities. Its members are fixed.
+    /// [Multi-Paxos](crate::consensus::multi_paxos) with majority quorums. Its membership is fixed.
     MultiPaxos,
 }
 
@@ -32,9 +32,9 @@ pub struct Options {
 }
 
 impl Options {
-    /// Creates the settings of replica `id`, which keeps its data in `directory` and listens at `addresses[id]`.
+    /// Creates the settings of replica `id`, which keeps its data in `directory` and listens on `addresses[id]`.
     ///
-    /// `addresses` has the `host:port` of each replica, in the order of their ids.
+    /// `addresses` lists the `host:port` of each replica, in ID order.
     pub fn new(
         directory: impl Into<PathBuf>,
         id: usize,
@@ -43,8 +43,8 @@ impl Options {
         Self::from_config(directory, Config::new(id, addresses))
     }
 
-    /// Creates the settings from a node's configuration, which also has the cluster's name, the certificates for TLS,
-    /// and the scale of timers. Its `data` is ignored, and it must not ask for a record.
+    /// Creates the settings from a node configuration, which also provides the cluster name, the TLS certificates and
+    /// the timer scale. Its `data` is ignored, and it must not enable recording.
     pub fn from_config(directory: impl Into<PathBuf>, config: Config) -> Self {
         Options {
             directory: directory.into(),
@@ -75,10 +75,11 @@ impl Options {
         Options { timeout, ..self }
     }
 
-    /// Sets the bytes of commands between two snapshots. The default is 16 MiB, and the minimum 4 KiB.
+    /// Sets how many bytes of commands are logged between snapshots. The default is 16 MiB, and the minimum is 4 KiB.
     ///
-    /// The log is also held in memory. It keeps as many bytes again for followers that lag; a follower that is further
-    /// behind needs a snapshot. Half as many bytes of proposals may be in flight, up to 8 MiB.
+    /// The log is also held in memory. It retains the same number of bytes before the snapshot for lagging followers; a
+    /// follower that is further behind needs a snapshot. Proposals in flight are limited to half of `bytes`, up to 8
+    /// MiB.
     pub fn log_bytes(self, bytes: u64) -> Self {
         Options { limits: Limits { log: bytes }, ..self }
     }
@@ -87,7 +88,7 @@ impl Options {
         let Config { id, addresses, transport, .. } = &self.config;
         let (count, founders, message) = (addresses.len(), self.founders, COMMAND_LIMIT * 4);
         let reason = if addresses.get(*id).is_none_or(String::is_empty) {
-            format!("replica {id} has no address among the {count} addresses; ids count from 0")
+            format!("replica {id} has no address among the {count} addresses; IDs start at 0")
         } else if let Some(reason) = addresses.iter().filter(|it| !it.is_empty()).find_map(|it| no_address(it)) {
             reason
         } else if let Some((_, twice)) =
@@ -95,7 +96,7 @@ impl Options {
         {
             format!("two replicas have the address {twice}; give each its own")
         } else if count > ProcessSet::LIMIT {
-            format!("there are {count} addresses, and a cluster has at most {} ids", ProcessSet::LIMIT)
+            format!("the number of addresses ({count}) must be at most {}", ProcessSet::LIMIT)
         } else if !(1..=count).contains(&founders) {
             format!("the number of founders ({founders}) must be between 1 and the number of addresses ({count})")
         } else if founders < count && self.engine == Engine::MultiPaxos {
@@ -111,7 +112,7 @@ impl Options {
     }
 }
 
-pub(super) const FIXED_MEMBERS: &str = "Multi-Paxos cannot change its members; use Raft for a cluster that must";
+pub(super) const FIXED_MEMBERS: &str = "Multi-Paxos does not support membership changes; use Raft";
 
 /// The bounds on memory, all of which follow from [`Options::log_bytes`].
 #[derive(Clone, Copy, Debug)]

@@ -1,4 +1,5 @@
-//! Chances and spans of time, as they are drawn: integers, so that a draw costs a multiplication and is the same everywhere.
+//! Chances and spans of time, as they are drawn: integers, so that a draw costs a multiplication and is the same
+//! everywhere.
 
 use crate::random::Random;
 use std::ops::Range;
@@ -13,7 +14,7 @@ impl Chance {
     ///
     /// When the rate is not a probability.
     pub fn new(rate: f64) -> Self {
-        assert!((0.0..=1.0).contains(&rate), "a rate is from 0 to 1, and {rate} is not");
+        assert!((0.0..=1.0).contains(&rate), "rate ({rate}) must be between 0 and 1");
         Chance((rate * 4_294_967_296.0) as u64)
     }
 

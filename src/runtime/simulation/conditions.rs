@@ -6,9 +6,10 @@
 use std::ops::Range;
 use std::time::Duration;
 
-/// The rates of the faults that a system allows, and the durations of everything, in virtual time.
+/// Fault rates and durations for a simulation, in virtual time.
 ///
-/// Rates are probabilities, from 0 to 1. Of an empty range, the start is taken.
+/// Rates are probabilities from 0 to 1, and apply only to faults that the system allows. An empty range yields its
+/// start.
 ///
 /// ```
 /// use synod::runtime::simulation::{Conditions, Disk};
@@ -19,74 +20,73 @@ use std::time::Duration;
 /// ```
 #[derive(Clone, Debug, PartialEq)]
 pub struct Conditions {
-    /// The time that a message takes. A range reorders messages.
+    /// The message delay. A non-empty range reorders messages.
     pub delay: Range<Duration>,
-    /// The rate at which messages are lost.
+    /// The probability that a message is lost.
     pub loss: f64,
-    /// The rate at which messages that arrive arrive once more.
+    /// The probability that a delivered message is delivered again.
     pub duplication: f64,
-    /// Links that differ from the others, by sender and receiver.
+    /// Overrides for individual links, as (sender, recipient, conditions).
     pub links: Vec<(usize, usize, Link)>,
-    /// The time before an application makes its next request.
+    /// The think time before an application's next request.
     pub think: Range<Duration>,
-    /// The time that a process is busy with other things after a batch, before its effects leave. Events that arrive
-    /// meanwhile make the next batch.
+    /// The pause after a batch, before its effects are released. Events that arrive meanwhile form the next batch.
     pub pause: Range<Duration>,
-    /// The rate at which a process crashes in a batch.
+    /// The probability that a process crashes during a batch.
     pub crash: f64,
-    /// The time that a process that crashed stays down.
+    /// The time that a crashed process stays down.
     pub downtime: Range<Duration>,
-    /// The behaviour of disks.
+    /// The behavior of disks.
     pub disk: Disk,
-    /// The speed of clocks: the factor that is drawn for a process multiplies the time that its timers take.
+    /// Clock drift: each process draws a factor from this range, which multiplies its timer durations.
     pub clock: Range<f64>,
-    /// Partitions that come and go.
+    /// Intermittent network partitions.
     pub partitions: Option<Partitions>,
 }
 
-/// A link that differs from the others.
+/// The conditions of one link.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Link {
-    /// The time that a message takes.
+    /// The message delay.
     pub delay: Range<Duration>,
-    /// The rate at which messages are lost.
+    /// The probability that a message is lost.
     pub loss: f64,
-    /// The rate at which messages that arrive arrive once more.
+    /// The probability that a delivered message is delivered again.
     pub duplication: f64,
 }
 
-/// The behaviour of the processes' disks.
+/// The behavior of the processes' disks.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Disk {
-    /// The time that it takes to make a batch durable. Meanwhile the next batch gathers.
+    /// The time to make a batch durable. Meanwhile the next batch accumulates.
     pub latency: Range<Duration>,
-    /// The rate at which a write is slow …
+    /// The probability that a write stalls.
     pub stall: f64,
-    /// … and the additional time that it takes then.
+    /// The additional latency of a stalled write.
     pub stalled: Range<Duration>,
-    /// The rate at which the disk is found full. The process stops then, as in a crash before the commit, where the
-    /// system lets it crash, and otherwise waits for room …
+    /// The probability that a write finds the disk full. If the system allows a crash, the process then crashes before
+    /// the commit; otherwise it waits for space.
     pub full: f64,
-    /// … for this time.
+    /// The time that a full disk stays full.
     pub filled: Range<Duration>,
-    /// The rate at which a batch is durable although a crash has cut off its commit.
+    /// The probability that a batch is durable although a crash interrupted its commit.
     pub torn: f64,
-    /// The rate at which the disk reports a batch as durable, and loses it in the next crash. No algorithm survives
-    /// that: it simulates the known-wrong driver that sends before it has committed.
+    /// The probability that the disk acknowledges a batch and loses it in the next crash. No algorithm tolerates this:
+    /// it simulates a faulty driver that sends before it commits.
     pub lies: f64,
 }
 
-/// Partitions that come and go: messages across the cut wait until it heals.
+/// Intermittent network partitions. Messages across a partition are held until it heals.
 ///
-/// A system that [declares](crate::system::Network::partition) partitions has those, within its budget, and otherwise the
-/// processes are divided at random.
+/// If the system [declares](crate::system::Network::partition) partitions, those are used, within its budget. Otherwise
+/// the processes are split at random.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Partitions {
-    /// The time from the start, or from the last heal, until the network is cut.
+    /// The time from the start, or from the last heal, until the next partition.
     pub after: Range<Duration>,
-    /// The duration of a cut.
+    /// The duration of a partition.
     pub lasts: Range<Duration>,
-    /// The rate at which only one direction is cut, where the processes are divided at random.
+    /// The probability that a random partition blocks only one direction.
     pub one_way: f64,
 }
 
@@ -95,8 +95,8 @@ const fn milliseconds(range: Range<u64>) -> Range<Duration> {
 }
 
 impl Conditions {
-    /// Returns conditions in which messages take 1 to 10 ms, requests are made every 1 to 20 ms, and no fault happens.
-    /// Disks take no time.
+    /// Returns fault-free conditions: messages take 1 to 10 ms, requests are made every 1 to 20 ms, and disks have no
+    /// latency.
     pub fn calm() -> Self {
         Conditions {
             delay: milliseconds(1..10),
@@ -121,8 +121,8 @@ impl Conditions {
         }
     }
 
-    /// Returns the same conditions in another measure of time: a message takes at most `delay`, and everything else as much longer or
-    /// shorter. Where messages take no time, nothing changes.
+    /// Scales all durations by one factor, so that the maximum message delay becomes `delay`. Has no effect if messages
+    /// have no delay.
     ///
     /// ```
     /// # use std::time::Duration;
@@ -149,9 +149,11 @@ impl Conditions {
 }
 
 impl Default for Conditions {
-    /// Everything that the system allows goes wrong now and then: one message in ten is lost and one in twenty duplicated,
-    /// one batch in a hundred meets a crash, processes pause up to 1 ms, disks take up to 5 ms and are slow or
-    /// full at times, clocks run at 0.5 to 2 times their speed, and the network is cut for a fifth of the time.
+    /// Returns conditions in which every fault that the system allows occurs occasionally.
+    ///
+    /// 10% of messages are lost and 5% are duplicated, and 1% of batches crash. Processes pause for up to 1 ms. Disks
+    /// take up to 5 ms, and sometimes stall or fill up. Clocks run at 0.5 to 2 times their nominal speed. The network
+    /// is partitioned for a fifth of the time.
     fn default() -> Self {
         let calm = Conditions::calm();
         Conditions {

@@ -9,15 +9,15 @@ use std::fmt;
 /// How many steps are tried in all before what is left counts as small.
 const EFFORT: usize = 2_000_000;
 
-/// A run of a simulation that violates a property.
+/// A simulated run that violates a property.
 pub struct Failure<A: Module, H: Data> {
-    /// The property.
+    /// The name of the violated property.
     pub property: &'static str,
-    /// The run. Its seed gives it again, if one event more is allowed than it has.
+    /// The run. To reproduce it, use its seed with an event limit one above its number of events.
     pub run: Run<H>,
-    /// The number of runs before it.
+    /// The number of earlier runs in the search.
     pub runs_before: u64,
-    /// The number of events in those runs.
+    /// The total number of events in the earlier runs.
     pub events_before: u64,
     /// The steps of the run, as a run of the system.
     pub steps: Vec<Action<A>>,
@@ -27,15 +27,15 @@ pub struct Failure<A: Module, H: Data> {
     unscripted: bool,
 }
 
-/// A violation, reduced to few steps.
+/// A counterexample after shrinking.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shrunk {
-    /// The property that falls.
+    /// The name of the violated property.
     pub property: &'static str,
-    /// The number of steps that the run had before.
+    /// The number of steps before shrinking.
     pub from: usize,
-    /// The trace of the reduced run. `None` when the system does not allow the run: then the fault is not the
-    /// algorithm's, but that of its driver (a disk that lies).
+    /// The trace of the shrunk run, or `None` if the system does not allow the run. In that case the driver is at
+    /// fault, not the algorithm: for example, a disk lost acknowledged writes.
     pub trace: Option<Trace>,
 }
 
@@ -56,11 +56,11 @@ impl<A: Module, H: Data> Failure<A, H> {
         Failure { property, run, runs_before, events_before, steps: record.steps, panic, system, unscripted }
     }
 
-    /// Leaves out the steps that the violation does not need, one by one, until no step can be spared, nor two (or two
-    /// million steps have been tried).
+    /// Shrinks the counterexample: removes steps until no single step or pair of steps can be removed, or until two
+    /// million steps have been tried.
     ///
-    /// The result is a run of the system that violates the same property. It is not always a shortest one: a
-    /// [check](crate::check) finds that.
+    /// The result is a run of the system that violates the same property. It is not always a shortest one; the [model
+    /// checker](crate::check) finds that.
     pub fn shrink(&self) -> Shrunk {
         let mut effort = EFFORT;
         let mut steps = self.attempt(&self.steps, &mut effort);
@@ -85,7 +85,8 @@ impl<A: Module, H: Data> Failure<A, H> {
         Shrunk { property: self.property, from: self.steps.len(), trace }
     }
 
-    /// The trace of a run that violates the property. A panic of a property stands at its end, as one of a handler does.
+    /// The trace of a run that violates the property. A panic of a property stands at its end, as one of a handler
+    /// does.
     fn trace(&self, steps: &[Action<A>]) -> Trace {
         let system = self.system_for(steps);
         let mut trace = system.trace(steps);
@@ -100,8 +101,8 @@ impl<A: Module, H: Data> Failure<A, H> {
         trace
     }
 
-    /// The run without as many chunks of this length as can be spared, if any can. The last are tried first: what depends on
-    /// others goes before them.
+    /// The run without as many chunks of this length as can be spared, if any can. The last are tried first: what
+    /// depends on others goes before them.
     fn without_some(&self, steps: &[Action<A>], chunk: usize, effort: &mut usize) -> Option<Vec<Action<A>>> {
         let mut current = steps.to_vec();
         let mut end = current.len();
@@ -140,7 +141,8 @@ impl<A: Module, H: Data> Failure<A, H> {
         if self.unscripted { scripted(&self.system, steps) } else { self.system.clone() }
     }
 
-    /// Takes those of the steps that are enabled when their turn comes, up to the first state in which the property falls.
+    /// Takes those of the steps that are enabled when their turn comes, up to the first state in which the property
+    /// falls.
     fn attempt(&self, steps: &[Action<A>], effort: &mut usize) -> Option<Vec<Action<A>>> {
         let system = self.system_for(steps);
         let property = system.properties().iter().find(|property| property.name == self.property);
@@ -188,7 +190,8 @@ fn a_property_panics<A: Module, H: Data>(system: &System<A, H>, state: &State<A,
     system.properties().iter().any(|property| judged(system, property, state).is_err())
 }
 
-/// Whether a property holds in a state, or the message of its panic. A `finally` is asked only where nothing more has to happen.
+/// Whether a property holds in a state, or the message of its panic. A `finally` is asked only where nothing more has
+/// to happen.
 fn judged<A: Module, H: Data>(
     system: &System<A, H>,
     property: &Property<A, H>,
@@ -220,13 +223,13 @@ impl fmt::Display for Shrunk {
         let Shrunk { property, from, trace } = self;
         match trace {
             Some(trace) => {
-                writeln!(f, "\"{property}\" falls in {} of {from} steps:", trace.steps.len())?;
+                writeln!(f, "\"{property}\" is violated in {} of {from} steps:", trace.steps.len())?;
                 write!(f, "{trace}")
             }
             None => writeln!(
                 f,
-                "\"{property}\" falls after {from} steps, but the system does not allow this run: what drives the actors has \
-                 broken its promises, as a disk that lies does"
+                "\"{property}\" is violated after {from} steps, but the system does not allow this run: the driver \
+                 broke its contract, for example with a disk that loses acknowledged writes"
             ),
         }
     }

@@ -1,19 +1,30 @@
 //! The properties of a system, judged while a run goes on.
 
-use super::mirror::Depth;
 use crate::event::{Data, Module};
 use crate::system::{Kind, Plain, Property, Reads, State, System};
 
-/// The moments at which properties are judged.
+/// How often a simulation checks the properties.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(alias = "check interval")]
 pub enum Judging {
     /// Never: for runs that need no verdict, or for speed.
     Never,
     /// After every step.
     #[default]
     EveryStep,
-    /// After every so many steps, and whenever the history changes.
+    /// After each interval of this many steps, and whenever the history changes.
     Every(u32),
+}
+
+/// How much of the system's state is kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Depth {
+    /// The history.
+    History,
+    /// The processes too.
+    Processes,
+    /// The messages in flight too: everything.
+    Everything,
 }
 
 /// What is asked of a run, and what was found.

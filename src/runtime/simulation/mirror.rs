@@ -1,10 +1,10 @@
 //! The simulated run as a run of its [`System`], which is judged, recorded and shown.
 //!
-//! A batch happens there at the moment of its commit, its steps one after the other; see [`batch`](crate::runtime::batch) for
-//! why that is the same run. What one process does in a step is the system's own code; the state that the step led to is taken
-//! from the simulated process, so nothing is computed twice.
+//! A batch happens there at the moment of its commit, its steps one after the other; see
+//! [`batch`](crate::runtime::batch) for why that is the same run. What one process does in a step is the system's own
+//! code; the state that the step led to is taken from the simulated process, so nothing is computed twice.
 
-use super::judge::Judge;
+use super::judge::{Depth, Judge};
 use crate::event::{Data, Module};
 use crate::step::Effects;
 use crate::system::{
@@ -12,17 +12,6 @@ use crate::system::{
 };
 use stateright::actor::Id;
 use std::sync::Arc;
-
-/// How much of the system's state is kept.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Depth {
-    /// The history.
-    History,
-    /// The processes too.
-    Processes,
-    /// The messages in flight too: everything.
-    Everything,
-}
 
 /// A step of a simulated process that is not committed yet.
 pub(super) struct Footprint<A: Module> {

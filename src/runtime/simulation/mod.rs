@@ -1,14 +1,14 @@
-//! A whole [`System`] in one thread and in virtual time, everything from one seed.
+//! Deterministic simulation testing: runs a whole [`System`] on one thread, in virtual time, from one seed.
 //!
-//! The same actors that a node runs, in the same [`Core`](super::Core) and the same [`Batch`](super::Batch), on a
-//! network that delays, loses, duplicates and reorders, with disks that are slow, full, or lose what was not synced,
-//! with clocks that run apart, and with crashes at every point of a batch. The system defines the possible faults, the
-//! requests and the properties; [`Conditions`] set the rates of the faults, and a [`Schedule`] can arrange single ones.
+//! The simulation runs the same actors as a node, in the same [`Core`](super::Core) and [`Batch`](super::Batch). Its
+//! network delays, loses, duplicates and reorders messages. Its disks stall, fill up and lose unsynced data. Clocks
+//! drift, and processes crash at any point of a batch. The system defines the possible faults, the requests and the
+//! properties. [`Conditions`] set the fault rates, and a [`Schedule`] injects individual faults.
 //!
-//! An *event* is one delivery, timer, request or fault, with its handler run. The same seed gives the same run, on every
-//! machine. While it goes on, it is held against the system: a batch is the steps of the system that it stands for, at the
-//! moment of its commit, and after each of them the properties are judged. So a run that violates a property is a run of the
-//! system, and can be [made smaller](Failure::shrink) there.
+//! An *event* is one delivery, timeout, request or fault, including its handler. The same seed gives the same run on
+//! every machine. When a batch commits, its steps are applied to the system's state, and the properties are checked
+//! after each. A run that violates a property is therefore a run of the system, and can be [shrunk](Failure::shrink)
+//! there.
 //!
 //! ```
 //! use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -20,7 +20,7 @@
 //!     .script(0, Script::at_any_time([Broadcast(7)]))
 //!     .observing(0, |delivered, seen| *delivered += u8::from(matches!(seen, Observation::Indication { .. })))
 //!     .always("delivered at most once each").history(|delivered| *delivered <= 3);
-//! // Best-effort broadcast asks for links that duplicate nothing.
+//! // Best-effort broadcast assumes links that do not duplicate messages.
 //! let failure = Simulation::new(system)?.search(1, 100_000).unwrap_err();
 //! assert_eq!(failure.property, "delivered at most once each");
 //! println!("{}", failure.shrink());
@@ -29,17 +29,20 @@
 //!
 //! # Time
 //!
-//! A system whose time passes [in ticks](Timing::Ticks) is simulated within its bounds, whatever the conditions are: a message takes
-//! at most a unit, the time of its handling included, so processes neither pause nor wait for their disks; clocks run alike, and only
-//! partitions that the system declares hold messages up. The usual conditions are [scaled](Conditions::scaled) to the unit. Where
-//! messages may take any time up to some moment ([`Timing::PartialTicks`]), that comes within 32 units.
+//! A system with [tick-based timing](Timing::Ticks) is simulated within its bounds, regardless of the conditions. A
+//! message takes at most one time unit, including its handling, so processes neither pause nor wait for their disks.
+//! Clocks do not drift, and only partitions that the system declares delay messages. The default conditions are
+//! [scaled](Conditions::scaled) to the unit. Under partial synchrony ([`Timing::PartialTicks`]), the network stabilizes
+//! within 32 units.
 //!
 //! # Limits
 //!
-//! Byzantine processes, omissions of single processes, and systems whose timers wait for every message in flight are
-//! [refused](Unsimulated). A process crashes in a batch, so one that has nothing to do stays up, unless a [`Schedule`] stops it.
-//! Liveness properties are not judged: a run that ends decides nothing about infinite ones. A `finally` is judged where
-//! a run comes to rest. What a system [explores only while](System::explore_while) something holds is no bound here.
+//! - Byzantine processes, per-process omission faults, and timers that wait for all in-flight messages are [not
+//!   supported](Unsimulated).
+//! - Random crashes happen during a batch, so an idle process stays up unless a [`Schedule`] stops it.
+//! - Liveness properties are not checked, because a finite run says nothing about infinite ones. A `finally` property
+//!   is checked when a run becomes quiescent.
+//! - [`System::explore_while`] does not bound a simulation.
 
 mod any;
 mod chance;
@@ -69,13 +72,14 @@ use std::fmt;
 use std::sync::Arc;
 use world::World;
 
-/// The largest number of events in a run of a [search](Simulation::search).
+/// The maximum number of events in each run of a [search](Simulation::search).
 pub const RUN_EVENTS: u64 = 10_000;
 
 /// The `number`-th request of a process's application, counted from 0, if there is one.
 type Requests<A> = Arc<dyn Fn(Id, u64) -> Option<<A as Module>::Request> + Send + Sync>;
 
-/// A system to be simulated, with its conditions.
+/// A simulation of a system under given conditions.
+#[doc(alias = "DST", alias = "deterministic simulation testing")]
 pub struct Simulation<A: Module, H: Data = ()> {
     system: System<A, H>,
     conditions: Conditions,
@@ -90,12 +94,12 @@ pub struct Simulation<A: Module, H: Data = ()> {
 pub enum Unsimulated {
     /// The system has Byzantine processes.
     Byzantine,
-    /// The system's processes fail to send or to receive single messages.
+    /// The system has send or receive omission faults.
     Omission,
-    /// In the system no timer fires while a message is in flight, now or eventually ([`Timing::Synchronous`]). In virtual time
-    /// messages take time: [`Timing::Ticks`] says how much.
+    /// The system's timers wait for all in-flight messages, always or eventually ([`Timing::Synchronous`]). In virtual
+    /// time, messages need a bound on their delay: use [`Timing::Ticks`].
     Synchrony,
-    /// The system contradicts itself, in the way that this line explains.
+    /// The system's settings are inconsistent, for this reason.
     Contradiction(&'static str),
 }
 
@@ -103,11 +107,9 @@ impl fmt::Display for Unsimulated {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let what = match self {
             Unsimulated::Byzantine => "Byzantine processes",
-            Unsimulated::Omission => "omissions of single processes: let the network lose messages instead",
-            Unsimulated::Synchrony => {
-                "timers that wait for every message in flight: let time pass in ticks (`Timing::Ticks`) instead"
-            }
-            Unsimulated::Contradiction(why) => return write!(f, "this system contradicts itself: {why}"),
+            Unsimulated::Omission => "per-process omission faults; use a lossy network instead",
+            Unsimulated::Synchrony => "timers that wait for every message in flight; use `Timing::Ticks` instead",
+            Unsimulated::Contradiction(why) => return write!(f, "inconsistent system settings: {why}"),
         };
         write!(f, "this system cannot be simulated, because it has {what}")
     }
@@ -122,18 +124,18 @@ pub struct Summary {
     pub runs: u64,
     /// The number of events in all runs.
     pub events: u64,
-    /// The number of runs that came to rest.
+    /// The number of runs that became quiescent.
     pub rests: u64,
-    /// The `sometimes` that were reached, in the order in which they were reached.
+    /// The `sometimes` properties that were satisfied, in order of first occurrence.
     pub reached: Vec<&'static str>,
 }
 
 impl<A: Module, H: Data> Simulation<A, H> {
-    /// Creates a simulation of a system under the usual [`Conditions`].
+    /// Creates a simulation of `system` under the default [`Conditions`].
     ///
     /// # Errors
     ///
-    /// [`Unsimulated`] when the system has a feature that the simulation leaves out, or contradicts itself.
+    /// Returns [`Unsimulated`] if the system uses an unsupported feature, or its settings are inconsistent.
     pub fn new(system: System<A, H>) -> Result<Self, Unsimulated> {
         let rules = &system.rules;
         if let Some(why) = rules.contradiction() {
@@ -153,34 +155,39 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Ok(Simulation { system, conditions, schedule: Schedule::new(), requests: None, judging: Judging::EveryStep })
     }
 
-    /// Sets the rates of faults, and the durations.
+    /// Sets the fault rates and durations.
     pub fn conditions(self, conditions: Conditions) -> Self {
         Simulation { conditions, ..self }
     }
 
-    /// Arranges incidents.
+    /// Sets the faults to inject.
     ///
     /// # Panics
     ///
-    /// When `schedule` names a process that does not exist.
+    /// Panics if `schedule` names a process that does not exist.
     pub fn schedule(self, schedule: Schedule) -> Self {
         let n = self.system.process_count();
         for (_, incident) in &schedule.incidents {
             let stranger = incident.processes().into_iter().find(|process| *process >= n);
-            assert!(stranger.is_none(), "{incident:?} is of a process that does not exist: there are only {n}");
+            assert!(stranger.is_none(), "{incident:?} names a process that does not exist: there are only {n}");
         }
         Simulation { schedule, ..self }
     }
 
-    /// Sets the requests of the applications, in place of the system's scripts: the `number`-th request of a process,
-    /// from 0. Applications make them at any time, and may do so for ever.
+    /// Replaces the system's scripts with a request generator. `requests(id, n)` returns request `n` (from 0) of
+    /// process `id`, or `None` if there is none. Requests are made at any time, and may be unlimited in number.
     pub fn requests(self, requests: impl Fn(Id, u64) -> Option<A::Request> + Send + Sync + 'static) -> Self {
         Simulation { requests: Some(Arc::new(requests)), ..self }
     }
 
-    /// Sets the moments at which the properties are judged.
+    /// Sets how often the properties are checked.
+    pub fn check_properties(self, when: Judging) -> Self {
+        Simulation { judging: when, ..self }
+    }
+
+    /// An alias of [`check_properties`](Simulation::check_properties).
     pub fn judging(self, judging: Judging) -> Self {
-        Simulation { judging, ..self }
+        self.check_properties(judging)
     }
 
     /// Returns the system.
@@ -188,28 +195,28 @@ impl<A: Module, H: Data> Simulation<A, H> {
         &self.system
     }
 
-    /// Runs the system once, for at most so many events.
+    /// Runs the system once, for at most `events` events.
     ///
     /// # Panics
     ///
-    /// When a rate among the [`Conditions`] is not a probability, or they name a link of a process that does not exist.
+    /// Panics if a rate in the [`Conditions`] is not a probability, or if a link names a process that does not exist.
     pub fn run(&self, seed: u64, events: u64) -> Run<H> {
         // A cap on copies asks what is in a batch that is not committed yet.
         let held_against_system = self.judging != Judging::Never || self.system.rules.network.copies.is_some();
         let mirror = held_against_system.then(|| self.mirror(false));
         let mut world = World::new(self, seed, mirror, false);
-        self.drive(seed, events, &mut world)
+        Self::drive(seed, events, &mut world)
     }
 
-    /// Runs the system once, and returns the run with all its steps. That takes several times as long as
-    /// [`Simulation::run`], and memory for each step.
+    /// Runs the system once, and returns the run with all its steps. This takes several times as long as
+    /// [`Simulation::run`], and needs memory for each step.
     ///
     /// # Panics
     ///
-    /// The same as for [`Simulation::run`].
+    /// See [`Simulation::run`].
     pub fn record(&self, seed: u64, events: u64) -> Record<A, H> {
         let mut world = World::new(self, seed, Some(self.mirror(true)), true);
-        let run = self.drive(seed, events, &mut world);
+        let run = Self::drive(seed, events, &mut world);
         let batches = world.departures.take().unwrap_or_default();
         let Mirror { steps, state, .. } = world.mirror.take().expect("a recorded run is held against its system");
         let steps = steps.unwrap_or_default();
@@ -217,16 +224,16 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Record { run, steps, state, system, batches }
     }
 
-    /// Runs until so many events have happened in all: one run after the other, of [`RUN_EVENTS`] at most, the first from this
-    /// seed and each from the next.
+    /// Searches for a violation with consecutive seeds, starting at `seed`, until `events` events have happened in
+    /// total. Each run has at most [`RUN_EVENTS`] events.
     ///
     /// # Errors
     ///
-    /// The first run that violates a property.
+    /// Returns the first run that violates a property.
     ///
     /// # Panics
     ///
-    /// The same as for [`Simulation::run`].
+    /// See [`Simulation::run`].
     pub fn search(&self, seed: u64, events: u64) -> Result<Summary, Box<Failure<A, H>>> {
         let mut summary = Summary { runs: 0, events: 0, rests: 0, reached: Vec::new() };
         while summary.events < events {
@@ -254,11 +261,12 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Mirror::new(&self.system, judge, recording, self.requests.is_some())
     }
 
-    fn drive(&self, seed: u64, events: u64, world: &mut World<'_, A, H>) -> Run<H> {
+    fn drive(seed: u64, events: u64, world: &mut World<'_, A, H>) -> Run<H> {
         let end = caught(|| world.go(events));
-        // The steps of the batch under way are judged only now. A property that panics there does so before the handler.
+        // The steps of the batch under way are judged only now. A property that panics there does so before the
+        // handler.
         let end = end.map_err(|message| caught(|| world.panicked()).err().unwrap_or(message));
-        Run::of(seed, end, world, self.system.first_history())
+        world.result(seed, end)
     }
 
     /// The system of which these steps are a run: with what the applications asked for as their scripts.

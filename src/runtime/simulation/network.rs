@@ -35,7 +35,7 @@ impl Links {
         let usual = wire(&conditions.delay, conditions.loss, conditions.duplication);
         let mut links = Links { n, wires: vec![usual; n * n] };
         for (from, to, link) in &conditions.links {
-            assert!(*from < n && *to < n, "a link from process {from} to process {to}: there are only {n}");
+            assert!(*from < n && *to < n, "link from process {from} to process {to}: there are only {n} processes");
             *links.get_mut(*from, *to) = wire(&link.delay, link.loss, link.duplication);
         }
         links

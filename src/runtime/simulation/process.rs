@@ -61,8 +61,8 @@ pub(super) struct Process<A: Module> {
     /// The number of requests that were made, and of those that are committed.
     pub asked: u64,
     pub committed: u64,
-    /// The request that the application waits for the answer to: the number of its choice, and that of the messages and indications
-    /// before it in its batch.
+    /// The request that the application waits for the answer to: the number of its choice, and that of the messages and
+    /// indications before it in its batch.
     pub waiting: Option<(usize, usize)>,
     /// Whether the next request is in the queue or in the inbox.
     pub asking: bool,

@@ -1,7 +1,7 @@
 //! The queue of future events, in the order of their time.
 //!
-//! A heap of small numbers over a slab of things: a thing is moved in once and out once, and nothing is allocated once the
-//! queue has reached its size. Things at the same time come in the order in which they were put in.
+//! A heap of small numbers over a slab of things: a thing is moved in once and out once, and nothing is allocated once
+//! the queue has reached its size. Things at the same time come in the order in which they were put in.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,21 +1,19 @@
 //! The result of a run.
 
-use super::mirror::Mirror;
-use super::world::World;
 use crate::event::{Data, Module};
-use crate::system::{Action, NO_PANIC, State, System};
+use crate::system::{Action, State, System};
 use std::fmt;
 use std::time::Duration;
 
-/// The end of a run.
+/// The reason why a run ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum End {
-    /// The requested number of events has happened.
+    /// The event limit was reached.
     Events,
-    /// Nothing was left to happen.
+    /// The system became quiescent: no events were pending.
     Rest,
-    /// A property fell: an `always`, a `finally`, or that no handler panics.
+    /// An `always` or `finally` property was violated, or a handler panicked.
     Violated {
         /// The name of the property.
         property: &'static str,
@@ -31,19 +29,19 @@ pub struct Counts {
     pub timers: u64,
     /// Requests.
     pub requests: u64,
-    /// Indications to applications. They are no events of their own.
+    /// Indications to applications. They do not count as events.
     pub indications: u64,
-    /// Messages that never arrived. They are no events of their own.
+    /// Lost messages. They do not count as events.
     pub lost: u64,
-    /// Messages that arrived once more.
+    /// Duplicated messages.
     pub duplicated: u64,
-    /// Crashes, for good or not.
+    /// Crashes, with or without recovery.
     pub crashes: u64,
     /// Restarts.
     pub restarts: u64,
-    /// Cuts of the network.
+    /// Network partitions.
     pub cuts: u64,
-    /// Disks that were full.
+    /// Times that a disk became full.
     pub full_disks: u64,
 }
 
@@ -52,21 +50,21 @@ pub struct Counts {
 pub struct Run<H> {
     /// The seed of the run.
     pub seed: u64,
-    /// The end of the run.
+    /// The reason why the run ended.
     pub end: End,
-    /// The number of events: deliveries, timers, requests and faults, each with its handler run.
+    /// The number of events: deliveries, timeouts, requests and faults.
     pub events: u64,
-    /// The virtual time that has passed.
+    /// The elapsed virtual time.
     pub time: Duration,
-    /// A number that depends on every event and its time: runs of the same seed have the same.
+    /// A hash of all events and their times. Runs with the same seed have the same digest.
     pub digest: u64,
     /// The numbers of events by kind.
     pub counts: Counts,
-    /// The `sometimes` that were reached.
+    /// The `sometimes` properties that were satisfied.
     pub reached: Vec<&'static str>,
-    /// The history that the observer kept, as far as the run was judged.
+    /// The observer's history, for the part of the run that was checked.
     pub history: H,
-    /// The message of a handler, an observer or a property that panicked, or the breach of the contract by the actor.
+    /// The panic message of a handler, observer or property, or the actor's contract violation.
     pub panic: Option<String>,
 }
 
@@ -74,19 +72,18 @@ pub struct Run<H> {
 pub struct Record<A: Module, H: Data> {
     /// The run.
     pub run: Run<H>,
-    /// The steps of the run, one after the other, as the system has them.
+    /// The steps of the run, in order, as actions of the system.
     pub steps: Vec<Action<A>>,
     /// The state of the system at the end.
     pub state: State<A, H>,
-    /// The system of which this is a run. Requests that are in no script of the simulated system are in the scripts of
-    /// this one.
+    /// The system that this run belongs to. Its scripts include any requests that came from a generator.
     pub system: System<A, H>,
-    /// The number of messages and indications in each batch that was closed.
+    /// The number of messages and indications in each closed batch.
     pub batches: Vec<usize>,
 }
 
 impl<H> Run<H> {
-    /// Returns the property that fell, if one did.
+    /// Returns the name of the violated property, if any.
     pub fn violated(&self) -> Option<&'static str> {
         match self.end {
             End::Violated { property } => Some(property),
@@ -95,33 +92,11 @@ impl<H> Run<H> {
     }
 }
 
-impl<H: Data> Run<H> {
-    pub(super) fn of<A: Module>(seed: u64, end: Result<End, String>, world: &mut World<'_, A, H>, first: &H) -> Self {
-        let misuse = world.misuse.as_ref().map(ToString::to_string);
-        let (end, panic) = match end {
-            Ok(end) => (end, misuse),
-            Err(message) => (End::Violated { property: NO_PANIC }, Some(message)),
-        };
-        let mirror = world.mirror.as_ref();
-        Run {
-            seed,
-            end,
-            events: world.events,
-            time: Duration::from_nanos(world.now),
-            digest: world.digest,
-            counts: world.counts,
-            reached: mirror.map(|mirror| mirror.judge.reached.clone()).unwrap_or_default(),
-            history: mirror.map_or_else(|| first.clone(), |mirror: &Mirror<'_, A, H>| (*mirror.state.history).clone()),
-            panic,
-        }
-    }
-}
-
 impl<H> fmt::Display for Run<H> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let end = match &self.end {
-            End::Events => "went on".to_string(),
-            End::Rest => "came to rest".to_string(),
+            End::Events => "reached the event limit".to_string(),
+            End::Rest => "became quiescent".to_string(),
             End::Violated { property } => format!("violated \"{property}\""),
         };
         let Counts { deliveries, timers, requests, lost, duplicated, crashes, restarts, cuts, full_disks, .. } =
@@ -129,8 +104,8 @@ impl<H> fmt::Display for Run<H> {
         write!(
             f,
             "seed {}: {end} after {} events in {:?} of virtual time ({deliveries} deliveries, {timers} timers, \
-             {requests} requests, {lost} messages lost, {duplicated} duplicated, {crashes} crashes, {restarts} restarts, \
-             {cuts} cuts, {full_disks} full disks)",
+             {requests} requests, {lost} messages lost, {duplicated} duplicated, {crashes} crashes, \
+             {restarts} restarts, {cuts} partitions, {full_disks} full disks)",
             self.seed, self.events, self.time
         )
     }

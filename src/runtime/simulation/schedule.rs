@@ -2,33 +2,34 @@
 
 use std::time::Duration;
 
-/// An incident that is arranged. Incidents that the system does not allow do not happen.
+/// A fault to inject. It is ignored if the system does not allow it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[doc(alias = "fault injection")]
 pub enum Incident {
-    /// A process crashes; what it had not committed is lost. It restarts after so long, where the system lets it recover.
+    /// A process crashes and loses its uncommitted steps. It restarts after `downtime` if the system allows recovery.
     Crash {
         /// The process.
         process: usize,
         /// The time that the process stays down.
         downtime: Duration,
     },
-    /// A process crashes for good.
+    /// A process crashes permanently (crash-stop).
     Stop {
         /// The process.
         process: usize,
     },
-    /// From now on messages from some processes to others wait for the heal. Cutting both directions takes two
+    /// A one-way partition: messages from `from` to `to` are held until the next heal. A two-way partition takes two
     /// incidents.
     Cut {
         /// The senders.
         from: Vec<usize>,
-        /// The receivers.
+        /// The recipients.
         to: Vec<usize>,
     },
-    /// Every cut ends.
+    /// All partitions heal.
     Heal,
-    /// The disk of a process is full.
+    /// A process's disk becomes full.
     FillDisk {
         /// The process.
         process: usize,
@@ -50,19 +51,19 @@ impl Incident {
     }
 }
 
-/// A moment in the life of a batch.
+/// A crash point within a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Point {
     /// Nothing of the batch is durable.
     BeforeCommit,
-    /// The batch is durable, and so many of its messages and indications have left the process.
+    /// The batch is durable, and its first `departures` outputs have been released.
     AfterCommit {
-        /// The number of messages and indications that have left.
+        /// The number of messages and indications released.
         departures: usize,
     },
 }
 
-/// Incidents with their times.
+/// A schedule of faults to inject, in addition to the random ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Schedule {
     pub(super) incidents: Vec<(Duration, Incident)>,
@@ -70,19 +71,18 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// Creates a schedule without incidents.
+    /// Creates an empty schedule.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Arranges an incident, so long after the start.
+    /// Schedules `incident` at `time` after the start.
     pub fn at(mut self, time: Duration, incident: Incident) -> Self {
         self.incidents.push((time, incident));
         self
     }
 
-    /// Arranges a crash of the process that has the `batch`-th batch of the run, counted from 0, at this point of the
-    /// batch.
+    /// Schedules a crash at `point` in batch number `batch` of the run, counted from 0 across all processes.
     pub fn crash_in_batch(mut self, batch: u64, point: Point) -> Self {
         self.crashes.push((batch, point));
         self

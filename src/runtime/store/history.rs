@@ -12,18 +12,18 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// The number of incarnations that are remembered. Of earlier ones only the order counts.
 pub(super) const REMEMBERED: usize = 32;
 
-/// A moment in the life of a store.
+/// A position in the history of a node's storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moment {
     /// The incarnation of the process.
     pub incarnation: u64,
-    /// The mark of that incarnation, drawn at random.
+    /// A random number that identifies that incarnation.
     pub mark: u32,
-    /// The number of the last durable record.
+    /// The sequence number of the last durable record.
     pub record: u64,
 }
 
-/// The history of a store until now. Clones share it.
+/// The history of a node's storage, which lets peers detect a rollback to an old copy. Clones share the history.
 #[derive(Clone, Debug, Default)]
 pub struct History(Arc<Mutex<Past>>);
 
@@ -41,7 +41,8 @@ impl History {
         History(Arc::new(Mutex::new(Past { beginnings, last })))
     }
 
-    /// Begins an incarnation, whose first record is the next one. Returns all beginnings that are to be stored.
+    /// Begins an incarnation at the next record. Returns the starting positions of all remembered incarnations, which
+    /// the caller must store.
     pub fn begin(&self, incarnation: u64) -> Vec<Moment> {
         let mut past = self.past();
         let record = past.last + 1;
@@ -53,19 +54,19 @@ impl History {
         past.beginnings.clone()
     }
 
-    /// Notes that this record is durable.
+    /// Marks `record` as durable.
     pub fn reach(&self, record: u64) {
         self.past().last = record;
     }
 
-    /// Returns the present moment, once an incarnation has begun.
+    /// Returns the current position, or `None` if no incarnation has durably begun.
     pub fn now(&self) -> Option<Moment> {
         let past = self.past();
         let began = past.beginnings.last().filter(|began| began.record <= past.last);
         began.map(|began| Moment { record: past.last, ..*began })
     }
 
-    /// Returns whether the store has been at this moment.
+    /// Returns `true` if `moment` is part of this history.
     pub fn contains(&self, moment: &Moment) -> bool {
         let past = self.past();
         let (until, since) =

@@ -4,10 +4,10 @@ use super::Store;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// A store in memory.
+/// In-memory node storage, which survives a node restart but not the end of the program.
 ///
-/// Clones share the memory. Give one to the node and keep another: a node that is started with it later finds the
-/// values that the first has saved. A save costs a clone of the value.
+/// Clones share their contents. Give one clone to the node and keep another: a node that is later started with it
+/// recovers the saved value. Each save clones the value.
 ///
 /// ```
 /// use synod::runtime::Store;
@@ -32,12 +32,12 @@ struct Kept<S> {
 }
 
 impl<S> Memory<S> {
-    /// Creates the store of a process that was never started.
+    /// Creates storage for a process that has never started.
     pub fn new() -> Self {
         Memory(Arc::new(Mutex::new(Kept { incarnation: 0, value: None })))
     }
 
-    /// Returns the value that the process has saved last.
+    /// Returns the last saved value.
     pub fn saved(&self) -> Option<S>
     where
         S: Clone,

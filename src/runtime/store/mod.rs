@@ -1,7 +1,8 @@
-//! Stores: the durable memory of processes, which survives crashes.
+//! Node storage (stable storage): the state of one process that survives a crash.
 //!
-//! A [`Store`] keeps the last value that a process has saved, and the number of the process's incarnation. Nodes use a
-//! [`Disk`]; tests, and clusters within one program, use a [`Memory`].
+//! A [`Store`] holds the last value that a process saved, and its incarnation number. It is local to one node, and is
+//! not the replicated key-value store. Use a [`Disk`] in production, and a [`Memory`] for tests and for clusters within
+//! one program.
 
 pub mod disk;
 mod history;
@@ -16,64 +17,65 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::error::Error;
 use std::path::Path;
 
-/// Opens the store that was [created](Disk::create) for this node, in which each save writes the whole value. The type
-/// of the values is inferred from the node that gets the store.
+/// Opens this node's [existing](Disk::create) storage, writing the whole value at each save. The value type is inferred
+/// from the node that uses the storage.
 ///
 /// # Errors
 ///
-/// Those of [`Disk::open`].
+/// See [`Disk::open`].
 pub fn open<S: Serialize + DeserializeOwned>(folder: impl AsRef<Path>, owner: &Owner) -> Result<Disk<S>, disk::Error> {
     Disk::open(folder, owner)
 }
 
-/// The durable memory of one process, whose values are of type `S`.
+/// Stable storage for one process, with values of type `S`.
 ///
-/// A store belongs to one process and is used by one thread at a time. After an error that does not
-/// [pass](Store::may_pass) it accepts no further call. It then holds the value of the last successful call or the value
-/// that was being saved; opening it again tells which.
+/// The storage belongs to one process and is used by one thread at a time. After an error that is not
+/// [transient](Store::may_pass), it accepts no further calls. It then holds either the last successfully saved value or
+/// the one that was being saved; reopen it to find out which.
+#[doc(alias = "stable storage", alias = "Storage")]
 pub trait Store<S>: Send + 'static {
-    /// The errors of the store.
+    /// The error type.
     type Error: Error + Send + Sync + 'static;
 
-    /// Counts a start of the process. Returns the number of this incarnation, and the value that the process has saved
-    /// last. The number is 1 for the first incarnation; it is durable, and never returned again.
+    /// Records a start of the process, and returns the new incarnation number and the last saved value. Incarnation
+    /// numbers start at 1, are durable, and are never repeated.
     ///
     /// # Errors
     ///
-    /// When the store cannot be read, or the new number cannot be made durable.
+    /// Returns an error if the storage cannot be read, or the new number cannot be persisted.
     fn start(&mut self) -> Result<(u64, Option<S>), Self::Error>;
 
-    /// Returns whether [`start`](Store::start) counts from 1, so that a larger number means a restart.
+    /// Returns `true` if [`start`](Store::start) counts from 1, so that any larger number indicates a restart.
     fn counts_starts(&self) -> bool {
         true
     }
 
-    /// Makes `value` durable: once this returns, the value survives a crash of the machine.
+    /// Makes `value` durable: once this returns, the value survives a machine crash.
     ///
     /// # Errors
     ///
-    /// When the value cannot be made durable. The store then holds either this value or the one before.
+    /// Returns an error if the value cannot be persisted. The storage then holds either this value or the previous one.
     fn save(&mut self, value: &S) -> Result<(), Self::Error>;
 
-    /// Does a part of the work that saves have postponed, and returns whether more is left. A node calls this after
-    /// each save, and again while it has nothing to save. If it is never called, later saves do the work.
+    /// Performs some of the work that saves have deferred, and returns `true` if more remains. A node calls this after
+    /// each save, and repeatedly while it has nothing to save. If it is never called, later saves do the work.
     ///
     /// # Errors
     ///
-    /// When the work fails. All saved values are durable nevertheless.
+    /// Returns an error if the work fails. All saved values remain durable.
     fn catch_up(&mut self) -> Result<bool, Self::Error> {
         Ok(false)
     }
 
-    /// Returns whether the cause of a failed [`save`](Store::save) may pass, as a full disk does. Then the node saves
-    /// the same value again until that succeeds, and does nothing else meanwhile. After any other error it stops.
+    /// Returns `true` if `error` from [`save`](Store::save) is transient, such as a full disk. The node then retries
+    /// the same value until it succeeds, and does nothing else meanwhile. Any other error stops the node.
+    #[doc(alias = "is_transient")]
     fn may_pass(&self, error: &Self::Error) -> bool {
         let _ = error;
         false
     }
 
-    /// Returns the owner of the store, if the store knows it. A node refuses the store of another node or another
-    /// cluster.
+    /// Returns the owner of the storage, if known. A node rejects storage that belongs to another node or cluster.
     fn owner(&self) -> Option<&Owner> {
         None
     }

@@ -1,6 +1,6 @@
-//! The counters of a transport, which can be read at any time.
+//! Transport counters, which can be read at any time.
 //!
-//! Counting costs an atomic addition at most. [`Counters::snapshot`] gives plain data that serialises.
+//! Each update costs at most one atomic addition. [`Counters::snapshot`] returns plain, serializable data.
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -9,43 +9,43 @@ use std::fmt::{self, Display, Formatter};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// The reason why a connection was refused, or given up.
+/// The reason why a connection was rejected or aborted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Refusal {
-    /// The other side does not speak the protocol.
+    /// The remote side does not speak Synod's protocol.
     Garbage,
-    /// The other side speaks another version of the protocol.
+    /// The remote side uses another protocol version.
     Version,
-    /// The other side belongs to another cluster.
+    /// The remote side belongs to another cluster.
     Cluster,
-    /// The other side is, or looks for, another node.
+    /// The remote side is not the expected node, or expects another node.
     Node,
-    /// The other side has an id that is not among the peers.
+    /// The remote side's ID is not in the list of peers.
     Stranger,
-    /// The other side is an earlier incarnation of a node that has been seen since.
+    /// The remote side is a stale incarnation: a later one has been seen.
     Incarnation,
-    /// The handshake took too long.
+    /// The handshake timed out.
     Slow,
-    /// More connections than allowed were in their handshake, and this was the oldest.
+    /// Too many handshakes were in progress, and this was the oldest.
     Crowded,
-    /// The other side could not prove its identity.
+    /// The remote side failed authentication.
     Identity,
-    /// The other side announced a message beyond the limit.
+    /// The remote side announced a message above the size limit.
     Oversized,
-    /// The other side sent a message that cannot be read.
+    /// The remote side sent a message that cannot be decoded.
     Malformed,
-    /// The other side was silent for too long.
+    /// Nothing was received within the idle timeout.
     Silent,
-    /// The other side took no bytes for too long.
+    /// The remote side read nothing within the write timeout.
     Stalled,
-    /// The other side has another store than before, and so has forgotten its promises.
+    /// The remote side's storage was replaced or rolled back, so it has forgotten its promises.
     Store,
 }
 
 impl Refusal {
-    /// Every reason, in order.
+    /// All reasons, in declaration order.
     pub const ALL: [Refusal; 14] = [
         Refusal::Garbage,
         Refusal::Version,
@@ -67,21 +67,21 @@ impl Refusal {
 impl Display for Refusal {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Refusal::Garbage => "it does not speak the protocol",
-            Refusal::Version => "it speaks another version of the protocol",
-            Refusal::Cluster => "it belongs to another cluster",
-            Refusal::Node => "it is, or looks for, another node",
-            Refusal::Stranger => "its id is not among the peers",
+            Refusal::Garbage => "not a Synod node",
+            Refusal::Version => "protocol version mismatch",
+            Refusal::Cluster => "cluster name mismatch",
+            Refusal::Node => "node ID mismatch",
+            Refusal::Stranger => "node ID is not in the list of peers",
             Refusal::Incarnation => "a later incarnation of the node has been seen",
-            Refusal::Slow => "its handshake took too long",
-            Refusal::Crowded => "too many connections were in their handshake",
-            Refusal::Identity => "it could not prove who it is",
-            Refusal::Oversized => "it announced a message beyond the limit",
-            Refusal::Malformed => "it sent a message that cannot be read",
-            Refusal::Silent => "nothing was heard of it for too long",
-            Refusal::Stalled => "it did not take what was sent to it for too long",
+            Refusal::Slow => "handshake timed out",
+            Refusal::Crowded => "too many concurrent handshakes",
+            Refusal::Identity => "TLS authentication failed",
+            Refusal::Oversized => "message exceeds the size limit",
+            Refusal::Malformed => "message cannot be decoded",
+            Refusal::Silent => "nothing received within the idle timeout",
+            Refusal::Stalled => "the peer read nothing within the write timeout",
             Refusal::Store => {
-                "it has another store than it had, or an old copy: replace it by a new node with a new id"
+                "the node's storage was replaced or is an old copy; replace it with a new node that has a new ID"
             }
         })
     }
@@ -97,7 +97,7 @@ pub struct Counters {
 }
 
 impl Counters {
-    /// Returns the present counts. Numbers that change meanwhile may be from slightly different moments.
+    /// Returns the current counts. Concurrent updates may be reflected in some counts and not in others.
     pub fn snapshot(&self) -> Traffic {
         let refused = Refusal::ALL.into_iter().map(|why| (why, self.refused[why as usize].load(Relaxed)));
         Traffic {
@@ -108,13 +108,12 @@ impl Counters {
         }
     }
 
-    /// Returns the number of peers that can be reached now: messages to them can leave, and theirs arrive. That is
-    /// quicker than a whole snapshot.
+    /// Returns the number of peers that are currently connected in both directions. This is cheaper than a snapshot.
     pub fn reached(&self) -> usize {
         self.lines().values().filter(|line| line.connected.load(Relaxed) && line.heard.load(Relaxed)).count()
     }
 
-    /// Returns the peers that can be reached now.
+    /// Returns the peers that are currently connected in both directions.
     pub fn reachable(&self) -> Vec<Id> {
         let reached = |line: &Line| line.connected.load(Relaxed) && line.heard.load(Relaxed);
         self.lines().iter().filter(|(_, line)| reached(line)).map(|(id, _)| *id).collect()
@@ -185,8 +184,8 @@ pub(super) struct Line {
     pub(super) confirmed: AtomicU64,
 }
 
-/// Messages and bytes. Whoever counts is alone at that: the one connection that sends, the one that receives. So it costs no
-/// atomic addition, of which there would be several for each message.
+/// Messages and bytes. Whoever counts is alone at that: the one connection that sends, the one that receives. So it
+/// costs no atomic addition, of which there would be several for each message.
 #[derive(Debug, Default)]
 pub(super) struct Flow {
     messages: AtomicU64,
@@ -232,17 +231,17 @@ impl Line {
     }
 }
 
-/// The counts of a transport since it was made.
+/// The counts of a transport since its creation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Traffic {
-    /// The counts for each peer, by its id.
+    /// The counts for each peer, by ID.
     pub peers: BTreeMap<u64, PeerTraffic>,
-    /// The number of connections that were refused or given up, by reason. Reasons that never applied are absent.
+    /// The number of rejected or aborted connections, by reason. Reasons with a count of zero are omitted.
     pub refused: BTreeMap<Refusal, u64>,
-    /// The number of messages that were dropped because their recipient has no address.
+    /// The number of messages dropped because the recipient has no address.
     pub without_address: u64,
-    /// The number of times that the operating system could not accept a connection.
+    /// The number of times that accepting a connection failed in the operating system.
     pub failed_accepts: u64,
 }
 
@@ -250,32 +249,32 @@ pub struct Traffic {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PeerTraffic {
-    /// Whether messages to the peer can leave now.
+    /// Whether messages can currently be sent to the peer.
     pub connected: bool,
-    /// Whether messages of the peer can arrive now.
+    /// Whether messages can currently be received from the peer.
     pub heard: bool,
-    /// The number of times that the connection was made again.
+    /// The number of reconnections.
     pub reconnections: u64,
-    /// The number of times that the connection could not be made.
+    /// The number of failed connection attempts.
     pub failed_dials: u64,
-    /// The messages that were handed to the operating system, in whole frames.
+    /// The messages passed to the operating system, counted in whole frames.
     pub sent: Amount,
-    /// The messages that were handed to the node, in whole frames.
+    /// The messages passed to the node, counted in whole frames.
     pub received: Amount,
-    /// The messages that wait now.
+    /// The messages currently queued.
     pub queued: Amount,
     /// Messages dropped because the queue was full.
     pub dropped_oldest: u64,
-    /// Messages dropped because they are too large for the peer, or do not serialise.
+    /// Messages dropped because they are too large for the peer or cannot be serialized.
     pub dropped_unsendable: u64,
     /// Messages dropped because the connection broke while they were being written.
     pub dropped_with_connection: u64,
-    /// Retransmissions that were not sent because the original was still in flight. Nothing is lost by that.
+    /// Retransmissions skipped because the original was still in flight. These are not losses.
     #[serde(default)]
     pub dropped_copies: u64,
 }
 
-/// Messages, and the bytes that they take on the wire.
+/// A number of messages and their size on the wire.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Amount {
     /// The number of messages.

@@ -1,8 +1,8 @@
-//! A transport within one program: for tests, and for clusters that are one process.
+//! An in-memory transport, for tests and for clusters within one program.
 //!
-//! As over TCP, a message is lost when its recipient is not there or has no address, the order of each pair is kept, a
-//! recipient that takes nothing in makes its senders drop their oldest, and a node that is started anew takes the place
-//! of its former life.
+//! It behaves like TCP. A message is lost if its recipient is down or has no address. Messages between each pair of
+//! nodes stay in order. If a recipient stops reading, the oldest messages to it are dropped. A restarted node replaces
+//! its previous incarnation.
 
 use super::counters::Line;
 use super::{Addresses, Counters, Identity, Letter, Outbox, Transport};
@@ -15,10 +15,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
-/// The number of messages of one sender that wait for one recipient before the oldest is dropped.
+/// The default queue capacity, in messages per sender and recipient. Beyond it, the oldest message is dropped.
 pub const QUEUE: usize = 16_384;
 
-/// The meeting point of the nodes of one program.
+/// An in-memory network that connects the nodes of one program.
 #[derive(Debug)]
 pub struct Hub<W> {
     nodes: Arc<Mutex<Nodes<W>>>,
@@ -40,7 +40,7 @@ impl<W> Default for Hub<W> {
 }
 
 impl<W> Hub<W> {
-    /// Creates a hub without nodes.
+    /// Creates an empty hub.
     pub fn new() -> Self {
         Self::default()
     }
@@ -55,7 +55,7 @@ impl<W> Hub<W> {
     }
 }
 
-/// The transport of one node to a [`Hub`].
+/// One node's connection to a [`Hub`].
 #[derive(Debug)]
 pub struct Memory<W> {
     hub: Hub<W>,
@@ -64,26 +64,26 @@ pub struct Memory<W> {
 }
 
 impl<W> Memory<W> {
-    /// Sets the number of messages of each sender that wait for this node, in place of [`QUEUE`].
+    /// Sets how many messages from each sender may be queued for this node. The default is [`QUEUE`].
     ///
     /// # Panics
     ///
-    /// When `messages` is zero.
+    /// Panics if `messages` is zero.
     #[must_use]
     pub fn with_queue(mut self, messages: usize) -> Self {
-        assert!(messages > 0, "a queue has room for one message at least");
+        assert!(messages > 0, "queue capacity must be at least 1");
         self.queue = messages;
         self
     }
 }
 
-/// The node is at the hub already, in this incarnation or a later one.
+/// The error for a node that is already connected to the hub, in the same or a later incarnation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Taken {
-    /// The identity of the node that wanted to start.
+    /// The identity of the node that tried to start.
     pub identity: Identity,
-    /// The incarnation that is at the hub.
+    /// The incarnation that is already connected.
     pub incarnation: u64,
 }
 

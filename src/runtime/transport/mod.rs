@@ -1,10 +1,11 @@
-//! The transport of messages to the peers.
+//! Message transport between nodes.
 //!
-//! Links are fair-loss: a message may be lost, and of a message that is sent again and again some copy arrives. TCP
-//! keeps the order of one connection, and no other order is promised. An actor that assumes perfect links runs as
+//! Links are fair-loss: any message may be lost, but a message that is retransmitted indefinitely eventually arrives.
+//! Order is preserved only within one TCP connection. Wrap an actor that assumes perfect links in
 //! [`Linked`](crate::stack::Linked).
 //!
-//! [`tcp`] connects machines, [`memory`] the nodes of one program. Both count what they do and refuse in [`Counters`].
+//! [`tcp`] connects machines, and [`memory`] connects the nodes of one program. Both count traffic, drops and
+//! rejections in [`Counters`].
 
 pub mod counters;
 pub mod memory;
@@ -18,48 +19,51 @@ use std::error::Error;
 use std::sync::Arc;
 use tokio::sync::{mpsc, watch};
 
-/// The identity of a node: its cluster, its id and its incarnation.
+/// The identity of a node: its cluster, ID and incarnation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Identity {
-    /// The name of the cluster. Nodes of different clusters never talk.
+    /// The cluster name. Nodes of different clusters refuse each other's connections.
     pub cluster: String,
-    /// The node's own id.
+    /// The node's ID.
     pub node: Id,
-    /// The number of times that the node was started, this time included.
+    /// The number of times that the node has started, including this one.
     pub incarnation: u64,
 }
 
-/// A message that has arrived.
+/// A received message with its envelope.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(alias = "envelope")]
 pub struct Letter<W> {
     /// The sender.
     pub from: Id,
-    /// The number of the sender's incarnation.
+    /// The sender's incarnation number.
     pub incarnation: u64,
-    /// The number of the message among all that the sender has sent in that incarnation, from 0.
+    /// The message's sequence number within the sender's incarnation, from 0.
     pub number: u64,
     /// The message.
     pub message: W,
 }
 
-/// The addresses of the peers: `host:port`, with a name or an address of IPv4 or IPv6. Removed peers are absent.
+/// The peers' addresses, as `host:port` with a host name or an IPv4 or IPv6 address. Removed peers are omitted.
 pub type Addresses = BTreeMap<Id, String>;
 
 /// A transport for messages of type `W`.
 pub trait Transport<W>: Send + 'static {
-    /// An error at the start.
+    /// The error that [`start`](Transport::start) returns.
     type Error: Error + Send + Sync + 'static;
 
-    /// Starts to receive and to send messages.
+    /// Starts sending and receiving messages.
     ///
-    /// Arriving messages go into `inbox`; while there is no room, no more are taken in, which holds up the peers and
-    /// saves this node's memory. `addresses` has the present addresses of the peers, and tells when they change. The
-    /// transport ends, and lets go of its resources, when the [`Outbox`] is dropped: of `inbox` and all clones of it
-    /// last, when the port is free. A node that shuts down waits for that.
+    /// Received messages go to `inbox`. While it is full, the transport stops reading, which applies backpressure to
+    /// the peers and bounds this node's memory. `addresses` provides the peers' current addresses.
+    ///
+    /// The transport stops and releases its resources when the [`Outbox`] is dropped. It must drop `inbox` and all its
+    /// clones last, after releasing the port, because a node that shuts down waits for that.
     ///
     /// # Errors
     ///
-    /// When the transport cannot start: an address is taken, a certificate cannot be read.
+    /// Returns an error if the transport cannot start, for example because the address is in use or a certificate is
+    /// unreadable.
     fn start(
         self,
         identity: Identity,
@@ -67,7 +71,7 @@ pub trait Transport<W>: Send + 'static {
         inbox: mpsc::Sender<Letter<W>>,
     ) -> impl Future<Output = Result<impl Outbox<W>, Self::Error>> + Send;
 
-    /// Returns the counters, to be read before the start and ever after. A transport that counts nothing returns zeros.
+    /// Returns the counters, which stay valid before and after the start. By default they are all zero.
     fn counters(&self) -> Arc<Counters> {
         Arc::default()
     }
@@ -75,29 +79,32 @@ pub trait Transport<W>: Send + 'static {
 
 /// The sending side of a transport.
 pub trait Outbox<W>: Send + 'static {
-    /// Sends a message, which is the `number`-th of this incarnation of the node. Never waits: where the queue to a
-    /// peer is full, its oldest message is dropped and counted; so is a message to a peer without address.
+    /// Sends a message whose sequence number within this incarnation is `number`.
+    ///
+    /// This method never blocks. If the peer's queue is full, its oldest message is dropped and counted. A message to a
+    /// peer without an address is dropped and counted too.
     fn send(&mut self, to: Id, number: u64, message: W);
 
-    /// Sends a message that a timeout has caused, as [`send`](Outbox::send) does. It may be a retransmission, so a
-    /// transport may drop it while an equal message is still in flight.
+    /// Sends a message that a timeout caused, like [`send`](Outbox::send). It may be a retransmission, so a transport
+    /// may drop it while an equal message is still in flight.
     fn send_from_timer(&mut self, to: Id, number: u64, message: W) {
         self.send(to, number, message);
     }
 
-    /// Reports how many letters from each sender the node has handled since it started; their replies were passed to
-    /// this outbox before. A node calls this after each batch of steps. A transport may use it for flow control, so a
-    /// wrapper that drops or adds letters must not forward the call.
+    /// Reports how many messages from each sender the node has handled since it started. The replies to them have
+    /// already been passed to this outbox.
+    ///
+    /// A node calls this after each batch of steps. A transport may use it for flow control, so a wrapper that drops or
+    /// adds messages must not forward the call.
     fn handled(&mut self, letters: &BTreeMap<Id, u64>) {
         let _ = letters;
     }
 
-    /// Sends the messages that were queued so far. A transport may wait for this call to put several messages into one
-    /// packet.
+    /// Sends all queued messages. A transport may buffer messages until this call, to combine them into one packet.
     fn flush(&mut self);
 }
 
-/// Returns the bytes that a value takes in a message between nodes; `u64::MAX` if it cannot be encoded.
+/// Returns the encoded size of `value` in bytes, or `u64::MAX` if it cannot be encoded.
 ///
 /// ```
 /// assert_eq!(synod::runtime::transport::size_on_wire(&("tea", 300_u64)), 4 + 2);

@@ -1,20 +1,24 @@
 //! What nodes have left that were built from commit 2b2d7bf: today's program finds all of it.
 //!
-//! Each folder is of node 0 of three. The tool made its store with `synod init` and ran it with `synod serve`, with `cluster =
-//! "kitchen"`, a folder for `[record]`, and `engine` as the folder is called. In its first life, clients did
+//! Each folder is of node 0 of three. The tool made its store with `synod init` and ran it with `synod serve`, with
+//! `cluster = "kitchen"`, a folder for `[record]`, and `engine` as the folder is called. In its first life, clients did
 //!
 //! ```sh
-//! curl -X PUT -d hello $NODE_0/kv/greeting; curl -X PUT -d milk $NODE_1/kv/breakfast; curl -X PUT -d gone $NODE_0/kv/dinner
+//! curl -X PUT -d hello $NODE_0/kv/greeting
+//! curl -X PUT -d milk $NODE_1/kv/breakfast
+//! curl -X PUT -d gone $NODE_0/kv/dinner
 //! ```
 //!
 //! and the nodes were ended with SIGINT; in the second
 //!
 //! ```sh
-//! curl -X PUT -d hello $NODE_0/kv/greeting; curl -X DELETE $NODE_0/kv/dinner; curl -X PUT -d tea $NODE_0/kv/breakfast
+//! curl -X PUT -d hello $NODE_0/kv/greeting
+//! curl -X DELETE $NODE_0/kv/dinner
+//! curl -X PUT -d tea $NODE_0/kv/breakfast
 //! ```
 //!
-//! and they were ended with SIGINT (`raft`) or SIGKILL (`abd`). `od -A x -t x1 -w64 synod.store` printed the stores, which are mostly
-//! lines like the one before; the records are as they were written.
+//! and they were ended with SIGINT (`raft`) or SIGKILL (`abd`). `od -A x -t x1 -w64 synod.store` printed the stores,
+//! which are mostly lines like the one before; the records are as they were written.
 
 mod wire;
 

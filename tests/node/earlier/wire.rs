@@ -1,7 +1,7 @@
 //! The bytes that nodes built from commit 2b2d7bf exchange: today's say the same, and understand them.
 //!
-//! A socket that stood for the other node recorded them, of `synod serve` with `cluster = "kitchen"` and `engine = "abd"`, while a
-//! client put something under "greeting".
+//! A socket that stood for the other node recorded them, of `synod serve` with `cluster = "kitchen"` and `engine =
+//! "abd"`, while a client put something under "greeting".
 
 use crate::soon;
 use synod::event::Module;

@@ -50,11 +50,11 @@ async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
     assert!(matches!(line(3, "{\"step\":"), Error::Line { place, .. } if place.line == 4));
     assert!(matches!(line(3, "\u{fffd}"), Error::Line { place, .. } if place.line == 4));
     let foreign = line(3, r#"{"step":{"line":2,"in":{"request":"milk"},"out":{}}}"#);
-    assert!(foreign.to_string().contains("\"milk\" is no value of this algorithm"), "{foreign}");
+    assert!(foreign.to_string().contains("\"milk\" is not a valid value for this algorithm"), "{foreign}");
     assert!(matches!(line(1, r#"{"end":{"line":0}}"#), Error::Line { .. }));
     assert!(matches!(line(3, &all[1].replace("\"line\":0", "\"line\":2")), Error::Line { .. }));
     let early_end = line(3, r#"{"end":{"line":2}}"#);
-    assert!(early_end.to_string().contains("nothing happens after the end"), "{early_end}");
+    assert!(early_end.to_string().contains("event after the node stopped"), "{early_end}");
     let mut lines = all.clone();
     lines.remove(3);
     rewrite(&file, &lines);
@@ -93,15 +93,15 @@ fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
     // A quorum system has at most 64 processes.
     let (difference, _) = start(1000, r#","out":{}"#).unwrap();
     let said = difference.expect("it differs").to_string();
-    assert!(said.contains("the actor panics at src/util/quorum/"), "{said}");
+    assert!(said.contains("replayed a panic at src/util/quorum/"), "{said}");
     assert!(said.ends_with(": a quorum system has 1 to 64 processes, not 1000"), "{said}");
     let (difference, history) = start(1000, "").unwrap();
     assert_eq!(difference, None, "that it failed is what is recorded");
     let unmerged = merge(&[history]).expect_err("999 records are missing");
-    assert_eq!(unmerged.to_string(), "of 1000 nodes, the records of 999 are missing");
+    assert_eq!(unmerged.to_string(), "the recordings of 999 of 1000 nodes are missing");
     for many in [100_000, u64::MAX] {
         let error = start(many, "").expect_err("nobody believes that");
-        assert!(error.to_string().contains("processes are more than any record is about"), "{error}");
+        assert!(error.to_string().contains("processes exceed the replay limit"), "{error}");
     }
 }
 
@@ -117,7 +117,7 @@ async fn what_is_no_record_of_the_same_is_refused() {
     };
     let newer = head(r#"{"record":2,"something":"else"}"#);
     assert!(matches!(newer, Error::OtherFormat { version: 2, .. }));
-    assert!(newer.to_string().ends_with("version 2 of the format; this program reads 1"), "{newer}");
+    assert!(newer.to_string().ends_with("format version 2; this program supports version 1"), "{newer}");
     assert!(matches!(head("hello"), Error::NoRecord { .. }));
     assert!(matches!(head("{}"), Error::NoRecord { .. }));
     fs::write(&file, [0xff, 0xfe]).unwrap();

@@ -39,7 +39,7 @@ async fn what_has_changed_is_recorded_and_compared() {
     let (replayed, _) = history_with(&records.nodes[0], alone, Saving::changes()).unwrap();
     assert_eq!((replayed.lives, replayed.difference), (1, None));
     let unknown = replay(&records.nodes[0], alone).unwrap_err().to_string();
-    assert!(unknown.contains("cannot be told of what this algorithm saves"), "{unknown}");
+    assert!(unknown.contains("this replay expects whole values"), "{unknown}");
 
     let place = lines.iter().rposition(|line| line.contains("\"changed\":")).unwrap();
     let (before, change) = lines[place].split_once("\"changed\":").unwrap();

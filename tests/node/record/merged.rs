@@ -84,12 +84,12 @@ async fn a_message_that_nobody_sent_is_refused() {
     let mut unsent = histories();
     let act = unsent[0].lives[0].acts.iter_mut().find(|act| !act.sent.is_empty()).unwrap();
     act.sent.clear();
-    assert!(refusal(&unsent).contains("no record says that it was sent"));
+    assert!(refusal(&unsent).contains("was never recorded as sent"));
 
     let mut other = histories();
     let act = other[0].lives[0].acts.iter_mut().find(|act| !act.sent.is_empty()).unwrap();
     act.sent.swap(0, 1);
-    assert!(refusal(&other).contains("but what was sent is"));
+    assert!(refusal(&other).contains("but the sender recorded"));
 
     // The node has forgotten what it had told: it sent before that was durable.
     let mut early = histories();
@@ -106,20 +106,20 @@ async fn what_is_missing_is_said() {
         Err(Unmerged::Incomplete(missing)) => missing,
         other => panic!("it is merged, or else: {other:?}"),
     };
-    assert_eq!(missing(&histories()[..2]), "of 3 nodes, the record of node 2 is missing");
+    assert_eq!(missing(&histories()[..2]), "the recording of node 2 is missing (3 nodes in total)");
     let mut late = histories();
     late[1].lives.remove(0);
-    assert_eq!(missing(&late), "the beginning of the record of node 1 is missing");
+    assert_eq!(missing(&late), "the beginning of the recording of node 1 is missing");
     let mut cut = histories();
     cut[1].lives[1].incarnation = 3;
-    assert_eq!(missing(&cut), "of node 1, what happened before life 3 is missing");
+    assert_eq!(missing(&cut), "the recording of node 1 has a gap before incarnation 3");
     let mut never_saved = histories();
     never_saved[0].lives[0].incarnation = 2;
-    assert_eq!(missing(&never_saved), "life 1 of node 0 is missing");
+    assert_eq!(missing(&never_saved), "incarnation 1 of node 0 is missing");
     let mut more = histories();
     more[2].lives[0].admitted = true;
     assert_eq!(missing(&more), "processes were added");
-    assert_eq!(missing(&[]), "nothing is recorded");
+    assert_eq!(missing(&[]), "the recordings are empty");
 }
 
 /// Each of two says that it received the other's message before it sent its own.

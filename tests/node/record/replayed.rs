@@ -30,7 +30,7 @@ async fn the_first_difference_is_named() {
     let difference = all_replayed(folder.path()).0[0].difference.clone().expect("it differs");
     assert_eq!((difference.place.file.clone(), difference.place.line), (file.clone(), told + 1));
     let said = difference.to_string();
-    assert!(said.contains(r#"told[0]: the record says "tee", the actor "tea""#), "{said}");
+    assert!(said.contains(r#"told[0]: recorded "tee", replayed "tea""#), "{said}");
 
     // What is not sent, but was.
     let sent = before.iter().position(|line| line.contains("\"sent\":[")).unwrap();
@@ -55,9 +55,9 @@ async fn a_restart_without_what_was_durable_is_a_difference() {
     lines[1] = format!("{start}\"out\"{rest}");
     rewrite(&file, &lines);
     let difference = all_replayed(folder.path()).0[1].difference.clone().expect("it differs");
-    assert_eq!((difference.place.line, difference.about.as_str()), (2, "what was durable"));
+    assert_eq!((difference.place.line, difference.about.as_str()), (2, "the durable value"));
     assert_eq!(difference.recorded, "nothing");
-    assert!(difference.came.starts_with("had saved Acceptor"), "{difference}");
+    assert!(difference.came.starts_with("Acceptor"), "{difference}");
 }
 
 /// Timers, choices, messages, a process that is added, and restarts.
@@ -129,7 +129,7 @@ async fn a_failure_is_recorded_with_its_input() {
         *lines.last_mut().unwrap() = last.replace(&format!("{fatal:?}"), "Panic").replace("\"Panic\"", "{\"Say\":1}");
         rewrite(&file, &lines);
         let difference = puppet_replayed(folder.path()).difference.expect("it differs");
-        assert_eq!((difference.recorded.as_str(), difference.came.as_str()), ("that it failed", "goes on"));
+        assert_eq!((difference.recorded.as_str(), difference.came.as_str()), ("a failure", "success"));
     }
 }
 

@@ -59,7 +59,7 @@ fn what_fewer_nodes_did_is_judged_by_the_actor_alone() {
     std::fs::remove_file(folder.path().join("node-2.life-1.part-0.ndjson")).unwrap();
     let judgement = judged(&judge(), folder.path());
     assert_eq!(judgement.nodes.len(), 2);
-    is_not_judged(&judgement, "of 3 nodes, the record of node 2 is missing");
+    is_not_judged(&judgement, "the recording of node 2 is missing (3 nodes in total)");
 }
 
 fn forgetful<V>(processes: usize) -> vote_not_told::Paxos<V, Majority> {

@@ -9,7 +9,8 @@ use std::path::{Component, Path};
 /// Checks every setting.
 pub fn none(config: &Config) -> Result<(), ConfigError> {
     if config.cluster.trim().is_empty() {
-        return Err(wrong("cluster", "the cluster needs a name, which no other cluster has".to_string()));
+        let reason = format!("{:?} must not be blank; choose a name that no other cluster uses", config.cluster);
+        return Err(wrong("cluster", reason));
     }
     distinct(&config.addresses)?;
     let tls = config.transport.tls.as_ref();
@@ -29,7 +30,7 @@ fn distinct(addresses: &[String]) -> Result<(), ConfigError> {
     for (id, address) in addresses.iter().enumerate() {
         let Some(place) = place(address) else { continue };
         if let Some(other) = places.insert(place, id) {
-            let reason = format!("processes {other} and {id} have the same address, \"{address}\"");
+            let reason = format!("processes {other} and {id} have the same address, \"{address}\"; give each its own");
             return Err(wrong("addresses", reason));
         }
     }
@@ -52,6 +53,6 @@ fn literal(key: &str, path: &Path) -> Result<(), ConfigError> {
         return Ok(());
     }
     let path = path.display();
-    let reason = format!("only a shell replaces {first}: write the whole path, or ./{path} if it is called that");
+    let reason = format!("{first} is not expanded in \"{path}\"; write the full path, or ./{path} for that name");
     Err(wrong(key, reason))
 }

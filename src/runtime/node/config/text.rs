@@ -12,9 +12,9 @@ pub fn read(file: &Path) -> io::Result<String> {
     let mut bytes = Vec::new();
     File::open(file)?.take(LIMIT + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > LIMIT {
-        return Err(io::Error::other(format!("it has more than {LIMIT} bytes, which no configuration needs")));
+        return Err(io::Error::other(format!("the file exceeds the limit of {LIMIT} bytes; check the path")));
     }
-    decoded(bytes).ok_or_else(|| io::Error::other("it is not UTF-8: save it as UTF-8"))
+    decoded(bytes).ok_or_else(|| io::Error::other("the file is not UTF-8; save it as UTF-8"))
 }
 
 fn decoded(bytes: Vec<u8>) -> Option<String> {

@@ -1,14 +1,14 @@
 //! The thread that owns a machine on disk.
 
-use super::receiver::Receiver;
+use super::receiver::{Mailbox, Receiver, Work};
 use super::sender::Sender;
-use super::{Cursor, DiskStateMachine, Item, Transfer, failed};
-use crate::runtime::replica::call::Committed;
+use super::{DiskStateMachine, failed};
+use crate::runtime::replica::call::{Committed, Input};
 use crate::runtime::replica::directory::lock;
-use crate::runtime::replica::driver::Input;
 use crate::runtime::replica::encoding::{self, Blob};
-use crate::runtime::replica::handle::Shared;
 use crate::runtime::replica::machine::Command;
+use crate::runtime::replica::shared::Shared;
+use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
 use crate::runtime::replica::{Error, MachineError};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
@@ -21,27 +21,6 @@ use tokio::sync::mpsc::UnboundedSender;
 
 /// The time without work after which the machine is flushed.
 const IDLE: Duration = Duration::from_secs(1);
-
-pub(super) enum Work<O> {
-    Committed(Committed<(), O>),
-    Behind(Id, u64),
-    Received(Id, Transfer),
-}
-
-/// The channels to and from the driver.
-pub(super) struct Mailbox<O> {
-    pub inbox: mpsc::Receiver<Work<O>>,
-    /// Commands that were committed while a snapshot was being received.
-    pub deferred: VecDeque<Committed<(), O>>,
-    driver: UnboundedSender<Input<O>>,
-}
-
-impl<O> Mailbox<O> {
-    pub fn send(&self, input: Input<O>) {
-        // The driver may have stopped.
-        let _ = self.driver.send(input);
-    }
-}
 
 pub(super) struct Applier<M: DiskStateMachine> {
     /// The outgoing transfers. They hold snapshots, which are dropped before the machine.

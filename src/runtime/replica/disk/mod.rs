@@ -7,15 +7,16 @@ mod applier;
 mod receiver;
 mod sender;
 
-use super::call::Committed;
-use super::driver::{Backend, Input};
-use super::encoding::Blob;
-use super::handle::Shared;
+use super::call::{Committed, Input};
+use super::driver::Backend;
+use super::shared::Shared;
+use super::transfer::Transfer;
 use super::{Error, MachineError};
 use crate::consensus::replicated_log::StateMachine;
-use applier::{Applier, Work};
+use applier::Applier;
+use receiver::Work;
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::PathBuf;
@@ -26,7 +27,7 @@ use tokio::sync::{mpsc::UnboundedSender, oneshot};
 /// A deterministic state machine that keeps its state on disk, for
 /// [`Replica::open_on_disk`](super::Replica::open_on_disk). `examples/archive.rs` implements it on redb.
 ///
-/// The machine runs on a thread of its own, so its methods may block. It must store the index of the last command
+/// The machine runs on a dedicated thread, so its methods may block. It must store the index of the last command
 /// atomically with that command's changes. After a crash it may be at any index since its last [`flush`](Self::flush);
 /// the replica applies the later commands again.
 ///
@@ -59,10 +60,10 @@ pub trait DiskStateMachine: Send + 'static {
     /// it is being consumed must not show in it. It is called only when another replica needs the state.
     fn snapshot(&self) -> Result<Box<dyn Iterator<Item = Result<Self::Part, MachineError>>>, MachineError>;
 
-    /// Replaces the state by these parts of another replica's snapshot, and the applied index by `index`.
+    /// Replaces the state with `parts` of another replica's snapshot, and sets the applied index to `index`.
     ///
-    /// The replacement must be atomic, also across a crash. If the transfer breaks, `parts` yields an error: the method
-    /// must then keep the previous state and return an error. That does not stop the replica, which tries again.
+    /// The replacement must be atomic, even across a crash. If the transfer is interrupted, `parts` yields an error:
+    /// the method must then keep the previous state and return an error. That does not stop the replica, which retries.
     fn restore(
         &mut self,
         index: u64,
@@ -86,35 +87,6 @@ impl StateMachine for StandIn {
     }
 
     fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
-}
-
-/// A message of a state transfer. The receiver of the state pulls one item after the other, and repeats lost requests.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(super) enum Transfer {
-    Fetch(Cursor),
-    Item(Cursor, Item),
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(super) struct Cursor {
-    /// Identifies the transfer; drawn at random.
-    transfer: u64,
-    /// The number of the item, from 0.
-    item: u64,
-}
-
-/// An item of a transfer, in protocol order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(super) enum Item {
-    /// A snapshot begins, of the state after the command with this index.
-    Begin(u64),
-    Chunk(Blob),
-    EndOfSnapshot,
-    /// Commands that the sender has applied since. Without them, a transfer that outlasts the log would never suffice.
-    Commands(Vec<Blob>),
-    End,
-    /// The sender does not know this transfer.
-    Unknown,
 }
 
 /// The driver's end of the thread that owns the machine.

@@ -1,15 +1,37 @@
-//! The receiving side of a state transfer.
+//! The receiving side of a state transfer, and the mailbox that it shares with the applier.
 
-use super::applier::{Mailbox, Work};
-use super::{Cursor, Item, Transfer};
-use crate::runtime::replica::driver::Input;
+use crate::runtime::replica::call::{Committed, Input};
+use crate::runtime::replica::transfer::{Cursor, Item, Transfer};
 use stateright::actor::Id;
+use std::collections::VecDeque;
 use std::hash::{BuildHasher, RandomState};
-use std::sync::mpsc::RecvTimeoutError;
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
+use tokio::sync::mpsc::UnboundedSender;
 
 /// The times to wait for an item. After each the request is repeated, and after the last the transfer is given up.
 const TIMEOUTS: [Duration; 3] = [Duration::from_secs(2), Duration::from_secs(4), Duration::from_secs(8)];
+
+pub(super) enum Work<O> {
+    Committed(Committed<(), O>),
+    Behind(Id, u64),
+    Received(Id, Transfer),
+}
+
+/// The channels to and from the driver.
+pub(super) struct Mailbox<O> {
+    pub inbox: mpsc::Receiver<Work<O>>,
+    /// Commands that were committed while a snapshot was being received.
+    pub deferred: VecDeque<Committed<(), O>>,
+    pub driver: UnboundedSender<Input<O>>,
+}
+
+impl<O> Mailbox<O> {
+    pub fn send(&self, input: Input<O>) {
+        // The driver may have stopped.
+        let _ = self.driver.send(input);
+    }
+}
 
 pub(super) struct Receiver {
     peer: Id,

@@ -1,9 +1,9 @@
 //! The sending side of a state transfer.
 
-use super::{Cursor, Item};
 use crate::quorum::ProcessSet;
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::Blob;
+use crate::runtime::replica::transfer::{Cursor, Item};
 use stateright::actor::Id;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read, Write};
@@ -47,7 +47,7 @@ impl Sender {
     /// Records a command that the machine has applied. Returns whether the transfer can go on.
     pub fn record(&mut self, command: &Blob) -> bool {
         let recorded = self.spool.as_mut().map_or(Ok(()), |spool| spool.push(command));
-        recorded.inspect_err(|error| tracing::error!("the transfer of a snapshot is given up: {error}")).is_ok()
+        recorded.inspect_err(|error| tracing::error!("snapshot transfer aborted: {error}")).is_ok()
     }
 
     /// Returns the requested item, of about `size` bytes, unless the request is out of date.

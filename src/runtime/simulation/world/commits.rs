@@ -73,7 +73,8 @@ impl<A: Module, H: Data> World<'_, A, H> {
         }
     }
 
-    /// As [`World::crash_kind`], before the batch is durable: of a restart that nobody knows of yet, nobody misses anything.
+    /// As [`World::crash_kind`], before the batch is durable: of a restart that nobody knows of yet, nobody misses
+    /// anything.
     fn kind_before_commit(&mut self, id: usize) -> Option<CrashKind> {
         if self.processes[id].born { self.crash_kind(id) } else { Some(CrashKind::Recovery) }
     }

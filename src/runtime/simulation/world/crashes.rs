@@ -49,8 +49,9 @@ impl<A: Module, H: Data> World<'_, A, H> {
         *born && batch.declared() > 0 && batch.saved() != durable.as_ref()
     }
 
-    /// The process crashes before its batch is durable, and after all has left that need not wait for that. It leaves at the
-    /// moment of the crash: that it arrives earlier makes no difference, because the process does nothing in between.
+    /// The process crashes before its batch is durable, and after all has left that need not wait for that. It leaves
+    /// at the moment of the crash: that it arrives earlier makes no difference, because the process does nothing in
+    /// between.
     fn lose_all_but_early_messages(&mut self, id: usize) {
         let kind = CrashKind::Recovery;
         let process = &mut self.processes[id];

@@ -41,8 +41,8 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.put(self.now + lasts, Item::Heal);
     }
 
-    /// The partition comes into force in the system's run too. What had arrived before the cut is delivered there when it is
-    /// committed, so the cut waits for that; at the latest it comes with the heal.
+    /// The partition comes into force in the system's run too. What had arrived before the cut is delivered there when
+    /// it is committed, so the cut waits for that; at the latest it comes with the heal.
     pub(super) fn say_cut(&mut self) {
         if let Some(which) = self.unsaid_cut.take()
             && let Some(mirror) = &mut self.mirror

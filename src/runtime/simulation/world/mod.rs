@@ -13,7 +13,7 @@ use super::mirror::{Footprint, LastWords, Mirror, act};
 use super::network::Links;
 use super::process::{Arrival, Ending, Process};
 use super::queue::Queue;
-use super::run::{Counts, End};
+use super::run::{Counts, End, Run};
 use super::schedule::{Incident, Point};
 use super::{Simulation, conditions::Partitions};
 use crate::event::{Data, Module};
@@ -116,7 +116,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
         let ticks = Ticks::of(rules.timing, &mut random);
         // Clocks that differ are ranges of timers there.
         let clock = if ticks.is_some() { &(1.0..1.0) } else { &conditions.clock };
-        assert!(clock.start > 0.0 && clock.end.is_finite(), "a clock runs, and not infinitely fast: {clock:?}");
+        assert!(clock.start > 0.0 && clock.end.is_finite(), "clock factors ({clock:?}) must be positive and finite");
         let mut drawn_clock = || {
             let (bits, _) = halves(&mut random);
             let width = (clock.end - clock.start).max(0.0);
@@ -172,7 +172,8 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
         }
     }
 
-    /// Starts every process, and goes on until nothing is left to happen, so many events have happened, or a property fell.
+    /// Starts every process, and goes on until nothing is left to happen, so many events have happened, or a property
+    /// fell.
     pub fn go(&mut self, events: u64) -> End {
         if let Some(mirror) = &mut self.mirror {
             mirror.judge.judge(&mirror.state, true);
@@ -200,6 +201,28 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
             mirror.judge.judge_rest(&mirror.state);
         }
         self.fallen().map_or(End::Rest, |property| End::Violated { property })
+    }
+
+    /// Returns the run, given how it ended or the message of its panic.
+    pub fn result(&self, seed: u64, end: Result<End, String>) -> Run<H> {
+        let misuse = self.misuse.as_ref().map(ToString::to_string);
+        let (end, panic) = match end {
+            Ok(end) => (end, misuse),
+            Err(message) => (End::Violated { property: NO_PANIC }, Some(message)),
+        };
+        let mirror = self.mirror.as_ref();
+        Run {
+            seed,
+            end,
+            events: self.events,
+            time: Duration::from_nanos(self.now),
+            digest: self.digest,
+            counts: self.counts,
+            reached: mirror.map(|mirror| mirror.judge.reached.clone()).unwrap_or_default(),
+            history: mirror
+                .map_or_else(|| self.system.first_history().clone(), |mirror| (*mirror.state.history).clone()),
+            panic,
+        }
     }
 
     fn fallen(&self) -> Option<&'static str> {

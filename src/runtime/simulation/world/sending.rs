@@ -85,7 +85,8 @@ impl<A: Module, H: Data> World<'_, A, H> {
         self.forget(from, to, message);
     }
 
-    /// Says in the system's run that a message will not arrive. Where losses are counted it merely stays in flight, for ever.
+    /// Says in the system's run that a message will not arrive. Where losses are counted it merely stays in flight, for
+    /// ever.
     pub(super) fn forget(&mut self, from: usize, to: usize, message: &A::Wire) {
         if self.crash_loses()
             && let Some(mirror) = &mut self.mirror

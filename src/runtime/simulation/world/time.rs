@@ -1,6 +1,8 @@
-//! Virtual time where the system counts it in ticks: one passes at each multiple of the unit, before what happens at the same moment.
+//! Virtual time where the system counts it in ticks: one passes at each multiple of the unit, before what happens at
+//! the same moment.
 //!
-//! So as many ticks pass until a timer fires as the system says, and a message that takes a unit at most arrives before the second.
+//! So as many ticks pass until a timer fires as the system says, and a message that takes a unit at most arrives before
+//! the second.
 
 use super::*;
 use crate::system::Timing;

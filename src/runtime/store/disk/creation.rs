@@ -1,6 +1,7 @@
 //! Creates new stores: each durably and in a folder of its own, or not at all.
 
 use super::database::Contained;
+use super::folder::sync_folder;
 use super::medium::Medium;
 use super::{FILE, Fault, Owner, head, journal, locked};
 use std::fs::{self, File, OpenOptions};
@@ -119,35 +120,5 @@ impl Drop for Made {
             // The folder stays if somebody else has put a file there.
             fs::remove_dir(folder).ok();
         }
-    }
-}
-
-/// Makes the names of the files in a folder durable. On systems other than Unix, the system does so itself.
-pub(in crate::runtime) fn sync_folder(folder: &Path) -> io::Result<()> {
-    if cfg!(not(unix)) {
-        return Ok(());
-    }
-    unless_impossible(File::open(folder)?.sync_all())
-}
-
-/// Ignores the error of file systems that cannot sync folders: they do not need it.
-fn unless_impossible(synced: io::Result<()>) -> io::Result<()> {
-    match synced {
-        Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
-        synced => synced,
-    }
-}
-
-#[cfg(all(test, unix))]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_file_system_that_cannot_sync_folders_is_no_error_and_a_broken_disk_is() {
-        let synced = |code| unless_impossible(Err(io::Error::from_raw_os_error(code)));
-        const EIO: i32 = 5;
-        const EINVAL: i32 = 22;
-        assert!(synced(EINVAL).is_ok() && unless_impossible(Err(io::ErrorKind::Unsupported.into())).is_ok());
-        assert!(synced(EIO).is_err());
     }
 }

@@ -56,7 +56,7 @@ impl Contained {
         let mut database = Self::open(Arc::new(Rehearsal::new(medium.clone())?))?;
         match guarded(|| Ok(database.check_integrity()?))? {
             true => Ok(()),
-            false => Err(Fault::torn("pages of the database are not what was written")),
+            false => Err(Fault::torn("the database failed its integrity check")),
         }
     }
 }
@@ -86,6 +86,6 @@ impl Drop for Contained {
 pub(super) fn guarded<T>(act: impl FnOnce() -> Result<T, redb::Error>) -> Result<T, Fault> {
     match catch_unwind(AssertUnwindSafe(act)) {
         Ok(result) => result.map_err(Fault::from),
-        Err(_) => Err(Fault::torn("the database gave up")),
+        Err(_) => Err(Fault::torn("the database panicked")),
     }
 }

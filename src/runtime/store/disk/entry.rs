@@ -6,8 +6,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Display;
 
-/// The longest body of a record, in bytes. The database gives each record that is not short a place of its own, which has a power of
-/// two of bytes and is held in memory at once: with this one it is just filled, and has 256 KiB.
+/// The longest body of a record, in bytes. The database gives each record that is not short a place of its own, which
+/// has a power of two of bytes and is held in memory at once: with this one it is just filled, and has 256 KiB.
 pub(super) const LONGEST: usize = (1 << 18) - 64;
 
 /// The weight of an entry without its body.

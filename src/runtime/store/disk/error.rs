@@ -6,71 +6,72 @@ use std::fmt::{self, Display, Formatter};
 use std::io;
 use std::path::PathBuf;
 
-/// The error of a store on disk.
+/// An error of on-disk node storage.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Error {
-    /// The folder of the store.
+    /// The storage directory.
     pub folder: PathBuf,
-    /// The fault.
+    /// The kind of error.
     pub fault: Fault,
 }
 
-/// The faults of a store on disk.
+/// The kinds of error of on-disk node storage.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum Fault {
-    /// The folder or the store in it does not exist.
+    /// The directory, or the storage in it, does not exist.
+    #[doc(alias = "NotFound")]
     Vanished,
-    /// A store was to be created in a folder that is not empty.
+    /// Storage cannot be created, because the directory is not empty.
     NotEmpty {
-        /// A file or folder that is there.
+        /// An entry of the directory.
         found: PathBuf,
     },
-    /// Another process, or another part of this one, has opened the store.
+    /// The storage is already open, in this process or another.
     InUse,
-    /// The store belongs to another node, to another cluster or to another algorithm.
+    /// The storage belongs to another node, cluster or algorithm.
     Foreign {
-        /// The owner of the store.
+        /// The actual owner.
         found: Box<Owner>,
-        /// The owner for which it was to be opened.
+        /// The expected owner.
         wanted: Box<Owner>,
     },
-    /// The store was written by a later version of synod, in a format that this version does not know.
+    /// A later version of Synod wrote the storage, in a format that this version does not support.
     Newer {
-        /// The number of the store's format.
+        /// The storage's format version.
         found: u32,
-        /// The latest format that this version knows.
+        /// The latest supported format version.
         known: u32,
     },
-    /// The disk has failed to sync since the machine was started, so the content that is read may be in memory alone.
+    /// An `fsync` has failed since the machine booted, so reads may return data that is not on disk.
     Unsynced,
-    /// The content of the file is not what was written: it is damaged, cut off, or not a store at all.
+    /// A file is corrupt, truncated, or not Synod storage.
+    #[doc(alias = "Corrupt")]
     Torn {
-        /// The first contradiction that was found.
+        /// The first inconsistency found.
         what: String,
     },
-    /// The store is whole, but the values in it are not of the type that was asked for.
+    /// The storage is intact, but its values are not of the requested type.
     Mistyped {
-        /// The first contradiction that was found.
+        /// The first decoding error.
         what: String,
     },
-    /// The name of the cluster or of the algorithm is longer than a store can note.
+    /// The cluster or algorithm name is too long.
     NameTooLong {
-        /// The longest name, in bytes.
+        /// The maximum length, in bytes.
         limit: usize,
     },
-    /// The value cannot be written: its type cannot be serialised, or it would be [read back](crate::runtime::round_trip) as
-    /// something else.
+    /// The value cannot be serialized, or would not survive a [round trip](crate::runtime::round_trip).
     Unwritable {
         /// The reason.
         what: String,
     },
-    /// The disk is full, or a quota or a limit on the size of files is reached.
+    /// The disk is full, or a quota or file size limit was reached.
     Full(io::Error),
-    /// The operating system has reported an error.
+    /// The operating system reported an error.
     Io(io::Error),
-    /// An earlier call has failed. Opening the store again tells what it holds.
+    /// An earlier call failed. Reopen the storage to find out which value it holds.
     Stopped,
 }
 
@@ -82,7 +83,7 @@ impl Fault {
 
 impl Display for Error {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "the store in {}: {}", self.folder.display(), self.fault)
+        write!(f, "node storage in {}: {}", self.folder.display(), self.fault)
     }
 }
 
@@ -90,42 +91,43 @@ impl Display for Fault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Fault::Vanished => f.write_str(
-                "there is none; a node that has never run is given one by `synod init`, but a node that has lost its store \
-                 must not start with an empty one",
+                "not found; run `synod init` if this node has never run, but a node that has lost its storage must not \
+                 start with an empty one",
             ),
             Fault::NotEmpty { found } => {
-                write!(f, "the folder is not empty, it holds {}; a new store wants a folder of its own", found.display())
+                write!(f, "the directory is not empty (it contains {}); use an empty directory", found.display())
             }
-            Fault::InUse => f.write_str("it is in use; is this node running already?"),
+            Fault::InUse => f.write_str("in use; is this node already running?"),
             Fault::Foreign { found, wanted } => {
-                write!(f, "it belongs to {found}, not to {wanted}; open the folder that was made for this one")
+                write!(f, "belongs to {found}, not to {wanted}; use this node's own directory")
             }
             Fault::Newer { found, known } => write!(
                 f,
-                "its format is {found}, and this version of synod knows those up to {known}; run the version that wrote it"
+                "format {found} is not supported (the latest is {known}); run the version of Synod that wrote it"
             ),
             Fault::Unsynced => f.write_str(
-                "the disk has failed to sync since this machine was started, and what is read now may not be on it; restart the \
+                "fsync has failed since this machine booted, so reads may return data that is not on disk; restart the \
                  machine, or replace the disk",
             ),
             Fault::Torn { what } => write!(
                 f,
-                "it is damaged ({what}) and was left as it is; replace this node by a new one with a new id, or restore \
-                 the disk"
+                "damaged ({what}) and left unchanged; replace this node with one that has a new ID, or repair the disk"
             ),
             Fault::Mistyped { what } => {
-                write!(f, "its values are not of the type that this program saves ({what}); run the program that wrote it")
+                write!(f, "the stored values have another type ({what}); run the program that wrote them")
             }
-            Fault::NameTooLong { limit } => write!(f, "the name of the cluster or of the algorithm has more than {limit} bytes"),
-            Fault::Unwritable { what } => write!(f, "the value cannot be written: {what}"),
+            Fault::NameTooLong { limit } => {
+                write!(f, "the cluster and algorithm names must be at most {limit} bytes long")
+            }
+            Fault::Unwritable { what } => write!(f, "cannot save: {what}"),
             Fault::Full(error) if error.kind() == io::ErrorKind::FileTooLarge => {
-                write!(f, "its file may not grow ({error}); raise the limit on the size of files (ulimit -f)")
+                write!(f, "a file cannot grow ({error}); raise the file size limit (ulimit -f)")
             }
             Fault::Full(error) => {
-                write!(f, "the disk is full ({error}); make room: a node that runs goes on then, another can be started")
+                write!(f, "the disk is full ({error}); free some space, and a running node resumes automatically")
             }
             Fault::Io(error) => write!(f, "{error}"),
-            Fault::Stopped => f.write_str("it has stopped after an earlier error; start the node again"),
+            Fault::Stopped => f.write_str("closed after an earlier error; restart the node"),
         }
     }
 }
@@ -150,7 +152,7 @@ impl From<io::Error> for Fault {
         use io::ErrorKind::{FileTooLarge, InvalidData, QuotaExceeded, StorageFull, UnexpectedEof, WriteZero};
         match error.kind() {
             StorageFull | QuotaExceeded | FileTooLarge | WriteZero => Fault::Full(error),
-            UnexpectedEof => Fault::torn("it is cut off"),
+            UnexpectedEof => Fault::torn("a file is truncated"),
             InvalidData => Fault::torn(error.to_string()),
             _ => Fault::Io(error),
         }

@@ -5,7 +5,7 @@ use crate::runtime::store::Patch;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Serialize};
 
-/// The form in which a [`Disk`](super::Disk) writes values of type `S`: [`Whole`] or [`Changes`].
+/// How a [`Disk`](super::Disk) writes values of type `S`: [`Whole`] or [`Changes`].
 pub trait Form<S>: sealed::Form<S> {}
 
 impl<S, F: sealed::Form<S>> Form<S> for F {}
@@ -53,7 +53,7 @@ pub(super) mod sealed {
 #[derive(Clone, Copy, Debug)]
 pub enum Whole {}
 
-/// A save writes what has [changed](Patch) since the one before, and the whole value now and then.
+/// Each save writes the [change](Patch) since the previous save, and occasionally the whole value.
 #[derive(Clone, Copy, Debug)]
 pub enum Changes {}
 

@@ -3,26 +3,26 @@
 //!
 //! | bytes | what |
 //! | --- | --- |
-//! | 0 .. 20 | a mark that this is a store, the number of the format, and the checksum of both; the same in every format |
+//! | 0 .. 20 | the magic bytes, the number of the format, and the checksum of both; the same in every format |
 //! | 20 .. 1024 | the [`Owner`], and the checksum of everything before, computed with the number of the first format |
 //! | 1024 .. 1044 | after a failed sync: the boot of the machine in which it failed, and a checksum |
 //! | 1044 .. 2048 | the last [beginnings](History) of processes, and a checksum |
 //! | 2048 .. 2060, 3072 .. 3084 | two witnesses |
 //!
-//! A **witness** contains the number of the last durable record. It is written after each save and each commit, over the
-//! earlier of the two witnesses, and becomes durable together with the next commit, so nothing waits for it. That is
-//! enough to tell damage from a crash: a record that is not whole was cut off by a crash and is given up, unless a witness
-//! says that it was durable. A torn witness is ignored.
+//! A **witness** contains the number of the last durable record. It is written after each save and each commit, over
+//! the earlier of the two witnesses, and becomes durable together with the next commit, so nothing waits for it. That
+//! is enough to tell damage from a crash: a record that is not whole was cut off by a crash and is given up, unless a
+//! witness says that it was durable. A torn witness is ignored.
 //!
-//! A new store has the **first format**. The second one may have values in [pieces](super::pieces). A store gets the third with the
-//! first start of a process, which begins its [log](super::log). Earlier versions of synod refuse the formats that they do not know.
+//! A new store has the **first format**. The second one may have values in [pieces](super::pieces). A store gets the
+//! third with the first start of a process, which begins its [log](super::log). Earlier versions of synod refuse the
+//! formats that they do not know.
 //!
 //! The mark of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never. It
 //! is read from the cache of the operating system, to which it was written; so it is there as long as that cache may
 //! contradict the disk. Versions of synod that know neither this mark nor the beginnings have zeros there, or leave
 //! them unchanged.
 
-use super::medium::Boot;
 use super::{Fault, Owner};
 #[cfg(doc)]
 use crate::runtime::store::History;
@@ -54,6 +54,15 @@ const BEGINNINGS_LENGTH: usize = WITNESSES_AT[0] - BEGINNINGS_AT;
 const WITNESSES_AT: [usize; 2] = [2048, 3072];
 const WITNESS_LENGTH: usize = 12;
 
+/// The identity of a boot: of the time from one start of the machine to the next, for which its memory lasts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Boot(pub u128);
+
+impl Boot {
+    /// The boot of a system that does not identify its boots.
+    pub const UNNAMED: Boot = Boot(0);
+}
+
 /// The content of the head.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Head {
@@ -83,13 +92,13 @@ pub(super) fn encode(owner: &Owner) -> Result<Vec<u8>, Fault> {
 /// Parses a head.
 pub(super) fn decode(page: &[u8]) -> Result<Head, Fault> {
     let Some(page) = page.get(..LENGTH as usize) else {
-        return Err(Fault::torn("it is cut off before its first page ends"));
+        return Err(Fault::torn("the header is truncated"));
     };
     if !page.starts_with(&MAGIC) {
-        return Err(Fault::torn("it does not begin as a store does"));
+        return Err(Fault::torn("the file is not Synod storage"));
     }
     if !sealed(page, FORMAT_CHECKSUM_AT) {
-        return Err(Fault::torn("the checksum of its format is wrong"));
+        return Err(Fault::torn("checksum mismatch in the format version"));
     }
     let format = u32::from_le_bytes(array(page, FORMAT_AT));
     if !(FIRST..=FORMAT).contains(&format) {
@@ -98,10 +107,10 @@ pub(super) fn decode(page: &[u8]) -> Result<Head, Fault> {
     let mut as_made = page[..OWNER_CHECKSUM_AT + 4].to_vec();
     as_made[..OWNER_AT].copy_from_slice(&mark(FIRST));
     if !sealed(&as_made, OWNER_CHECKSUM_AT) {
-        return Err(Fault::torn("the checksum of its owner is wrong"));
+        return Err(Fault::torn("checksum mismatch in the owner field"));
     }
     let owner = postcard::from_bytes(&page[OWNER_AT..OWNER_CHECKSUM_AT])
-        .map_err(|error| Fault::torn(format!("its owner cannot be read: {error}")))?;
+        .map_err(|error| Fault::torn(format!("cannot decode the owner field: {error}")))?;
     let witnessed = WITNESSES_AT.into_iter().filter_map(|place| witness(&page[place..])).max();
     let unsynced = &page[UNSYNCED_AT..];
     let unsynced = sealed(unsynced, 16).then(|| Boot(u128::from_le_bytes(array(unsynced, 0))));
@@ -300,7 +309,10 @@ mod tests {
         fn one_changed_byte_is_noticed_or_harmless(at in 0..LENGTH as usize, by in 1..=255u8) {
             let page = encode(&owner()).expect("the longest name fits");
             match with(&page, |page| page[at] ^= by) {
-                Ok(head) => prop_assert_eq!(head, Head { format: FIRST, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }),
+                Ok(head) => prop_assert_eq!(
+                    head,
+                    Head { format: FIRST, owner: owner(), witnessed: 0, unsynced: None, beginnings: Vec::new() }
+                ),
                 Err(Fault::Torn { .. }) => prop_assert!(at < OWNER_CHECKSUM_AT + 4),
                 Err(other) => prop_assert!(false, "{}", other),
             }

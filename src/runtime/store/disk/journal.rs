@@ -8,8 +8,8 @@
 //! So reading the journal costs at most about twice as much as reading the value, and a save, in the long run, about
 //! twice its change.
 //!
-//! A value in [pieces](super::pieces) replaces all entries up to a number. Another table holds that number and the places of the pieces. The
-//! replaced entries are not read any more, and are removed a few at a time.
+//! A value in [pieces](super::pieces) replaces all entries up to a number. Another table holds that number and the
+//! places of the pieces. The replaced entries are not read any more, and are removed a few at a time.
 //!
 //! The last entries may be in the [log](super::log), whose name is in a third table, until a commit takes them over.
 
@@ -91,8 +91,8 @@ pub(super) fn write(database: &Database, extent: Extent, logged: &[Sealed], entr
     Ok(extent)
 }
 
-/// Replaces the entries up to the number `settled` by a value in these places, and writes the later entries of the log and the next one, if
-/// there is one, durably. `after` is the weight of the entries after `settled`. One `fsync`.
+/// Replaces the entries up to the number `settled` by a value in these places, and writes the later entries of the log
+/// and the next one, if there is one, durably. `after` is the weight of the entries after `settled`. One `fsync`.
 pub(super) fn write_in_pieces(
     database: &Database,
     extent: Extent,

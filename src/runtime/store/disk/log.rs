@@ -1,7 +1,8 @@
 //! The log of a store: a file beside it that never grows, where a save appends its entry.
 //!
-//! A commit of the database writes some six blocks in different places, and a disk takes about three times as long for them as for one. So
-//! a save writes its entry here, and the journal takes over the entries of many saves in one commit. Then the log begins anew.
+//! A commit of the database writes some six blocks in different places, and a disk takes about three times as long for
+//! them as for one. So a save writes its entry here, and the journal takes over the entries of many saves in one
+//! commit. Then the log begins anew.
 //!
 //! | bytes | what |
 //! | --- | --- |
@@ -12,18 +13,16 @@
 //!
 //! Each record begins a sector of the disk, so no write touches a record that is durable.
 //!
-//! The journal has the [name](Name) of the log: its length, and a **key** that each start of the process draws at random. What another incarnation or another store has
-//! left there is not read. Nor is a record that the journal has taken over, which it tells by the number. A last record that is not whole
-//! was cut off by a crash. If another one follows it, it was durable, and the store is damaged.
+//! The journal has the [name](Name) of the log: its length, and a **key** that each start of the process draws at
+//! random. What another incarnation or another store has left there is not read. Nor is a record that the journal has
+//! taken over, which it tells by the number. A last record that is not whole was cut off by a crash. If another one
+//! follows it, it was durable, and the store is damaged.
 
 use super::Fault;
 use super::entry::Entry;
-use super::medium::{self, Medium};
+use super::medium::{self, LOG_FILE, Medium};
 use super::record::{Kind, Record, Sealed};
 use std::io;
-
-/// The name of the file in the folder of the store. It does not end like those that people clear away.
-pub(super) const FILE: &str = "synod.wal";
 
 /// The length of a new log in bytes. One that is there keeps its length.
 const LENGTH: u64 = 4 << 20;
@@ -51,7 +50,7 @@ pub(super) struct Log {
 impl Log {
     /// Creates the file beside a store unless it is there, and begins a log with this key.
     pub fn begin(store: &Medium, key: u64) -> Result<Self, Fault> {
-        let medium = store.beside(FILE, true)?;
+        let medium = store.beside(LOG_FILE, true)?;
         if medium.len()? == 0 {
             // Written once, so that no later sync has to wait for the file system to find room.
             medium.set_len(LENGTH)?;
@@ -70,12 +69,12 @@ impl Log {
     /// Reads the log with this name beside a store whose journal has the records up to `last`.
     pub fn read(store: &Medium, name: Name, last: u64) -> Result<Self, Fault> {
         let (key, length) = name;
-        let medium = store.beside(FILE, false).map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => Fault::torn(format!("{FILE}, which belongs to it, is missing")),
+        let medium = store.beside(LOG_FILE, false).map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => Fault::torn(format!("{LOG_FILE} is missing")),
             _ => error.into(),
         })?;
         if medium.len()? < length {
-            return Err(Fault::torn(format!("{FILE}, which belongs to it, is cut off")));
+            return Err(Fault::torn(format!("{LOG_FILE} is truncated")));
         }
         let mut bytes = vec![0; length as usize];
         medium.read(0, &mut bytes)?;
@@ -93,9 +92,7 @@ impl Log {
         let last = last.max(before.unwrap_or(0));
         let after = (log.end as usize..bytes.len()).step_by(SECTOR as usize).filter_map(|at| parse(&bytes[at..], key));
         match after.map(|record| record.number).find(|number| *number > last) {
-            Some(number) => {
-                Err(Fault::torn(format!("a record before record {number} in {FILE} is not what was written")))
-            }
+            Some(number) => Err(Fault::torn(format!("a record before record {number} in {LOG_FILE} is corrupt"))),
             None => {
                 log.begin_anew_if_empty();
                 Ok(log)
@@ -114,7 +111,8 @@ impl Log {
         &self.waiting
     }
 
-    /// Appends an entry, durably, with one `fsync`, if it has a single record and there is room. Returns whether it was appended.
+    /// Appends an entry, durably, with one `fsync`, if it has a single record and there is room. Returns whether it was
+    /// appended.
     pub fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         let record = if entry.is_short() { entry.records().next() } else { None };
         let Some(record) = record else { return Ok(false) };

@@ -1,7 +1,8 @@
 //! The medium of a store: a file, or a simulation of one in tests. It has both the [head](super::head) and the
 //! database. Beside it there may be others, with the [log](super::log) and with [pieces](super::pieces).
 
-use super::{creation, head, log, pieces};
+use super::folder::sync_folder;
+use super::head::{self, Boot};
 use redb::StorageBackend;
 use redb::backends::FileBackend;
 use std::collections::BTreeMap;
@@ -9,6 +10,12 @@ use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// The file of the log. Its name does not end in `.log`, because people delete such files.
+pub(super) const LOG_FILE: &str = "synod.wal";
+
+/// The file of the pieces.
+pub(super) const PIECES_FILE: &str = "synod.pieces";
 
 /// A file, or a simulation of one.
 pub(super) type Medium = Arc<dyn Ground>;
@@ -20,15 +27,6 @@ pub(super) trait Ground: StorageBackend {
 
     /// Opens the medium with this name beside this one. If there is none, it is created if it is `wanted`.
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium>;
-}
-
-/// The identity of a boot: of the time from one start of the machine to the next, for which its memory lasts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Boot(pub u128);
-
-impl Boot {
-    /// The boot of a system that does not identify its boots.
-    pub const UNNAMED: Boot = Boot(0);
 }
 
 /// A file in a folder.
@@ -77,7 +75,7 @@ impl Ground for InFolder {
         let is_new = wanted && !path.exists();
         let file = OpenOptions::new().read(true).write(true).create(is_new).truncate(false).open(path)?;
         if is_new {
-            creation::sync_folder(&self.folder)?;
+            sync_folder(&self.folder)?;
         }
         Ok(Arc::new(InFolder::new(file, self.folder.clone()).map_err(io::Error::other)?))
     }
@@ -116,7 +114,7 @@ pub(super) fn sync(medium: &Medium, store: &Medium) -> io::Result<()> {
     medium.sync_data().map_err(|error| {
         // If the mark cannot be written either, nothing more can be done.
         head::note_unsynced(&**store, Some(store.boot())).ok();
-        io::Error::other(format!("it cannot be synced ({error}); restart the machine, or replace the disk"))
+        io::Error::other(format!("fsync failed ({error}); restart the machine, or replace the disk"))
     })
 }
 
@@ -126,7 +124,7 @@ const CHUNK: usize = 64 << 10;
 /// Writes the whole store once more, and waits until it is on the disk. Then everything that can be read is on the
 /// disk, and not in memory alone.
 pub(super) fn renew(store: &Medium) -> io::Result<()> {
-    for name in [pieces::FILE, log::FILE] {
+    for name in [PIECES_FILE, LOG_FILE] {
         match store.beside(name, false) {
             Ok(medium) => {
                 write_again(&medium)?;

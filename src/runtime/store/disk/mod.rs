@@ -1,53 +1,57 @@
-//! A store on disk, which survives crashes of the machine: files in a folder of their own.
+//! On-disk node storage, which survives machine crashes.
 //!
-//! A [`Disk`] is a [redb](https://docs.rs/redb) database behind a page of its own, in `synod.store`; beside it a log of the last saves, in
-//! `synod.wal`, and the pieces of large values, in `synod.pieces`.
+//! A [`Disk`] has its own directory with three files. `synod.store` holds a header page and a
+//! [redb](https://docs.rs/redb) database, `synod.wal` is a write-ahead log of the latest saves, and `synod.pieces`
+//! holds the pieces of large values.
 //!
-//! **Durability.** [`save`](Store::save) returns once the value is on the disk, after one `fsync`. After a crash of the
-//! process or of the machine at any moment, the store holds the last saved value or the one that was being saved. A
-//! disk that reports data as durable when they are not can break this, and no program can tell.
+//! **Durability.** [`save`](Store::save) returns once the value is on disk, after one `fsync`. After a process or
+//! machine crash at any moment, the storage holds either the last saved value or the one that was being saved. A disk
+//! that falsely reports data as durable can break this guarantee undetectably.
 //!
-//! **Integrity.** Each entry has a checksum, as has each page of the database. A store that was changed by anything but
-//! this program is refused and left as it is, byte for byte: it is first opened with all writes kept in memory, and
-//! checked from end to end. So opening reads the database some five times, once in the life of a node, and the other files, which have
-//! most of a large value, once.
+//! **Integrity.** Every entry and every database page has a checksum. Storage that was modified externally is rejected
+//! and left unchanged, byte for byte: it is first opened with all writes kept in memory, and verified in full. Opening,
+//! which happens once per node start, therefore reads the database about five times. It reads the other files, which
+//! hold most of a large value, once.
 //!
-//! redb rolls back a commit that is not whole, as if a crash had cut it off; and the end of the log may be cut off. A witness in the first
-//! page tells whether the last save had been durable: then it was damaged. After a crash of the machine the witness may be missing, and the
-//! next save or commit is one. So only damage to the very last save, found after a crash of the machine, cannot be told from a save that the
-//! crash cut off: that would take a second `fsync` for each save.
+//! redb rolls back an incomplete commit as if a crash had interrupted it, and the end of the log may be truncated too.
+//! A marker in the header shows whether the last save had become durable, in which case an incomplete save is
+//! corruption. A machine crash may lose the marker, but any later save or commit serves the same purpose. So only
+//! corruption of the very last save, found after a machine crash, is indistinguishable from an interrupted save.
+//! Detecting it would take a second `fsync` per save.
 //!
-//! **Large values** can consist of [pieces](crate::patch::Patch#pieces), which are in a file of their own. Only new pieces
-//! are written: between two saves ([`catch_up`](Store::catch_up)), a few at a time, if the value announces them;
-//! otherwise by the save. So a save takes no longer than its change requires.
+//! **Large values** can be split into [pieces](crate::patch::Patch#pieces), which go to a separate file. Only new
+//! pieces are written. If the value announces them in advance, they are written a few at a time between saves
+//! ([`catch_up`](Store::catch_up)); otherwise the save writes them. The duration of a save therefore depends only on
+//! the size of its change.
 //!
-//! **Owner.** The file names the cluster, the node and its algorithm. The store of another owner is refused, and so is
-//! one that another process has open, one with a later format, and one that does not exist: stores are only ever
-//! [created](Disk::create) on request, because a node that has forgotten its promises breaks every algorithm. Never
-//! restore one node from a copy: it forgets its promises. The store itself cannot notice that; its peers do, if the
-//! transport knows the store's [history](Disk::history).
+//! **Ownership.** The header names the cluster, the node and its algorithm. Opening fails if the storage has another
+//! owner, is open in another process, has a newer format, or does not exist. Storage is only [created](Disk::create)
+//! explicitly, because a node that forgets its promises breaks every algorithm. For the same reason, never restore a
+//! single node from a backup. The storage cannot detect such a rollback, but peers can if the transport has the
+//! storage's [history](Disk::history).
 //!
-//! **A full disk** is an error that [may pass](Store::may_pass): the next call opens the database again, still under
-//! the same lock, checks all of it, and goes on. It makes no difference whether the failed save has left its value,
-//! because the same value is saved again.
+//! **A full disk** is a [transient](Store::may_pass) error. The next call reopens the database under the same lock,
+//! verifies it in full, and continues. It does not matter whether the failed save wrote its value, because the same
+//! value is saved again.
 //!
-//! **A disk that fails to sync** is an error that does not pass. Linux, and perhaps other systems, then treat the data
-//! that they could not write as written, and return them until the machine is restarted; after that they are gone, with
-//! everything that was built on them. So the store accepts no further call, notes the current boot of the machine in
-//! its first page, and is not opened again during that boot. After a restart, the content that is read is on the disk,
-//! and is checked as usual. Where the system does not identify its boots (only Linux does, in `/proc`), a restart
-//! cannot be recognised. There the next process to open the store first rewrites all of it and waits for the disk: then
-//! either all of it is on the disk, or the disk fails again and the store stays closed.
+//! **A failed `fsync`** is a permanent error. Linux, and possibly other systems, then marks the unwritten data as clean
+//! and serves it from the page cache. After a reboot that data is gone, along with everything built on it. The storage
+//! therefore accepts no further calls, writes the machine's boot ID to its header, and cannot be opened again until the
+//! machine reboots. After a reboot, reads come from the disk and are verified as usual. Only Linux provides a boot ID
+//! (in `/proc`). On other systems, the next process to open the storage first rewrites and syncs all of it: either
+//! everything reaches the disk, or the disk fails again and the storage stays closed.
 //!
-//! **Cost.** A save appends its entry to the log, and waits for one `fsync`. The database takes over the entries of many saves at once, as a
-//! rule [between two saves](Store::catch_up), in redb's one-phase commit. (The two-phase commit waits for two `fsync`s, and only helps against
-//! an attacker who chooses the values, crashes the machine and controls the order of its writes.) An entry that is too long for the log is
-//! written to the database at once. Opening and closing wait for a few more `fsync`s.
+//! **Cost.** A save appends its entry to the log and waits for one `fsync`. Many entries at once are checkpointed into
+//! the database, usually [between saves](Store::catch_up), with redb's one-phase commit. (Its two-phase commit needs
+//! two `fsync`s, and only protects against an attacker who chooses the values, crashes the machine and controls the
+//! order of its writes.) An entry that is too large for the log goes directly to the database. Opening and closing take
+//! a few more `fsync`s.
 
 mod creation;
 mod database;
 mod entry;
 mod error;
+mod folder;
 mod form;
 mod head;
 mod journal;
@@ -61,15 +65,16 @@ mod saving;
 mod tests;
 mod writing;
 
-pub(in crate::runtime) use creation::sync_folder;
 pub use error::{Error, Fault};
+pub(in crate::runtime) use folder::sync_folder;
 pub use form::{Changes, Form, Whole};
 
 use super::{History, Store};
 use database::Contained;
 use entry::Extent;
+use head::Boot;
 use log::Log;
-use medium::{Boot, InFolder, Medium, Rehearsal};
+use medium::{InFolder, Medium, Rehearsal};
 use pieces::{Pieces, Place};
 use reader::Read;
 use redb::Database;
@@ -87,15 +92,15 @@ use writing::Writing;
 /// The name of the store's file in its folder.
 const FILE: &str = "synod.store";
 
-/// The owner of a store, which is refused to all others.
+/// The owner of a node's storage. Opening it as any other owner fails.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Owner {
-    /// The name of the cluster, of at most 255 bytes.
+    /// The cluster name, at most 255 bytes long.
     pub cluster: String,
-    /// The id of the node.
+    /// The node's ID.
     pub node: Id,
-    /// The name of the algorithm that saves there ("paxos"), of at most 255 bytes: a node that changes its algorithm
-    /// does not take the old one's data for its own.
+    /// The name of the algorithm, such as `"paxos"`, at most 255 bytes long. It prevents a node that switches
+    /// algorithms from reading the previous algorithm's data.
     pub algorithm: String,
 }
 
@@ -107,17 +112,17 @@ impl Display for Owner {
     }
 }
 
-/// The durable memory of a process, on disk: see [the module](self).
+/// On-disk storage for one process. See [the module documentation](self).
 ///
-/// `F` is the form in which values are written: [`Whole`], or as [`Changes`] since the last one. A store can be changed
-/// from the first to the second, and not back.
+/// `F` selects how values are written: [`Whole`], or as [`Changes`] since the previous save. Existing storage can
+/// switch from `Whole` to `Changes`, but not back.
 ///
-/// A value has to be [read back](crate::runtime::round_trip) unchanged. So its type must not use serde's attributes
-/// `skip` on a variant, `skip_serializing_if`, `tag`, `untagged` or `flatten`; a field with `skip` comes back as its
-/// default. Any other value is refused before anything is written.
+/// Values must survive a serialization [round trip](crate::runtime::round_trip). Their type must not use the serde
+/// attributes `skip` (on a variant), `skip_serializing_if`, `tag`, `untagged` or `flatten`, and a field with `skip` is
+/// restored as its default. A value that fails the check is rejected before anything is written.
 ///
-/// The names of the cluster and of the algorithm have at most 255 bytes each. The size of a value is limited only by
-/// memory: a whole save takes up to three times its bytes.
+/// The cluster and algorithm names are limited to 255 bytes each. Only memory limits the size of a value: saving a
+/// whole value needs up to three times its encoded size.
 ///
 /// ```
 /// use synod::runtime::Store;
@@ -153,8 +158,8 @@ pub struct Disk<S, F = Whole> {
     is_latest: bool,
     /// The log, once the process has started.
     log: Option<Log>,
-    /// Whether the disk had no room for what the database was to take over from the log. Then the log gets longer, until a save needs the
-    /// room and reports the error.
+    /// Whether the disk had no room for what the database was to take over from the log. Then the log gets longer,
+    /// until a save needs the room and reports the error.
     is_crowded: bool,
     /// The pieces that the journal names.
     places: Vec<Place>,
@@ -170,28 +175,25 @@ pub struct Disk<S, F = Whole> {
 }
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
-    /// Creates the store of a node that has never run, and opens it. The folder is created if it does not exist; it
-    /// must be empty.
+    /// Creates and opens storage for a node that has never run. The directory is created if missing, and must be empty.
     ///
     /// # Errors
     ///
-    /// [`Fault::NotEmpty`] when the folder is not empty, [`Fault::NameTooLong`], and those of [`open`](Disk::open).
-    /// Then everything that was created is removed.
+    /// Fails with [`Fault::NotEmpty`], [`Fault::NameTooLong`], or an error of [`open`](Disk::open). Anything that the
+    /// call created is then removed.
     pub fn create(folder: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
         let folder = folder.as_ref();
         let created = creation::create(folder, owner, |medium| Self::open_on(medium, folder, owner));
         created.map_err(|fault| Error { folder: folder.into(), fault })
     }
 
-    /// Opens the store that was created for this node.
-    ///
-    /// Reads and checks all of it. Nobody else can open it until it is closed, by dropping it.
+    /// Opens this node's existing storage, and verifies all of it. The storage stays locked until it is dropped.
     ///
     /// # Errors
     ///
-    /// [`Fault::Vanished`], [`Fault::InUse`], [`Fault::Foreign`], [`Fault::Newer`], [`Fault::Unsynced`],
-    /// [`Fault::Torn`] and [`Fault::Mistyped`]: then the file is unchanged. [`Fault::Full`] and [`Fault::Io`] when the
-    /// operating system reports an error.
+    /// Fails with [`Fault::Vanished`], [`Fault::InUse`], [`Fault::Foreign`], [`Fault::Newer`], [`Fault::Unsynced`],
+    /// [`Fault::Torn`] or [`Fault::Mistyped`], without changing the files. Fails with [`Fault::Full`] or [`Fault::Io`]
+    /// if the operating system reports an error.
     pub fn open(folder: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
         let folder = folder.as_ref();
         let opened = existing(&folder.join(FILE)).and_then(|file| locked(file, folder));
@@ -235,12 +237,12 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         })
     }
 
-    /// Returns the number of the last incarnation, or 0 if there was none.
+    /// Returns the latest incarnation number, or 0 if the process has never started.
     pub fn incarnation(&self) -> u64 {
         self.extent.incarnation
     }
 
-    /// Returns the store's history, which grows while the store is used. Peers that know it recognise an old copy.
+    /// Returns the storage's history, which grows as it is used. Peers use it to detect a rollback to an old copy.
     pub fn history(&self) -> History {
         self.history.clone()
     }
@@ -360,14 +362,14 @@ fn read<S: DeserializeOwned, F: Form<S>>(database: &Database, medium: &Medium) -
 /// Opens, checks and reads a store without changing it.
 fn rehearse<S: DeserializeOwned, F: Form<S>>(medium: &Medium, witnessed: u64) -> Result<Read<S>, Fault> {
     if medium.len()? <= head::LENGTH {
-        return Err(Fault::torn("it is cut off behind its first page"));
+        return Err(Fault::torn("the file is truncated after its header"));
     }
     Contained::verify(medium)?;
     let database = Contained::open(Arc::new(Rehearsal::new(medium.clone())?))?;
     let read = read::<S, F>(&database, medium)?;
     if read.extent.last < witnessed {
         return Err(Fault::torn(format!(
-            "commit {witnessed} was durable, and the last that is left is {}",
+            "commit {witnessed} was durable, but the last intact commit is {}",
             read.extent.last
         )));
     }

@@ -1,16 +1,14 @@
 //! The file beside a store that holds the pieces of a large value.
 //!
-//! The store's journal names the pieces, with their places and checksums. A new piece is written to free space, and is on the disk before
-//! the journal names it. So a crash at any moment leaves all pieces that the journal names; all other space is free.
+//! The store's journal names the pieces, with their places and checksums. A new piece is written to free space, and is
+//! on the disk before the journal names it. So a crash at any moment leaves all pieces that the journal names; all
+//! other space is free.
 
 use super::Fault;
-use super::medium::{self, Medium};
+use super::medium::{self, Medium, PIECES_FILE};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
-
-/// The name of the file in the folder of the store.
-pub(super) const FILE: &str = "synod.pieces";
 
 /// Pieces begin at multiples of this, in bytes.
 const BLOCK: u64 = 4096;
@@ -38,17 +36,19 @@ pub(super) struct Pieces {
     /// The store's own medium.
     store: Medium,
     length: u64,
-    /// The free ranges: the first block of each, and the block after its last one. All blocks after the last piece are free.
+    /// The free ranges: the first block of each, and the block after its last one. All blocks after the last piece are
+    /// free.
     free: BTreeMap<u64, u64>,
     /// Whether there were writes since the last sync.
     unsynced: bool,
 }
 
 impl Pieces {
-    /// Opens the file beside a store whose journal names these pieces. If it names none, the file is created if necessary.
+    /// Opens the file beside a store whose journal names these pieces. If it names none, the file is created if
+    /// necessary.
     pub fn open(store: &Medium, named: &[Place]) -> Result<Self, Fault> {
-        let medium = store.beside(FILE, named.is_empty()).map_err(|error| match error.kind() {
-            io::ErrorKind::NotFound => Fault::torn(format!("{FILE}, which belongs to it, is missing")),
+        let medium = store.beside(PIECES_FILE, named.is_empty()).map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => Fault::torn(format!("{PIECES_FILE} is missing")),
             _ => error.into(),
         })?;
         let length = medium.len()?;
@@ -60,7 +60,7 @@ impl Pieces {
         let mut end = 0;
         for place in named {
             if place.block < end || place.end() > length.div_ceil(BLOCK) {
-                return Err(Fault::torn(format!("{FILE}, which belongs to it, is cut off or of another store")));
+                return Err(Fault::torn(format!("{PIECES_FILE} is truncated or belongs to other storage")));
             }
             if place.block > end {
                 pieces.free.insert(end, place.block);
@@ -77,7 +77,7 @@ impl Pieces {
         self.medium.read(place.block * BLOCK, bytes)?;
         match crc32fast::hash(bytes) == place.checksum {
             true => Ok(()),
-            false => Err(Fault::torn(format!("a piece in block {} of {FILE} is not what was written", place.block))),
+            false => Err(Fault::torn(format!("checksum mismatch in block {} of {PIECES_FILE}", place.block))),
         }
     }
 
@@ -181,7 +181,7 @@ mod tests {
         assert!(fault(&[place(0, 1)]).contains("is missing"));
         Pieces::open(&store, &[]).and_then(|mut pieces| pieces.write(&[1; 9000])).expect("there is memory");
         for named in [[place(0, 1), place(2, 5000)], [place(0, 5000), place(1, 1)], [place(u64::MAX, u64::MAX); 2]] {
-            assert!(fault(&named).contains("cut off or of another store"));
+            assert!(fault(&named).contains("truncated or belongs to other storage"));
         }
     }
 }

@@ -26,8 +26,8 @@ pub(super) struct Read<S> {
     pub log: Option<Log>,
 }
 
-/// Reads the journal up to its last entry. `in_pieces` reads the value in pieces, if there is one, and `in_log` the log with this name,
-/// after the record with this number.
+/// Reads the journal up to its last entry. `in_pieces` reads the value in pieces, if there is one, and `in_log` the log
+/// with this name, after the record with this number.
 pub(super) fn read<S: DeserializeOwned, F: Form<S>>(
     database: &Database,
     in_pieces: impl FnOnce(&[Place]) -> Result<S, Fault>,
@@ -37,7 +37,7 @@ pub(super) fn read<S: DeserializeOwned, F: Form<S>>(
     let mut places = Vec::new();
     if let Some((number, bytes)) = guarded(|| place_record(database))? {
         let record = Record::read(number, &bytes).filter(|record| record.kind == Kind::Whole && number <= MOST);
-        let record = record.ok_or_else(|| Fault::torn("the record of its pieces is not what was written"))?;
+        let record = record.ok_or_else(|| Fault::torn("the index of pieces is corrupt"))?;
         places = decode(record.body)?;
         let weight = places.iter().map(|place: &Place| place.length as usize).sum();
         let incarnation = record.incarnation;
@@ -66,7 +66,7 @@ pub(super) fn read<S: DeserializeOwned, F: Form<S>>(
         return Err(fault);
     }
     if reader.begun.is_some() {
-        return Err(Fault::torn(format!("its last entry is cut off after record {}", reader.last)));
+        return Err(Fault::torn(format!("the last entry is truncated after record {}", reader.last)));
     }
     let mut log = guarded(|| log_name(database))?.map(|name| in_log(name, reader.last)).transpose()?;
     for logged in log.iter().flat_map(Log::waiting) {
@@ -108,16 +108,13 @@ impl<S: DeserializeOwned> Reader<S> {
     /// Reads the next record, which may end an entry.
     fn record<F: Form<S>>(&mut self, number: u64, bytes: &[u8]) -> Result<(), Fault> {
         let Some(record) = Record::read(number, bytes) else {
-            return Err(Fault::torn(format!("the checksum of record {number} is wrong")));
+            return Err(Fault::torn(format!("checksum mismatch in record {number}")));
         };
         if number.max(record.incarnation) > MOST {
-            return Err(Fault::torn(format!(
-                "record {number} of incarnation {} is beyond all counting",
-                record.incarnation
-            )));
+            return Err(Fault::torn(format!("record {number} of incarnation {} is out of range", record.incarnation)));
         }
         if self.last != 0 && number != self.last + 1 {
-            return Err(Fault::torn(format!("record {number} is out of place")));
+            return Err(Fault::torn(format!("record {number} is out of sequence")));
         }
         self.last = number;
         match (record.kind, self.begun.take()) {
@@ -151,9 +148,9 @@ impl<S: DeserializeOwned> Reader<S> {
             (Kind::Start, _) if !is_first => {}
             (Kind::Change, Some(value)) if !is_first => F::apply(value, decode(body)?),
             (Kind::Change, None) if !is_first => {
-                return Err(Fault::torn(format!("entry {number} changes a value that there is not")));
+                return Err(Fault::torn(format!("entry {number} changes a value that does not exist")));
             }
-            _ => return Err(Fault::torn(format!("entry {number} is out of place"))),
+            _ => return Err(Fault::torn(format!("entry {number} is out of sequence"))),
         }
         self.extent = self.extent.grown(numbers, kind, incarnation, body.len());
         Ok(())
@@ -201,6 +198,6 @@ mod tests {
         transaction.open_table(TABLE).and_then(|mut table| Ok(table.remove(3)?.is_some())).expect("it is there");
         transaction.commit().expect("there is memory");
         let fault = read_all(&database).expect_err("it is cut off");
-        assert!(fault.to_string().contains("cut off after record 2"), "{fault}");
+        assert!(fault.to_string().contains("truncated after record 2"), "{fault}");
     }
 }

@@ -13,7 +13,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::hash::{BuildHasher, RandomState};
 
-/// The least number of bytes of announced pieces that are written between two saves. The next save may have to wait for them.
+/// The least number of bytes of announced pieces that are written between two saves. The next save may have to wait for
+/// them.
 pub(super) const UNIT: usize = 1 << 20;
 
 /// The number of bytes of announced pieces that are written for each byte of a change: enough to finish them in time.
@@ -43,8 +44,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         self.reached()
     }
 
-    /// Appends an entry to the log, and returns whether it is one for the log and there is room. The journal names the pieces until it has a
-    /// whole value itself.
+    /// Appends an entry to the log, and returns whether it is one for the log and there is room. The journal names the
+    /// pieces until it has a whole value itself.
     fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         match &mut self.log {
             Some(log) if !entry.is_whole() || self.places.is_empty() => log.append(entry),
@@ -117,7 +118,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok(())
     }
 
-    /// Returns the change that turns `before` into the value, and its entry; `None` if the whole value is to be written.
+    /// Returns the change that turns `before` into the value, and its entry; `None` if the whole value is to be
+    /// written.
     fn change_from(&self, before: &S, value: &S) -> Result<Option<(Entry, F::Change)>, Fault> {
         let Some(change) = F::change(before, value) else { return Ok(None) };
         let entry = self.extent.next(Kind::Change, self.extent.incarnation, &change)?;
@@ -125,8 +127,8 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
         Ok(Some((entry, change)))
     }
 
-    /// Returns the change from the last saved value, and its entry. `None` also if the whole value would have to be written after the change,
-    /// which may be as large.
+    /// Returns the change from the last saved value, and its entry. `None` also if the whole value would have to be
+    /// written after the change, which may be as large.
     fn change_to(&self, value: &S) -> Result<Option<(Entry, F::Change)>, Fault> {
         let Some(before) = self.before.as_ref().filter(|before| F::has_pieces_of(value, before)) else {
             return Ok(None);

@@ -93,10 +93,10 @@ pub(super) fn release(pieces: &mut Pieces, gone: &[Place], staying: &[Place]) {
 /// Reads the value in these pieces.
 pub(super) fn read<S: DeserializeOwned, F: Form<S>>(store: &Medium, places: &[Place]) -> Result<S, Fault> {
     let pieces = Pieces::open(store, places)?;
-    let Some((rest, places)) = places.split_last() else { return Err(Fault::torn("it names no pieces")) };
+    let Some((rest, places)) = places.split_last() else { return Err(Fault::torn("the index of pieces is empty")) };
     let mut bytes = Vec::new();
     pieces.read(rest, &mut bytes)?;
-    let mut value = decode::<Option<S>>(&bytes)?.ok_or_else(|| Fault::torn("its pieces are of no value"))?;
+    let mut value = decode::<Option<S>>(&bytes)?.ok_or_else(|| Fault::torn("the pieces contain no value"))?;
     for place in places {
         pieces.read(place, &mut bytes)?;
         F::add_piece(&mut value, &bytes).map_err(|error| Fault::Mistyped { what: error.to_string() })?;

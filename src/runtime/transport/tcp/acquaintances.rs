@@ -4,11 +4,11 @@
 //! Each store has a random number of its own. Nodes exchange the numbers when they connect, and each keeps those of the
 //! others durably. The node that dials also names the store by which it knows the other, so that both notice a change.
 //!
-//! The number of a store stands above that of the life in what a handshake calls the incarnation. So a node of an earlier version, which
-//! has no such number, understands it all the same: as a life later than any that it has seen. In the same way it stands above the id of
-//! the node that is looked for, where that has said it before.
+//! The number of a store stands above that of the life in what a handshake calls the incarnation. So a node of an
+//! earlier version, which has no such number, understands it all the same: as a life later than any that it has seen.
+//! In the same way it stands above the id of the node that is looked for, where that has said it before.
 
-use super::handshake::{self, Failure, number};
+use super::handshake::{self, BELOW, Failure, life, number};
 use super::{Error, Tcp};
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
@@ -22,30 +22,29 @@ use tokio::net::TcpStream;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-/// The number of a store, drawn at random when the store is made.
+/// A storage ID: a random number that is drawn when a node's storage is created.
 pub type StoreNumber = NonZeroU32;
 
-/// How many bits the number of a life has below that of the store, and an id.
-const BELOW: u32 = 32;
-
-/// The known stores of the peers, kept durably.
+/// A durable registry of the peers' storage IDs, used to detect a peer whose storage was lost or rolled back.
+#[doc(alias = "peer registry")]
 pub trait Acquaintances: Debug + Send + Sync + 'static {
-    /// Returns the store by which this peer is known, if it is.
+    /// Returns the recorded storage ID of `peer`, if any.
     fn store_of(&self, peer: Id) -> Option<StoreNumber>;
 
-    /// Records that the peer has this store, unless it is known by another; returns whether it is known by this one.
-    /// That is durable when this method returns.
+    /// Records `store` as the storage ID of `peer`, unless another ID is already recorded. Returns `true` if the
+    /// recorded ID is `store`. The entry must be durable when this method returns.
     fn meet(&self, peer: Id, store: StoreNumber) -> bool;
 
-    /// Returns the last moment at which the store of this peer was seen.
+    /// Returns the last observed position of the storage of `peer`.
     fn last_seen(&self, peer: Id) -> Option<Moment>;
 
-    /// Records that the store of this peer is at this moment now. The record need not be durable at once: a lost one
-    /// only means that an old copy of that store may not be noticed. Never waits.
+    /// Records that the storage of `peer` has reached position `now`. This method must not block.
+    ///
+    /// The entry need not be durable immediately: losing it only means that a rollback may go undetected.
     fn see(&self, peer: Id, now: Moment);
 
-    /// Records that a peer refuses this node, which it knows by another store or has seen at a later moment. From then
-    /// on the node has no connections.
+    /// Reports that `peer` has rejected this node, because it has recorded another storage ID or a later position for
+    /// it. The node then has no further connections.
     fn refused_by(&self, peer: Id);
 }
 
@@ -72,11 +71,6 @@ pub(super) fn addressee(peer: Id, store: Option<StoreNumber>) -> u64 {
 /// The number of the store above that of a life or an id, if there is one.
 pub(super) fn store(number: u64) -> Option<StoreNumber> {
     StoreNumber::new((number >> BELOW) as u32)
-}
-
-/// The number of the life in what a handshake calls the incarnation, or the id in what it calls the one that is looked for.
-pub(super) fn life(incarnation: u64) -> u64 {
-    incarnation & u64::from(u32::MAX)
 }
 
 impl Known {
@@ -121,20 +115,20 @@ impl Known {
 }
 
 impl Tcp {
-    /// Sets the store of this node, with its past. The node then refuses peers that it knows by another store, or by a
-    /// later state of theirs.
+    /// Sets this node's storage ID and history, and the registry of its peers' storage. The node then rejects any peer
+    /// whose storage was replaced or rolled back.
     #[must_use]
     pub fn with_store(mut self, store: StoreNumber, history: History, others: Arc<dyn Acquaintances>) -> Self {
         self.known = Some(Known::new(store, history, others));
         self
     }
 
-    /// Asks the peer at `address` whether it knows this node by another store than this one. Asking changes nothing. A
-    /// peer that does not answer in time does not know the node.
+    /// Asks `peer` at `address` whether it has recorded a storage ID other than `store` for this node. The query
+    /// changes nothing. Returns `false` if the peer does not answer within the timeout `patience`.
     ///
     /// # Errors
     ///
-    /// When the certificates that the settings name cannot be used.
+    /// Returns an error if the certificates in `settings` are unusable.
     pub async fn knows_another(
         settings: &super::Settings,
         (cluster, node): (&str, Id),

@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 use tokio::net::tcp::OwnedWriteHalf;
 
 #[cfg(feature = "nodes-tls")]
-use super::tls::Secured;
+use super::tls::{Authenticated, Secured};
 
 /// Bytes both ways.
 pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {
@@ -67,6 +67,13 @@ pub(super) struct Channel {
     pub(super) proof: Proof,
 }
 
+#[cfg(feature = "nodes-tls")]
+impl Channel {
+    fn secured((stream, certificate): Authenticated) -> Self {
+        Channel { stream: Box::new(stream), proof: Proof::Certificate(certificate) }
+    }
+}
+
 /// What the other side has proved.
 pub(super) enum Proof {
     /// Nothing, and nothing is asked.
@@ -82,7 +89,7 @@ impl Protection {
         match self {
             Protection::None => Ok(Channel { stream: Box::new(stream), proof: Proof::None }),
             #[cfg(feature = "nodes-tls")]
-            Protection::Tls(secured) => secured.accept(stream).await,
+            Protection::Tls(secured) => secured.accept(stream).await.map(Channel::secured),
         }
     }
 
@@ -94,7 +101,7 @@ impl Protection {
                 Ok(Channel { stream: Box::new(stream), proof: Proof::None })
             }
             #[cfg(feature = "nodes-tls")]
-            Protection::Tls(secured) => secured.connect(stream, identity, peer).await,
+            Protection::Tls(secured) => secured.connect(stream, identity, peer).await.map(Channel::secured),
         }
     }
 }

@@ -1,26 +1,26 @@
 //! A connection from the end of its handshake to its own end: the messages on it, and their direction.
 //!
-//! Of two nodes, the one with the smaller id keeps a connection to the other, and the messages of both go on it: the *common*
-//! connection. An answer then carries the acknowledgement of what it answers, which would cost a packet of its own on a
-//! connection that is read only.
+//! Of two nodes, the one with the smaller id keeps a connection to the other, and the messages of both go on it: the
+//! *common* connection. An answer then carries the acknowledgement of what it answers, which would cost a packet of its
+//! own on a connection that is read only.
 //!
-//! While there is none, because the smaller id has not dialled yet or cannot reach the other, the larger dials too. What it
-//! dials brings its own messages alone, and it ends that between two messages as soon as the common one is there; the smaller
-//! reads the one to its end before it reads on the other. So when both dial at once nothing is lost, and the order stays.
+//! While there is none, because the smaller id has not dialled yet or cannot reach the other, the larger dials too.
+//! What it dials brings its own messages alone, and it ends that between two messages as soon as the common one is
+//! there; the smaller reads the one to its end before it reads on the other. So when both dial at once nothing is lost,
+//! and the order stays.
 //!
 //! Signs of life go both ways on every connection.
 
 use super::acquaintances;
 use super::channel::{Stream, Writer};
+use super::ended::Ended;
 use super::handshake::number;
 use super::peers::{Counted, Holds, Peer, Shared};
 use super::queue::Carries;
 use super::{receive, send};
-use crate::runtime::transport::counters::Refusal;
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
-use std::fmt::{self, Display, Formatter};
-use std::io;
+use std::fmt::Display;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::{OwnedMutexGuard, watch};
 
@@ -29,44 +29,11 @@ pub(super) struct Connection {
     pub(super) stream: Box<dyn Stream>,
     /// In which of its lives the peer is.
     pub(super) incarnation: u64,
-    /// Leave to take in messages of the peer. A connection that was accepted has it from the beginning; one that this node has
-    /// dialled has to wait for it, if messages come on it at all.
+    /// Leave to take in messages of the peer. A connection that was accepted has it from the beginning; one that this
+    /// node has dialled has to wait for it, if messages come on it at all.
     pub(super) turn: Option<OwnedMutexGuard<()>>,
     /// Whether the peer knows [control frames](super::control). On an accepted connection, its first frame shows that.
     pub(super) knows_control: Option<bool>,
-}
-
-/// Why a connection ended.
-#[derive(Debug)]
-pub(super) enum Ended {
-    /// The other side has closed it.
-    Closed,
-    /// It broke.
-    Broken(io::Error),
-    /// We gave it up.
-    Refused(Refusal),
-    /// The peer has started anew since.
-    Outlived,
-    /// This node is refused, by this peer or another.
-    Outcast,
-}
-
-impl From<io::Error> for Ended {
-    fn from(error: io::Error) -> Self {
-        Ended::Broken(error)
-    }
-}
-
-impl Display for Ended {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Ended::Closed => f.write_str("the peer has closed it"),
-            Ended::Broken(error) => write!(f, "{error}"),
-            Ended::Refused(why) => write!(f, "given up: {why}"),
-            Ended::Outlived => f.write_str("the peer has started anew"),
-            Ended::Outcast => f.write_str("this node is refused for its store"),
-        }
-    }
 }
 
 impl<W> Shared<W> {
@@ -142,7 +109,8 @@ async fn write_messages<W>(
     };
     let mut given_way = tokio::select! {
         biased;
-        // The common one was there first, and has the pen for as long as it lasts: the peer waits for the end of this one.
+        // The common one was there first, and has the pen for as long as it lasts: the peer waits for the end of this
+        // one.
         () = peer.has_common(true), if !is_common => {
             return match send::end(writer, shared.settings.stall).await {
                 Ok(()) => std::future::pending().await,

@@ -63,8 +63,8 @@ impl<'a> Control<'a> {
 }
 
 impl Settings {
-    /// Returns the size of the largest message that is sent and reassembled, in bytes: 256 times `frame_limit`, which
-    /// is 1 GiB by default, and less than 4 GiB.
+    /// Returns the maximum message size in bytes: 256 times `frame_limit`, capped just below 4 GiB. The default is 1
+    /// GiB.
     pub fn message_limit(&self) -> usize {
         self.frame_limit.saturating_mul(FRAMES_MAX).min(u32::MAX as usize)
     }

@@ -1,20 +1,39 @@
-//! Connections that this node makes: one to each peer, again whenever it breaks. With a peer of a smaller id only while there is no
-//! [common](super::connection) one, which that peer makes.
+//! Connections that this node makes: one to each peer, again whenever it breaks. With a peer of a smaller id only while
+//! there is no [common](super::connection) one, which that peer makes.
 
 use super::acquaintances::addressee;
 use super::backoff::Backoff;
 use super::connection::{self, Connection};
 use super::handshake::{self, Failure, number};
 use super::peers::{Peer, Shared};
+use crate::runtime::transport::Addresses;
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
+use stateright::actor::Id;
+use std::collections::BTreeMap;
 use std::io;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::net::TcpStream;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
+/// Makes the peers those that `addresses` has now, starts dialing the new ones, and returns all of them.
+pub(super) fn follow<W: DeserializeOwned + Send + 'static>(
+    shared: &Arc<Shared<W>>,
+    addresses: &mut watch::Receiver<Addresses>,
+) -> BTreeMap<Id, Arc<Peer>> {
+    shared.reconcile(addresses, |peer| {
+        let (dialing, peer) = (shared.clone(), peer.clone());
+        shared.runtime.spawn(async move {
+            peer.end.run_until_cancelled(keep_connected(&dialing, &peer)).await;
+            peer.queue.clear();
+        });
+    })
+}
+
 /// Keeps a connection to the peer, for as long as nobody refuses this node for its store.
-pub(super) async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &Peer) {
+async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W>, peer: &Peer) {
     let (settings, leads) = (&shared.settings, shared.leads(peer.id));
     let seed = [shared.identity.node, peer.id].map(number);
     let seed = seed[0] << 32 ^ seed[1] << 16 ^ shared.identity.incarnation;
@@ -48,7 +67,8 @@ pub(super) async fn keep_connected<W: DeserializeOwned + Send>(shared: &Shared<W
                     let stays = tokio::select! {
                         () = connection::serve(shared, peer, connection, &target) => true,
                         _ = address.changed() => {
-                            tracing::info!(node = shared.identity.number(), peer = number(peer.id), "the peer has moved");
+                            let (node, peer) = (shared.identity.number(), number(peer.id));
+                            tracing::info!(node, peer, "peer address changed");
                             false
                         }
                     };
@@ -86,7 +106,7 @@ fn failed<W>(shared: &Shared<W>, peer: &Peer, target: &str, failures: u64, failu
         Failure::Mistaken { node: there } => {
             tracing::warn!(
                 node,
-                "{target} is node {there}, not {peer}: compare ids and addresses in the configurations"
+                "{target} is node {there}, not {peer}: compare the IDs and addresses in the configurations"
             );
         }
         _ => tracing::warn!(node, peer, target, failures, "cannot connect: {failure}"),
@@ -95,10 +115,10 @@ fn failed<W>(shared: &Shared<W>, peer: &Peer, target: &str, failures: u64, failu
 
 /// Connects to the first address behind the name at which the peer answers.
 async fn connect<W>(shared: &Shared<W>, peer: &Peer, target: &str) -> Result<Connection, Failure> {
-    let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "the peer does not answer in time"));
+    let late = |_| Failure::from(io::Error::new(io::ErrorKind::TimedOut, "connection attempt timed out"));
     let patience = shared.settings.handshake;
     let addresses = timeout(patience, tokio::net::lookup_host(target)).await.map_err(late)??;
-    let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address").into();
+    let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name resolves to no address").into();
     for address in addresses {
         let attempt = async { greet(shared, peer, TcpStream::connect(address).await?).await };
         match timeout(patience, attempt).await.map_err(late).and_then(|answered| answered) {

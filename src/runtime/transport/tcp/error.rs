@@ -4,42 +4,42 @@ use std::error;
 use std::fmt::{self, Display, Formatter};
 use std::io;
 
-/// The reason why the transport over TCP could not start.
+/// The reason why the TCP transport failed to start.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum Error {
-    /// No connection can be accepted at this address.
+    /// The address could not be bound.
     Bind {
         /// The address, as it was given.
         address: String,
-        /// The error of the operating system.
+        /// The operating system's error.
         source: io::Error,
     },
     /// A setting is out of range.
     Settings {
-        /// The rule that is broken.
+        /// The violated rule.
         rule: &'static str,
     },
-    /// The cluster's name is empty or longer than 200 bytes.
+    /// The cluster name is empty or longer than 200 bytes.
     Cluster {
         /// The name.
         name: String,
     },
-    /// The cluster's name cannot stand in a certificate.
+    /// The cluster name is not valid in a certificate's DNS name.
     #[cfg(feature = "nodes-tls")]
     Name {
-        /// The name that this node's certificate would have.
+        /// The name that this node's certificate would need.
         name: String,
     },
-    /// A file of certificates or keys cannot be read.
+    /// A certificate or key file cannot be read.
     #[cfg(feature = "nodes-tls")]
     Pem {
-        /// The kind of file.
+        /// The path or description of the file.
         what: String,
-        /// The error in the file.
+        /// The underlying error.
         source: tokio_rustls::rustls::pki_types::pem::Error,
     },
-    /// Certificates and keys do not go together.
+    /// The certificates and the key are invalid or do not match.
     #[cfg(feature = "nodes-tls")]
     Certificate {
         /// The error.
@@ -51,13 +51,14 @@ impl Display for Error {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Error::Bind { address, source } => write!(f, "cannot listen on {address}: {source}"),
-            Error::Settings { rule } => write!(f, "the settings of the transport cannot be: {rule}"),
-            Error::Cluster { name } => write!(f, "the cluster's name {name:?} must have from 1 to 200 bytes"),
+            Error::Settings { rule } => write!(f, "invalid transport settings: {rule}"),
+            Error::Cluster { name } => write!(f, "cluster name {name:?} must be 1 to 200 bytes long"),
             #[cfg(feature = "nodes-tls")]
             Error::Name { name } => {
                 write!(
                     f,
-                    "{name:?} is no name for a certificate: with TLS a cluster is named in letters, digits and hyphens"
+                    "{name:?} is not a valid certificate name; with TLS, use only letters, digits and hyphens in the \
+                     cluster name"
                 )
             }
             #[cfg(feature = "nodes-tls")]

@@ -1,13 +1,13 @@
-//! Messages as frames: four bytes with the length, most significant first, then the message in postcard's format.
+//! Message framing: a four-byte big-endian length, followed by the message in postcard's format.
 //!
-//! A frame of length zero is a sign of life. A message's own number precedes it within the frame.
+//! Within a frame, the message's sequence number precedes the message. An empty frame is a keepalive.
 //!
-//! [`Frames`] cuts a stream of bytes, which may be anything, into frames: without input or output, without a panic, and
-//! without more memory than the longest frame that is allowed, or [`CHUNK`].
+//! [`Frames`] splits an untrusted byte stream into frames. It performs no I/O, never panics, and buffers no more than
+//! the maximum frame size or [`CHUNK`], whichever is larger.
 //!
-//! What a message takes in memory once it is decoded is up to its type. Nothing is allocated for elements that are not there
-//! beyond what serde is cautious about (1 MiB); but a sequence of elements that take no bytes can be as long as it pleases,
-//! and a type that contains itself can be as deep. Messages of actors are neither.
+//! The memory that a decoded message uses depends on its type. Decoding preallocates at most 1 MiB (serde's limit) for
+//! elements that are announced but absent. However, a sequence of zero-sized elements can be arbitrarily long, and a
+//! recursive type arbitrarily deep. The actors' messages contain neither.
 
 use super::in_flight::Key;
 use crate::copies;
@@ -20,33 +20,34 @@ use std::fmt::{self, Display, Formatter};
 use std::mem;
 use std::ops::Range;
 
-/// The number of bytes that hold the length of a frame.
+/// The size of a frame's length prefix, in bytes.
 pub const HEADER: usize = 4;
 
-/// The number of bytes that are read or written at once, where so many are there.
+/// The number of bytes that are read or written at once, if available.
 pub const CHUNK: usize = 64 << 10;
 
-/// The frame without a message, which shows that its sender lives.
+/// The keepalive: a frame without a message.
+#[doc(alias = "keepalive")]
 pub const SIGN_OF_LIFE: [u8; HEADER] = [0; HEADER];
 
-/// The error of a frame that is longer than allowed.
+/// The error for a frame that exceeds the size limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Oversized {
     /// The announced length, in bytes.
     pub length: usize,
-    /// The largest length that is allowed.
+    /// The maximum length, in bytes.
     pub limit: usize,
 }
 
 impl Display for Oversized {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "a message of {} bytes is longer than the {} that are allowed", self.length, self.limit)
+        write!(f, "message of {} bytes exceeds the limit of {} bytes", self.length, self.limit)
     }
 }
 
 impl Error for Oversized {}
 
-/// Bytes that arrive, cut into frames.
+/// A decoder that splits incoming bytes into frames.
 #[derive(Debug)]
 pub struct Frames {
     limit: usize,
@@ -56,16 +57,16 @@ pub struct Frames {
 }
 
 impl Frames {
-    /// Creates a reader of frames of up to `limit` bytes, without the four of the length.
+    /// Creates a decoder for frames of up to `limit` bytes, excluding the length prefix.
     pub fn new(limit: usize) -> Self {
         Frames { limit, bytes: Vec::new(), start: 0 }
     }
 
-    /// Returns the content of the next frame, if all of it has arrived.
+    /// Returns the payload of the next frame, or `None` if it has not fully arrived.
     ///
     /// # Errors
     ///
-    /// [`Oversized`], as soon as its length has arrived. Nothing can be read after that.
+    /// Returns [`Oversized`] as soon as a length prefix above the limit arrives. No further frames can be read.
     pub fn next_frame(&mut self) -> Result<Option<&[u8]>, Oversized> {
         let Some(length) = self.announced() else { return Ok(None) };
         if length > self.limit {
@@ -79,8 +80,8 @@ impl Frames {
         Ok(Some(&self.bytes[start..end]))
     }
 
-    /// Returns the buffer to which arriving bytes are to be appended, and no more than it has room for. Complete frames
-    /// must have been taken before.
+    /// Returns the buffer for incoming bytes. The caller must first consume all complete frames, and must not append
+    /// beyond the buffer's capacity.
     pub fn room(&mut self) -> &mut Vec<u8> {
         self.bytes.drain(..mem::take(&mut self.start));
         let frame = self.announced().map_or(CHUNK, |length| HEADER + length.min(self.limit));
@@ -95,7 +96,7 @@ impl Frames {
         &mut self.bytes
     }
 
-    /// Returns the size of the buffer in memory.
+    /// Returns the capacity of the buffer, in bytes.
     pub fn capacity(&self) -> usize {
         self.bytes.capacity()
     }
@@ -107,11 +108,11 @@ impl Frames {
     }
 }
 
-/// Writes a message and its number as a frame into `frame`, in place of what was there.
+/// Encodes a message and its sequence number as a frame, overwriting `frame`.
 ///
 /// # Errors
 ///
-/// When the message does not serialise, or is longer than `limit`.
+/// Returns an error if the message cannot be serialized or exceeds `limit`.
 pub fn encode<W: Serialize>(number: u64, message: &W, limit: usize, frame: &mut Vec<u8>) -> Result<(), Box<dyn Error>> {
     encode_marked(number, message, limit, frame).map(drop)
 }
@@ -168,12 +169,12 @@ impl Flavor for Marked {
     }
 }
 
-/// Does the same as [`encode`], and tests that the message will be [read back](round_trip) unchanged: each message in
-/// builds with debug assertions, the first [`TRIED`](round_trip::TRIED) of a life elsewhere.
+/// Encodes a message like [`encode`], and checks that it survives a [round trip](round_trip). Builds with debug
+/// assertions check every message; others check the first [`TRIED`](round_trip::TRIED) of each incarnation.
 ///
 /// # Errors
 ///
-/// The same as for [`encode`], and when the message would not be read back unchanged.
+/// Returns an error if [`encode`] fails, or if the message would not decode unchanged.
 pub fn encode_tried<W: Serialize + DeserializeOwned>(
     number: u64,
     message: &W,
@@ -206,11 +207,11 @@ fn key(frame: &[u8], start: usize, skipped: Range<usize>) -> Key {
     ((frame.len() - start - skipped.len()) as u64) << 32 | u64::from(checksum.finalize())
 }
 
-/// Returns the number and the message in a frame.
+/// Decodes the sequence number and the message from a frame's payload.
 ///
 /// # Errors
 ///
-/// When the frame is anything else, or has bytes left over.
+/// Returns an error if the payload is malformed or has trailing bytes.
 pub fn decode<W: DeserializeOwned>(frame: &[u8]) -> Result<(u64, W), postcard::Error> {
     match postcard::take_from_bytes(frame)? {
         (letter, []) => Ok(letter),

@@ -1,7 +1,7 @@
 //! A bound on the connections that are in their handshake.
 //!
-//! When there is one too many, the oldest is cut off, not the newest refused: a node is through in milliseconds, who holds
-//! connections open without a word is not, and so cannot keep the nodes out.
+//! When there is one too many, the oldest is cut off, not the newest refused: a node is through in milliseconds, who
+//! holds connections open without a word is not, and so cannot keep the nodes out.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

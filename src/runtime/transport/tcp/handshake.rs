@@ -1,15 +1,14 @@
 //! The handshake of two nodes: the node that dials gives its identity and names the one that it looks for; the other
 //! gives its identity, or the reason of a refusal.
 //!
-//! Each says the six bytes `SYNOD\n`, the version of the protocol (two bytes, most significant first), the length of what
-//! follows (two bytes), and that in postcard's format. The first ten bytes are the same in every version, so that a later one
-//! can tell an earlier one why they do not understand each other. Nothing that is longer than 256 bytes is read, and nothing
-//! beyond the handshake. Two nodes that name their stores go on in the same form: see `past`.
+//! Each says the six bytes `SYNOD\n`, the version of the protocol (two bytes, most significant first), the length of
+//! what follows (two bytes), and that in postcard's format. The first ten bytes are the same in every version, so that
+//! a later one can tell an earlier one why they do not understand each other. Nothing that is longer than 256 bytes is
+//! read, and nothing beyond the handshake. Two nodes that name their stores go on in the same form: see `past`.
 //!
 //! A node that knows control frames encodes the length of the cluster's name in its welcome with one byte more than
 //! necessary. Earlier releases read the same length, and would refuse any other addition.
 
-use super::acquaintances::life;
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -19,7 +18,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 const MAGIC: [u8; 6] = *b"SYNOD\n";
 
-/// The version of the protocol.
+/// The version of the wire protocol.
 pub const VERSION: u16 = 2;
 
 /// How long the name of a cluster may be, in bytes.
@@ -51,7 +50,8 @@ pub(super) enum Answer {
     Refused(Refusal),
     /// Nothing is wrong, but there is a connection already, for the messages of both.
     Connected,
-    /// This is another node than the one that is looked for. Said to those alone who name their store: earlier versions do not know it.
+    /// This is another node than the one that is looked for. Said to those alone who name their store: earlier versions
+    /// do not know it.
     Mistaken {
         node: u64,
     },
@@ -82,10 +82,10 @@ impl std::fmt::Display for Failure {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Failure::Broken(error) => write!(f, "{error}"),
-            Failure::Refused(why) => write!(f, "what answers there is refused: {why}"),
-            Failure::RefusedByPeer(why) => write!(f, "the peer refuses this node: {why}"),
-            Failure::Mistaken { node } => write!(f, "it is node {node}"),
-            Failure::Connected => f.write_str("there is a connection already, made by the node that is dialled"),
+            Failure::Refused(why) => write!(f, "this node rejected the peer: {why}"),
+            Failure::RefusedByPeer(why) => write!(f, "the peer rejected this node: {why}"),
+            Failure::Mistaken { node } => write!(f, "the address belongs to node {node}"),
+            Failure::Connected => f.write_str("the peer has already connected to this node"),
         }
     }
 }
@@ -163,6 +163,14 @@ pub(super) async fn refuse<S: AsyncWrite + Unpin>(stream: &mut S, failure: &Fail
     stream.shutdown().await
 }
 
+/// The number of low bits that hold an incarnation or an ID in a handshake. The storage ID is above them.
+pub(super) const BELOW: u32 = 32;
+
+/// Returns the incarnation or the ID in a number of the handshake, without the storage ID.
+pub(super) fn life(incarnation: u64) -> u64 {
+    incarnation & u64::from(u32::MAX)
+}
+
 /// A node's id as a number.
 pub(super) fn number(id: Id) -> u64 {
     usize::from(id) as u64
@@ -198,8 +206,8 @@ async fn hear_bytes<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, Fai
     }
     let version = stream.read_u16().await?;
     let length = stream.read_u16().await? as usize;
-    // What follows is read even in another version, where it is short: whoever hangs up on bytes that were not read may keep
-    // its answer from arriving.
+    // What follows is read even in another version, where it is short: whoever hangs up on bytes that were not read may
+    // keep its answer from arriving.
     let mut what = vec![0; if length > LIMIT { 0 } else { length }];
     stream.read_exact(&mut what).await?;
     if version != VERSION {

@@ -1,10 +1,9 @@
 //! Connections that other nodes make: they are accepted and identified.
 
-use super::acquaintances::life;
 use super::channel::{Channel, Proof, Stream};
 use super::connection::{self, Connection};
 use super::half_open::HalfOpen;
-use super::handshake::{self, Failure, Hello};
+use super::handshake::{self, Failure, Hello, life};
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
@@ -20,7 +19,8 @@ use tokio_util::sync::CancellationToken;
 /// How long to wait when the operating system cannot accept a connection, for want of descriptors mostly.
 const BREATH: Duration = Duration::from_millis(100);
 
-/// Accepts connections until the transport ends. The port is free before the inbox is let go of, by which a node sees that.
+/// Accepts connections until the transport ends. The port is free before the inbox is let go of, by which a node sees
+/// that.
 pub(super) async fn accept<W: DeserializeOwned + Send + 'static>(shared: Arc<Shared<W>>, listener: TcpListener) {
     let half_open = Arc::new(HalfOpen::new(shared.settings.half_open));
     loop {
@@ -68,7 +68,7 @@ async fn greet<W>(shared: &Shared<W>, stream: TcpStream, address: SocketAddr, ha
         Err(Failure::Refused(why)) => shared.refuse(address, why),
         Err(Failure::Mistaken { .. }) => shared.refuse(address, Refusal::Node),
         Err(failure) => {
-            tracing::debug!(node = shared.identity.number(), %address, "no connection: {failure}");
+            tracing::debug!(node = shared.identity.number(), %address, "incoming handshake failed: {failure}");
         }
     }
     None
@@ -133,7 +133,8 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
     let turn = tokio::select! {
         biased;
-        // It has dialled while it was dialled. Or it has lost that connection and this node has not: a sign of life will tell.
+        // It has dialled while it was dialled. Or it has lost that connection and this node has not: a sign of life
+        // will tell.
         () = peer.has_common(true), if shared.leads(id) => return Err(Failure::Connected),
         turn = peer.turn.clone().lock_owned() => turn,
     };

@@ -1,34 +1,35 @@
-//! Messages over TCP, in the clear or under mutual TLS.
+//! The TCP transport, unencrypted or with mutual TLS.
 //!
-//! Each node listens on one port. Two nodes have one connection, which the one with the smaller id makes, and after a handshake
-//! the messages of both go on it, each in a [`frame`], and signs of life. A connection that breaks, or on which nothing is heard,
-//! is made again after a pause that doubles each time. While there is none, the node with the larger id dials too, so that it is
-//! heard where only it can reach the other. What cannot leave waits, up to the bounds of [`Settings`]; then the oldest is
-//! dropped.
+//! Each node listens on one port. Each pair of nodes shares one connection, which the node with the lower ID opens.
+//! After a handshake, it carries keepalives and the messages of both nodes, each in a [`frame`]. A broken or idle
+//! connection is reopened with exponential backoff. Until then the node with the higher ID dials too, so its messages
+//! get through even if only it can reach the other. Unsent messages are queued up to the limits in [`Settings`]; beyond
+//! them, the oldest is dropped.
 //!
 //! **Large messages.** A message above [`Settings::frame_limit`] is sent in fragments, up to
-//! [`Settings::message_limit`] (1 GiB by default). Such messages do not count towards `queue_bytes`: four times as many
-//! bytes of them may wait for a peer, and two of any size.
+//! [`Settings::message_limit`] (1 GiB by default). Such messages do not count toward `queue_bytes`. They have a
+//! separate limit per peer of four times `queue_bytes`, and two of any size can always be queued.
 //!
 //! **Retransmissions.** A live connection loses nothing, so a retransmission is dropped while the original is queued,
-//! on the connection, or not yet handled by the peer. That holds for the numbered messages of [perfect
-//! links](crate::link::perfect) and [calls](crate::link::call), and for any message that a timer [sends
-//! again](Outbox::send_from_timer) unchanged while the original ends a backlog of 8 KiB or more. So algorithms need no
-//! backoff of their own on a slow link or with a slow peer, and retransmit at their usual pace after a loss.
+//! in transit, or not yet handled by the peer. This applies to the numbered messages of [perfect
+//! links](crate::link::perfect) and [RPC](crate::link::call). It also applies to any message that a timer
+//! [resends](Outbox::send_from_timer) unchanged, if at least 8 KiB are in flight up to the end of the original.
+//! Algorithms therefore need no backoff of their own for a slow link or peer, and retransmit at their usual rate after
+//! a loss.
 //!
-//! **Earlier releases** neither reassemble fragments nor confirm what they have handled. A message to such a peer that
-//! exceeds `frame_limit` is dropped, and a retransmission is dropped only while the original is queued.
+//! **Earlier releases** neither reassemble fragments nor confirm what they have handled. A message to such a peer is
+//! dropped if it exceeds `frame_limit`, and a retransmission is dropped only while the original is queued.
 //!
-//! A connection is refused, and counted in [`Counters`], when the other side is of another cluster or protocol, looks
-//! for another node, is not among the peers, was started before the latest incarnation seen, is silent, or sends
-//! anything that cannot be understood. No connection costs more memory than the longest message, and no number of
-//! connections more than [`Settings::half_open`] handshakes and two connections for each peer.
+//! **Rejected connections** are counted in [`Counters`]. A connection is rejected if the remote side belongs to another
+//! cluster, uses another protocol, expects another node, is not a peer, is a stale incarnation, stays silent, or sends
+//! data that cannot be decoded. A connection uses no more memory than the largest message. There are at most
+//! [`Settings::half_open`] incoming handshakes, and two connections per peer.
 //!
-//! A node that is given the number of its [store](Tcp::with_store) is known by it, and refused once it has another
-//! store, or an old copy.
+//! A node that is given its [storage ID](Tcp::with_store) is rejected by its peers if its storage is later replaced or
+//! rolled back.
 //!
-//! Without TLS, anyone who can reach the port and knows the names can speak as any node, and read its messages: keep
-//! the port within a network that you trust.
+//! Without TLS, anyone who can reach the port and knows the cluster name and IDs can impersonate any node and read its
+//! messages. Expose the port only to a trusted network.
 //!
 //! ```
 //! use synod::runtime::transport::{Identity, Letter, Outbox, Transport, tcp::Tcp};
@@ -36,7 +37,7 @@
 //! use tokio::sync::{mpsc, watch};
 //!
 //! # tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
-//! // Two nodes in one program, each on a port that is free.
+//! // Two nodes in one program, each on a free port.
 //! let transports = [Tcp::bind("127.0.0.1:0").await?, Tcp::bind("127.0.0.1:0").await?];
 //! let addresses = (0..).map(Id::from).zip(transports.iter().map(|tcp| tcp.address().to_string())).collect();
 //! let addresses = watch::Sender::new(addresses);
@@ -47,7 +48,7 @@
 //!     nodes.push((transport.start(identity, addresses.subscribe(), inbox).await?, letters));
 //! }
 //! let (mut outbox, _) = nodes.remove(0);
-//! let (_outbox, mut letters) = nodes.remove(0); // a node ends when its outbox is dropped
+//! let (_outbox, mut letters) = nodes.remove(0); // dropping an outbox stops its transport
 //! outbox.send(Id::from(1), 0, "milk".to_owned());
 //! outbox.flush();
 //! assert_eq!(letters.recv().await.map(|letter| letter.message), Some("milk".to_owned()));
@@ -62,6 +63,7 @@ mod channel;
 mod connection;
 mod control;
 mod dial;
+mod ended;
 mod error;
 pub mod frame;
 mod half_open;
@@ -99,7 +101,7 @@ use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
-/// An open port, and the settings for connections to the peers.
+/// The TCP transport: a bound port, and the settings for connections to peers.
 #[derive(Debug)]
 pub struct Tcp {
     listener: TcpListener,
@@ -116,12 +118,12 @@ impl UnwindSafe for Tcp {}
 impl RefUnwindSafe for Tcp {}
 
 impl Tcp {
-    /// Opens a port at `address`, which is `host:port`: a name, or an address of IPv4 or IPv6 (`[::1]:7000`). Port 0 is any that
-    /// is free. Connections wait there until the transport is started.
+    /// Binds `address`, which is `host:port` with a host name or an IPv4 or IPv6 address (`[::1]:7000`). Port 0 selects
+    /// any free port. Incoming connections wait until the transport is started.
     ///
     /// # Errors
     ///
-    /// [`Error::Bind`] when the port is taken, or the name is unknown.
+    /// Returns [`Error::Bind`] if the port is in use or the host name cannot be resolved.
     pub async fn bind(address: &str) -> Result<Self, Error> {
         let failed = |source| Error::Bind { address: address.to_owned(), source };
         let listener = TcpListener::bind(address).await.map_err(failed)?;
@@ -137,19 +139,19 @@ impl Tcp {
         })
     }
 
-    /// Returns the address that is open, with its port.
+    /// Returns the bound address, including the port.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Sets limits and times.
+    /// Sets the limits and timeouts.
     #[must_use]
     pub fn with_settings(mut self, settings: Settings) -> Self {
         self.settings = settings;
         self
     }
 
-    /// Uses TLS only, with these certificates in place of those that the [`Settings`] name.
+    /// Requires TLS, with these certificates instead of any that the [`Settings`] name.
     #[cfg(feature = "nodes-tls")]
     #[must_use]
     pub fn with_tls(mut self, tls: tls::Tls) -> Self {
@@ -203,7 +205,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         tokio::spawn(async move {
             let follow = async {
                 while addresses.changed().await.is_ok() {
-                    shared.reconcile(&mut addresses);
+                    dial::follow(&shared, &mut addresses);
                 }
             };
             end.run_until_cancelled(follow).await

@@ -1,9 +1,9 @@
 //! The sending side: each message is encoded at once, into the queue of its recipient.
 
 use super::frame::{self, HEADER};
-use super::handshake;
 use super::in_flight::Repeats;
 use super::peers::{Peer, Shared};
+use super::{dial, handshake};
 use crate::runtime::transport::counters::worth_telling;
 use crate::runtime::transport::{Addresses, Outbox};
 use serde::{Serialize, de::DeserializeOwned};
@@ -39,7 +39,7 @@ impl<W: DeserializeOwned + Send + 'static> TcpOutbox<W> {
     /// Makes the recipients those that have an address now.
     fn follow(&mut self) {
         self.flush_all();
-        let peers = self.shared.reconcile(&mut self.addresses);
+        let peers = dial::follow(&self.shared, &mut self.addresses);
         self.peers = peers.into_iter().map(|(id, peer)| (id, Recipient { peer, waits: false, handled: 0 })).collect();
     }
 
@@ -89,7 +89,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> TcpOutbox<W> {
                     node,
                     peer = handshake::number(to),
                     times,
-                    "oldest message dropped: the peer is slow or away"
+                    "oldest message dropped: the peer is slow or unreachable"
                 );
             }
         }

@@ -1,8 +1,9 @@
 //! Detection of old copies: a node whose store is older than its peers have seen it has forgotten its promises since.
 //!
-//! Two nodes that name their stores go on after the handshake: each says at which [moment](Moment) its store is, and at which it last
-//! saw the other's. Who finds that moment in its own past says so, and both remember the new one. Who does not find it says that, and has
-//! nothing to do with anybody any more. While they are connected, each tells the other with its signs of life how far it is.
+//! Two nodes that name their stores go on after the handshake: each says at which [moment](Moment) its store is, and at
+//! which it last saw the other's. Who finds that moment in its own past says so, and both remember the new one. Who
+//! does not find it says that, and has nothing to do with anybody any more. While they are connected, each tells the
+//! other with its signs of life how far it is.
 
 use super::acquaintances::Known;
 use super::frame;

@@ -1,14 +1,13 @@
 //! The present peers, and the state of the connections to each.
 
+use super::Settings;
 use super::acquaintances::{self, Known};
 use super::channel::{Protection, Stream};
 use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
-use super::{Settings, dial};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
 use crate::runtime::transport::{Addresses, Counters, Identity, Letter};
-use serde::de::DeserializeOwned;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -32,7 +31,7 @@ pub(super) struct Shared<W> {
     pub(super) is_reported: AtomicBool,
     /// Cancelled when the transport ends: every task stops at its next await.
     pub(super) end: CancellationToken,
-    runtime: Handle,
+    pub(super) runtime: Handle,
     peers: Mutex<BTreeMap<Id, Arc<Peer>>>,
     /// The latest incarnation seen of each node, removed ones included: an id is never used again.
     newest: Mutex<BTreeMap<Id, watch::Sender<u64>>>,
@@ -49,18 +48,19 @@ pub(super) struct Peer {
     pub(super) end: CancellationToken,
     /// The latest incarnation that was seen, or 0. A connection with an earlier one ends.
     pub(super) latest: watch::Sender<u64>,
-    /// How many [common](super::connection) connections there are: more than one only while one takes the place of another.
+    /// How many [common](super::connection) connections there are: more than one only while one takes the place of
+    /// another.
     pub(super) common: watch::Sender<usize>,
     /// Held while messages of the peer are taken in: those of a new connection come after those of the one before.
     pub(super) turn: Arc<tokio::sync::Mutex<()>>,
-    /// Held while messages are sent to the peer, so that one connection at a time takes them from the queue. Says whether the
-    /// connection before has given way to the next, which then is not one that had to be made again.
+    /// Held while messages are sent to the peer, so that one connection at a time takes them from the queue. Says
+    /// whether the connection before has given way to the next, which then is not one that had to be made again.
     pub(super) pen: tokio::sync::Mutex<bool>,
     /// Cancels the connection that the peer has dialled.
     incoming: Mutex<CancellationToken>,
 }
 
-impl<W: DeserializeOwned + Send + 'static> Shared<W> {
+impl<W> Shared<W> {
     /// Must be called within a tokio runtime, on which the tasks are going to run.
     pub(super) fn new(
         (identity, known): (Identity, Option<Known>),
@@ -87,8 +87,12 @@ impl<W: DeserializeOwned + Send + 'static> Shared<W> {
         })
     }
 
-    /// Makes the peers those that `addresses` has now, and gives them.
-    pub(super) fn reconcile(self: &Arc<Self>, addresses: &mut watch::Receiver<Addresses>) -> BTreeMap<Id, Arc<Peer>> {
+    /// Makes the peers those that `addresses` has now, and returns them. Calls `added` with each new one.
+    pub(super) fn reconcile(
+        &self,
+        addresses: &mut watch::Receiver<Addresses>,
+        added: impl Fn(&Arc<Peer>),
+    ) -> BTreeMap<Id, Arc<Peer>> {
         let mut peers = lock(&self.peers);
         // Read under the lock: whoever comes last has the newest.
         let now = addresses.borrow_and_update().clone();
@@ -110,16 +114,16 @@ impl<W: DeserializeOwned + Send + 'static> Shared<W> {
                     });
                 }
                 None => {
-                    peers.insert(id, self.admit(id, address));
+                    added(peers.entry(id).or_insert(self.admit(id, address)));
                 }
             }
         }
         peers.clone()
     }
 
-    fn admit(self: &Arc<Self>, id: Id, address: &str) -> Arc<Peer> {
+    fn admit(&self, id: Id, address: &str) -> Arc<Peer> {
         let line = self.counters.line(id);
-        let peer = Arc::new(Peer {
+        Arc::new(Peer {
             id,
             address: watch::Sender::new(address.to_owned()),
             queue: Queue::new(&self.settings, line.clone()),
@@ -131,18 +135,9 @@ impl<W: DeserializeOwned + Send + 'static> Shared<W> {
             turn: Arc::default(),
             pen: tokio::sync::Mutex::default(),
             incoming: Mutex::default(),
-        });
-        let (shared, dialled) = (self.clone(), peer.clone());
-        self.runtime.spawn(async move {
-            let end = dialled.end.clone();
-            end.run_until_cancelled(dial::keep_connected(&shared, &dialled)).await;
-            dialled.queue.clear();
-        });
-        peer
+        })
     }
-}
 
-impl<W> Shared<W> {
     /// The peer of this id, if it is one.
     pub(super) fn peer(&self, id: Id) -> Option<Arc<Peer>> {
         lock(&self.peers).get(&id).cloned()
@@ -221,8 +216,8 @@ impl Peer {
         let _ = self.common.subscribe().wait_for(|connections| (*connections > 0) == is_there).await;
     }
 
-    /// Lets a new connection that this incarnation has dialled take the place of the one before, unless a later incarnation has
-    /// been seen. The new one lasts until the token is cancelled.
+    /// Lets a new connection that this incarnation has dialled take the place of the one before, unless a later
+    /// incarnation has been seen. The new one lasts until the token is cancelled.
     pub(super) fn replace(&self, incarnation: u64) -> Option<CancellationToken> {
         let mut incoming = lock(&self.incoming);
         if !self.is_current(incarnation) {

@@ -1,12 +1,12 @@
 //! The queue to a peer: whole frames, bounded in number and in bytes.
 //!
-//! Where there is no room, the oldest are dropped: a peer that is slow or away costs no more memory than the bounds, and what it
-//! gets when it is back is the newest. Frames lie one behind the other, so that many leave in one write.
+//! Where there is no room, the oldest are dropped: a peer that is slow or away costs no more memory than the bounds,
+//! and what it gets when it is back is the newest. Frames lie one behind the other, so that many leave in one write.
 //!
-//! While the task that keeps the connection has nothing to write, it lends the connection to the queue, and what is flushed is
-//! handed to the operating system at once, by whoever flushes: a task that is to be woken for each message costs as much as the
-//! message. What the system does not take at once is left to the task. Only one of the two has the connection, and frames leave
-//! the queue in its hands alone, so their order is that in which they were appended.
+//! While the task that keeps the connection has nothing to write, it lends the connection to the queue, and what is
+//! flushed is handed to the operating system at once, by whoever flushes: a task that is to be woken for each message
+//! costs as much as the message. What the system does not take at once is left to the task. Only one of the two has the
+//! connection, and frames leave the queue in its hands alone, so their order is that in which they were appended.
 //!
 //! A message above `frame_limit` leaves in [fragments](super::control), at its place in that order. Such messages have
 //! a bound of their own, so that they and small ones do not push one another out. A retransmission of a message that is
@@ -115,8 +115,8 @@ impl Queue {
         Queue { waiting: Mutex::default(), flushed: Notify::new(), messages, bytes, fragment, line }
     }
 
-    /// Appends a frame, which fits into an empty queue, and gives how many were dropped for it. A queue that has enough for a
-    /// write does not wait for [`Queue::flush`].
+    /// Appends a frame, which fits into an empty queue, and gives how many were dropped for it. A queue that has enough
+    /// for a write does not wait for [`Queue::flush`].
     pub(super) fn push(&self, frame: &[u8], key: Key, repeats: Repeats) -> usize {
         let mut waiting = self.lock();
         let Some(sent) = waiting.admit(key, repeats, frame.len(), &self.line) else { return 0 };

@@ -1,10 +1,10 @@
 //! The receiving side of a connection: messages of the peer, as long as the node has room for them, and signs of life.
 
 use super::Settings;
-use super::acquaintances::life;
-use super::connection::Ended;
 use super::control::{self, Control};
+use super::ended::Ended;
 use super::frame::{self, Frames, HEADER};
+use super::handshake::life;
 use super::intake::Mark;
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::Letter;
@@ -101,8 +101,8 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                     Ok(0) => return Ended::Closed,
                     Ok(_) => break,
                 },
-                // One clock for all reads: to wind one up for each would cost more than the read. It may have been wound up for
-                // an earlier one.
+                // One clock for all reads: to wind one up for each would cost more than the read. It may have been
+                // wound up for an earlier one.
                 () = &mut patience => match since + silence {
                     late if late <= Instant::now() => return Ended::Refused(Refusal::Silent),
                     late => patience.as_mut().reset(late),

@@ -3,8 +3,8 @@
 use super::Settings;
 use super::acquaintances::Known;
 use super::channel::Writer;
-use super::connection::Ended;
 use super::control::Control;
+use super::ended::Ended;
 use super::frame::{CHUNK, SIGN_OF_LIFE};
 use super::peers::Peer;
 use super::queue::{Carries, Cut};
@@ -15,7 +15,8 @@ use std::time::Duration;
 use tokio::io::{AsyncWrite, AsyncWriteExt};
 use tokio::time::{Interval, MissedTickBehavior, interval, timeout};
 
-/// Messages that were taken from the queue and are not with the operating system yet. They are lost with the connection.
+/// Messages that were taken from the queue and are not with the operating system yet. They are lost with the
+/// connection.
 struct Flight<'a> {
     peer: &'a Peer,
     messages: usize,
@@ -31,8 +32,9 @@ impl Drop for Flight<'_> {
     }
 }
 
-/// Writes what waits and is not handed over at once, many messages at a time, and signs of life, until the connection `gives_way`:
-/// then nothing more is written, nothing was cut off, and `None` is returned. A peer that names its store is told of what is `known`.
+/// Writes what waits and is not handed over at once, many messages at a time, and signs of life, until the connection
+/// `gives_way`: then nothing more is written, nothing was cut off, and `None` is returned. A peer that names its store
+/// is told of what is `known`.
 pub(super) async fn messages(
     settings: &Settings,
     (peer, known): (&Peer, Option<&Known>),

@@ -6,55 +6,62 @@ use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Limits and times. All nodes of a cluster should have the same. In a file, times are whole milliseconds, and settings
-/// that are left out have their defaults.
+/// The limits and timeouts of the TCP transport. They should match on all nodes of a cluster.
+///
+/// In a configuration file, durations are whole milliseconds, and omitted settings have their defaults.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
-    /// The size of the longest frame, in bytes on the wire: 4 MiB. A longer message is sent in fragments, up to
-    /// [`Settings::message_limit`].
+    /// The maximum frame size in bytes. Larger messages are fragmented, up to [`Settings::message_limit`]. The default
+    /// is 4 MiB.
     pub frame_limit: usize,
-    /// The number of messages that wait for a peer before the oldest is dropped: 16,384.
+    /// The maximum number of messages queued for a peer. Beyond it, the oldest is dropped. The default is 16,384.
     pub queue_messages: usize,
-    /// The number of bytes that wait for a peer before the oldest message is dropped: 16 MiB. A node also stops
-    /// reading from a peer while it has not handled this many bytes of its messages.
+    /// The maximum number of bytes queued for a peer. Beyond it, the oldest message is dropped. A node also stops
+    /// reading from a peer while this many bytes from it are unhandled. The default is 16 MiB.
     pub queue_bytes: usize,
-    /// The time that a connection may take to be made, with its handshake: 5 s.
-    #[serde(with = "milliseconds")]
+    /// The timeout for establishing a connection, including the handshake. The default is 5 s. The configuration key is
+    /// `handshake_timeout` or `handshake`.
+    #[serde(with = "milliseconds", alias = "handshake_timeout")]
     pub handshake: Duration,
-    /// The number of connections that may be in their handshake at a time: 64. One more, and the oldest is cut off.
+    /// The maximum number of concurrent incoming handshakes. Beyond it, the oldest is aborted. The default is 64. The
+    /// configuration key is `max_handshakes` or `half_open`.
+    #[serde(alias = "max_handshakes")]
     pub half_open: usize,
-    /// The time without a message after which a sign of life is sent: 1 s.
+    /// The interval between keepalives. The default is 1 s.
     #[serde(with = "milliseconds")]
     pub keep_alive: Duration,
-    /// The time without a sign of life after which a connection is given up: 5 s.
-    #[serde(with = "milliseconds")]
+    /// The idle timeout: a connection is closed if nothing is received for this long. It must exceed `keep_alive`. The
+    /// default is 5 s. The configuration key is `idle_timeout` or `silence`.
+    #[serde(with = "milliseconds", alias = "idle_timeout")]
     pub silence: Duration,
-    /// The time after which a connection is given up whose peer takes no bytes: 10 s.
-    #[serde(with = "milliseconds")]
+    /// The write timeout: a connection is closed if the peer reads nothing for this long. The default is 10 s. The
+    /// configuration key is `write_timeout` or `stall`.
+    #[serde(with = "milliseconds", alias = "write_timeout")]
     pub stall: Duration,
-    /// The time before a connection is made again, the first time: 50 ms. It doubles each time.
+    /// The first delay before reconnecting, which doubles with each attempt. The default is 50 ms.
     #[serde(with = "milliseconds")]
     pub backoff: Duration,
-    /// The largest time before a connection is made again: 2 s.
+    /// The maximum delay before reconnecting. The default is 2 s.
     #[serde(with = "milliseconds")]
     pub backoff_limit: Duration,
-    /// The certificates by which the nodes know one another; without them, nodes talk in the clear. A program that is
-    /// built without the feature `tls` refuses to start with them.
+    /// The certificates for mutual TLS. Without them, traffic is unencrypted. A program built without the `tls` feature
+    /// refuses to start if they are set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<TlsFiles>,
 }
 
-/// The files of a node's certificates, in PEM; the module `tls` describes them. They are read when the transport
-/// starts.
+/// The paths of a node's PEM files, which are read when the transport starts. The `tls` module describes their
+/// contents.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsFiles {
-    /// The authorities that sign for the cluster.
+    /// The cluster's CA certificates. The configuration key is `ca` or `authorities`.
+    #[serde(alias = "ca")]
     pub authorities: PathBuf,
-    /// The node's certificate, followed by those that lead from it to an authority, if there are any.
+    /// The node's certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
-    /// The key of the node's certificate.
+    /// The private key of the node's certificate.
     pub key: PathBuf,
 }
 
@@ -77,38 +84,44 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Checks that a transport can work with these settings.
+    /// Validates the settings.
     ///
     /// # Errors
     ///
-    /// [`Error::Settings`] names the first setting that is out of range.
+    /// Returns [`Error::Settings`] for the first setting that is out of range.
     pub fn check(&self) -> Result<(), Error> {
-        let wrong = [
-            (
-                self.frame_limit == 0 || u32::try_from(self.frame_limit).is_err(),
-                "frame_limit is from 1 to 4,294,967,295",
-            ),
-            (self.queue_messages == 0, "queue_messages is at least 1"),
-            (
-                self.queue_bytes < self.frame_limit.saturating_add(HEADER),
-                "queue_bytes is at least frame_limit and 4 more",
-            ),
-            (self.handshake.is_zero(), "handshake is not zero"),
-            (self.half_open == 0, "half_open is at least 1"),
-            (self.keep_alive.is_zero(), "keep_alive is not zero"),
-            (self.silence <= self.keep_alive, "silence is longer than keep_alive"),
-            (self.stall.is_zero(), "stall is not zero"),
-            (self.backoff.is_zero(), "backoff is not zero"),
-            (self.backoff_limit < self.backoff, "backoff_limit is at least backoff"),
-            (
-                self.tls.is_some() && cfg!(not(feature = "nodes-tls")),
-                "tls needs a program that is built with the feature tls",
-            ),
-        ];
-        match wrong.into_iter().find(|(wrong, _)| *wrong) {
-            Some((_, rule)) => Err(Error::Settings { rule }),
-            None => Ok(()),
-        }
+        self.violation().map_or(Ok(()), |(rule, _)| Err(Error::Settings { rule }))
+    }
+
+    /// Returns the first rule that the settings break, and the values that break it.
+    pub(in crate::runtime) fn violation(&self) -> Option<(&'static str, String)> {
+        let Settings { frame_limit, queue_bytes, keep_alive, silence, backoff, backoff_limit, .. } = *self;
+        let (rule, found) = if frame_limit == 0 || u32::try_from(frame_limit).is_err() {
+            ("frame_limit must be between 1 and 4,294,967,295", frame_limit.to_string())
+        } else if self.queue_messages == 0 {
+            ("queue_messages must be at least 1", "0".into())
+        } else if queue_bytes < frame_limit.saturating_add(HEADER) {
+            ("queue_bytes must be at least frame_limit + 4", format!("{queue_bytes} and {frame_limit}"))
+        } else if self.handshake.is_zero() {
+            ("handshake_timeout (handshake) must be greater than 0", "0".into())
+        } else if self.half_open == 0 {
+            ("max_handshakes (half_open) must be at least 1", "0".into())
+        } else if keep_alive.is_zero() {
+            ("keep_alive must be greater than 0", "0".into())
+        } else if silence <= keep_alive {
+            ("idle_timeout (silence) must be longer than keep_alive", format!("{silence:?} and {keep_alive:?}"))
+        } else if self.stall.is_zero() {
+            ("write_timeout (stall) must be greater than 0", "0".into())
+        } else if backoff.is_zero() {
+            ("backoff must be greater than 0", "0".into())
+        } else if backoff_limit < backoff {
+            ("backoff_limit must be at least backoff", format!("{backoff_limit:?} and {backoff:?}"))
+        } else if self.tls.is_some() && cfg!(not(feature = "nodes-tls")) {
+            ("tls requires a program built with the feature `tls`", "a build without it".into())
+        } else {
+            return None;
+        };
+        Some((rule, found))
     }
 }
 
@@ -136,7 +149,7 @@ mod tests {
         let small = Settings { queue_bytes: 1_000, ..Settings::default() };
         assert_eq!(
             small.check().expect_err("a message would not fit").to_string(),
-            "the settings of the transport cannot be: queue_bytes is at least frame_limit and 4 more"
+            "invalid transport settings: queue_bytes must be at least frame_limit + 4"
         );
     }
 }

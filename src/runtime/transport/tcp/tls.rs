@@ -1,15 +1,13 @@
-//! Proof of identity: mutual TLS, version 1.3 alone.
+//! Mutual TLS (version 1.3 only), which authenticates nodes and encrypts their traffic.
 //!
-//! Each node has a certificate that the cluster's authority has signed for the name [`certificate_name`] gives,
-//! `node-3.dairy` for node 3 of the cluster `dairy`, as a DNS name among its subject alternative names, for the use of both
-//! clients and servers. Node 3 is then who has the key of such a certificate: nobody else can connect as node 3, and nobody else
-//! is believed to be node 3 when it is dialled. (A wildcard stands for every node; do not have one signed.)
+//! Each node needs a certificate that is signed by the cluster's CA and is valid for both client and server
+//! authentication. Its subject alternative names must include the DNS name that [`certificate_name`] returns, such as
+//! `node-3.dairy` for node 3 of the cluster `dairy`. Only the holder of that certificate's key can connect as node 3,
+//! or accept connections as node 3. Do not issue a wildcard certificate: it would be valid for every node.
 //!
-//! Sessions are not resumed and nothing is sent before the handshake is over (no 0-RTT), so that whoever has recorded a
-//! connection cannot use anything of it again.
+//! Session resumption and early data (0-RTT) are disabled, so a captured connection cannot be replayed.
 
 use super::Error;
-use super::channel::{Channel, Proof};
 use super::handshake::{Failure, number};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -25,7 +23,7 @@ use tokio_rustls::rustls::server::{NoServerSessionStorage, ParsedCertificate, We
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, crypto::ring, version::TLS13};
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
-/// Returns the name for which the certificate of a node is signed.
+/// Returns the DNS name that a node's certificate must contain.
 ///
 /// ```
 /// use synod::runtime::transport::tcp::tls::certificate_name;
@@ -51,12 +49,12 @@ impl Debug for Tls {
 }
 
 impl Tls {
-    /// Reads three files of PEM: the authorities that sign for the cluster, the chain of this node's certificate (its own first),
-    /// and the certificate's key.
+    /// Reads three PEM files: the cluster's CA certificates, this node's certificate chain (leaf first), and its
+    /// private key.
     ///
     /// # Errors
     ///
-    /// [`Error::Pem`] when one of them cannot be read.
+    /// Returns [`Error::Pem`] if a file cannot be read or parsed.
     pub fn load(authorities: &Path, chain: &Path, key: &Path) -> Result<Self, Error> {
         let failed = |path: &Path| {
             let what = path.display().to_string();
@@ -74,13 +72,13 @@ impl Tls {
         })
     }
 
-    /// Does the same as [`Tls::load`], from the contents of the files.
+    /// Parses the contents of the three files that [`Tls::load`] reads.
     ///
     /// # Errors
     ///
-    /// [`Error::Pem`] when one of them cannot be read.
+    /// Returns [`Error::Pem`] if one of them cannot be parsed.
     pub fn from_pem(authorities: &[u8], chain: &[u8], key: &[u8]) -> Result<Self, Error> {
-        let names = ["the authorities", "the certificate", "the key"].map(str::to_owned);
+        let names = ["the CA certificates", "the certificate", "the key"].map(str::to_owned);
         let failed = |what: &String| {
             let what = what.clone();
             move |source| Error::Pem { what, source }
@@ -101,7 +99,7 @@ impl Tls {
         }
         let [authorities_name, chain_name, _] = &self.names;
         if !self.chain.first().is_some_and(|own| names(own, identity, identity.node)) {
-            return Err(unusable(format!("{chain_name} is not for {name}")));
+            return Err(unusable(format!("{chain_name} is not valid for {name}")));
         }
         let mut authorities = RootCertStore::empty();
         for authority in &self.authorities {
@@ -172,23 +170,31 @@ impl Debug for Secured {
     }
 }
 
+/// A connection, and the certificate of its other side.
+pub(super) type Authenticated = (TlsStream<TcpStream>, CertificateDer<'static>);
+
 impl Secured {
     /// The dialled side. Which node the other is has still to be compared with its certificate.
-    pub(super) async fn accept(&self, stream: TcpStream) -> Result<Channel, Failure> {
+    pub(super) async fn accept(&self, stream: TcpStream) -> Result<Authenticated, Failure> {
         let stream = self.acceptor.accept(stream).await.map_err(failure)?;
         let certificates = stream.get_ref().1.peer_certificates();
         let own = certificates.and_then(<[_]>::first).ok_or(Failure::Refused(Refusal::Identity))?.clone();
-        Ok(Channel { stream: Box::new(TlsStream::from(stream)), proof: Proof::Certificate(own) })
+        Ok((stream.into(), own))
     }
 
     /// The dialling side: the other is `peer`, or this fails.
-    pub(super) async fn connect(&self, stream: TcpStream, identity: &Identity, peer: Id) -> Result<Channel, Failure> {
+    pub(super) async fn connect(
+        &self,
+        stream: TcpStream,
+        identity: &Identity,
+        peer: Id,
+    ) -> Result<Authenticated, Failure> {
         let name = certificate_name(&identity.cluster, peer);
         let name = ServerName::try_from(name).map_err(|_| Failure::Refused(Refusal::Identity))?;
         let stream = self.connector.connect(name, stream).await.map_err(failure)?;
         let certificates = stream.get_ref().1.peer_certificates();
         let own = certificates.and_then(<[_]>::first).ok_or(Failure::Refused(Refusal::Identity))?.clone();
-        Ok(Channel { stream: Box::new(TlsStream::from(stream)), proof: Proof::Certificate(own) })
+        Ok((stream.into(), own))
     }
 }
 

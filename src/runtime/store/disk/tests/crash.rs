@@ -172,14 +172,14 @@ fn a_log_that_is_being_created_outlasts_a_crash_at_any_moment() {
     let mut store = open::<Changes>(&medium).expect("it opens");
     store.save(&value(1)).expect("nothing fails");
     drop(store);
-    let without = medium.with(log::FILE, Vec::new());
+    let without = medium.with(LOG_FILE, Vec::new());
     let (mut after, mut begun) = (0, 0);
     loop {
         let medium = without.at_rest();
         medium.fail(Faults { crash_after: Some(after), ..Faults::default() });
         let is_done = found::<Changes>(&medium).is_ok();
         for image in [medium.after_crash(), medium.after_power_loss(&mut random)] {
-            begun += u32::from(!image.file(log::FILE).content().is_empty());
+            begun += u32::from(!image.file(LOG_FILE).content().is_empty());
             let (_, value_found) =
                 found::<Changes>(&image).unwrap_or_else(|fault| panic!("crash after {after}: {fault}"));
             assert_eq!(value_found, Some(value(1)), "crash after {after}");

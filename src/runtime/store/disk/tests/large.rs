@@ -167,10 +167,10 @@ fn a_save_does_not_wait_for_what_was_announced() {
     let mut store = open_books(&medium).expect("it opens");
     let (old, new) = (vec![1, 3, 2, 7], vec![4, 3, 6, 8, 10]);
     let mut save = |line, pages: &Vec<u8>, next: Option<&Vec<u8>>| {
-        let before = medium.file(pieces::FILE).content().len();
+        let before = medium.file(PIECES_FILE).content().len();
         medium.fail(Faults::default());
         store.save(&Book { line, pages: pages.clone(), next: next.cloned() }).expect("nothing fails");
-        let (syncs, grown) = (medium.syncs(), medium.file(pieces::FILE).content().len() - before);
+        let (syncs, grown) = (medium.syncs(), medium.file(PIECES_FILE).content().len() - before);
         let mut pieces = 0;
         while store.catch_up().expect("nothing fails") {
             pieces += 1;
@@ -231,10 +231,10 @@ fn a_sync_that_fails_between_two_saves_stops_the_store() {
 fn pieces_that_are_not_what_was_written_are_refused() {
     let medium = new_medium();
     read_on(&medium, 0..9).2.expect("nothing fails");
-    let pieces = medium.file(pieces::FILE).content();
+    let pieces = medium.file(PIECES_FILE).content();
     let places = open_books(&medium).expect("it opens").places;
     let opened = |pieces: Vec<u8>| {
-        let medium = medium.with(pieces::FILE, pieces);
+        let medium = medium.with(PIECES_FILE, pieces);
         let opened = open_books(&medium);
         assert!(opened.is_ok() || medium.changes() == 0);
         opened
@@ -251,9 +251,9 @@ fn pieces_that_are_not_what_was_written_are_refused() {
     }
     assert!(refused >= places.iter().map(|place| place.length as usize / 997).sum());
     let cut = opened(pieces[..4096].to_vec()).expect_err("it is cut off");
-    assert!(cut.to_string().contains("synod.pieces, which belongs to it, is cut off"), "{cut}");
+    assert!(cut.to_string().contains("synod.pieces is truncated"), "{cut}");
     let missing = open_books(&Simulated::holding(medium.content())).expect_err("it is missing");
-    assert!(missing.to_string().contains("synod.pieces, which belongs to it, is missing"), "{missing}");
+    assert!(missing.to_string().contains("synod.pieces is missing"), "{missing}");
 }
 
 /// In the first format a large value is an entry of the journal. It stays one until the value has other pieces,
@@ -274,8 +274,8 @@ fn a_large_value_of_the_first_format_gets_into_pieces() {
     assert_eq!(format(&medium), 1);
     assert_eq!((found_book(&medium).expect("it opens"), format(&medium)), (Some(book(4)), head::FORMAT));
     read_on(&medium, 4..5).2.expect("nothing fails");
-    assert_eq!(medium.file(pieces::FILE).content().len(), 0);
+    assert_eq!(medium.file(PIECES_FILE).content().len(), 0);
     read_on(&medium, 5..9).2.expect("nothing fails");
-    assert!(!medium.file(pieces::FILE).content().is_empty());
+    assert!(!medium.file(PIECES_FILE).content().is_empty());
     assert_eq!(found_book(&medium).expect("it opens"), Some(book(8)));
 }

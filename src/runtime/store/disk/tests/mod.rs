@@ -7,6 +7,7 @@ mod refusal;
 mod rot;
 pub(super) mod simulated;
 
+use super::medium::{LOG_FILE, PIECES_FILE};
 use super::record::Kind;
 use super::*;
 use crate::runtime::round_trip;

@@ -34,7 +34,7 @@ fn refused(folder: &TempDir, owner: &Owner) -> Fault {
     let error = Maps::open(folder.path().join("store"), owner).expect_err("it is refused");
     assert_eq!(content(folder), before);
     let text = error.to_string();
-    assert!(text.starts_with("the store in ") && !text.contains('\n'), "{text}");
+    assert!(text.starts_with("node storage in ") && !text.contains('\n'), "{text}");
     error.fault
 }
 
@@ -158,7 +158,7 @@ fn what_would_be_read_back_as_something_else_is_not_saved() {
         store.start().and_then(|_| store.save(&good)).expect("it can be saved");
         let error = store.save(&bad).expect_err("it would not come back");
         assert!(matches!(error.fault, Fault::Unwritable { .. }) && !store.may_pass(&error), "{error}");
-        assert!(error.to_string().contains("it would be read back as something else"), "{error}");
+        assert!(error.to_string().contains("would deserialize to a different value"), "{error}");
         drop(store);
         let mut store: Disk<S, F> = Disk::open(folder.path(), &owner()).expect("it opens");
         assert_eq!(store.start().expect("it can start"), (2, Some(good)));
@@ -208,7 +208,7 @@ fn a_limit_on_the_size_of_files_is_a_sentence_and_leaves_nothing_behind() {
 fn the_limit_is_named() {
     if let Some(place) = std::env::var_os(LIMITED) {
         let error = Maps::create(Path::new(&place), &owner()).expect_err("its file may not grow");
-        assert!(error.to_string().contains("raise the limit on the size of files"), "{error}");
+        assert!(error.to_string().contains("raise the file size limit"), "{error}");
         println!("the limit was named");
     }
 }

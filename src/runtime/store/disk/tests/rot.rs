@@ -35,7 +35,7 @@ fn judge(medium: &Simulated, what: &str) -> bool {
 fn files() -> impl Iterator<Item = (&'static str, Simulated, &'static str, Vec<u8>)> {
     stores()
         .into_iter()
-        .flat_map(|(name, store)| [FILE, log::FILE].map(|file| (name, store.clone(), file, store.file(file).content())))
+        .flat_map(|(name, store)| [FILE, LOG_FILE].map(|file| (name, store.clone(), file, store.file(file).content())))
 }
 
 /// Returns the bytes worth flipping: the head, the database's own header, and some bytes of every page in use.
@@ -111,11 +111,11 @@ fn another_log_is_not_taken_for_the_stores_own() {
     steps(0..3);
     let early = medium.at_rest();
     steps(3..6);
-    let of_another = medium.file(log::FILE).content();
-    assert_ne!(of_another, early.file(log::FILE).content());
+    let of_another = medium.file(LOG_FILE).content();
+    assert_ne!(of_another, early.file(LOG_FILE).content());
     // The entries of the first incarnation are lost with its log, and the witness knows of them.
-    let fault = open::<Changes>(&early.with(log::FILE, of_another)).expect_err("it has forgotten saves");
-    assert!(fault.to_string().contains("was durable, and the last that is left is"), "{fault}");
+    let fault = open::<Changes>(&early.with(LOG_FILE, of_another)).expect_err("it has forgotten saves");
+    assert!(fault.to_string().contains("was durable, but the last intact commit is"), "{fault}");
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn an_older_commit_in_place_of_the_last_is_refused() {
     image.truncate(head::LENGTH as usize);
     image.extend(older);
     let fault = open::<Whole>(&medium.with(FILE, image)).expect_err("it has forgotten three saves");
-    assert!(fault.to_string().contains("commit 8 was durable, and the last that is left is"), "{fault}");
+    assert!(fault.to_string().contains("commit 8 was durable, but the last intact commit is"), "{fault}");
 }
 
 #[test]
@@ -155,6 +155,6 @@ fn counts_without_a_next_are_refused() {
         journal::write(&database, extent, &[], &entry).expect("nothing fails");
         drop(database);
         let fault = open::<Changes>(&medium).expect_err("no process can start after it");
-        assert!(fault.to_string().contains("is beyond all counting"), "{fault}");
+        assert!(fault.to_string().contains("is out of range"), "{fault}");
     }
 }

@@ -1,14 +1,15 @@
 //! A simulated disk, which fills up, fails, stops in the middle, and loses unsynced data as disks under Linux do.
 
-use super::super::medium::{Boot, Ground, Medium};
-use super::super::{FILE, log, pieces};
+use super::super::FILE;
+use super::super::head::Boot;
+use super::super::medium::{Ground, LOG_FILE, Medium, PIECES_FILE};
 use crate::random::Random;
 use redb::StorageBackend;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 /// The names of a store's files, in the order in which a disk has them.
-const NAMES: [&str; 3] = [FILE, pieces::FILE, log::FILE];
+const NAMES: [&str; 3] = [FILE, PIECES_FILE, LOG_FILE];
 
 /// The length of the log that is there from the beginning: so short that few saves fill it.
 const LOG: usize = 128 << 10;

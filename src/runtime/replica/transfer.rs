@@ -1,0 +1,33 @@
+//! The messages that transfer an on-disk state machine to another replica.
+
+use super::encoding::Blob;
+use serde::{Deserialize, Serialize};
+
+/// A message of a state transfer. The receiver of the state pulls one item after the other, and repeats lost requests.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Transfer {
+    Fetch(Cursor),
+    Item(Cursor, Item),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Cursor {
+    /// Identifies the transfer; drawn at random.
+    pub transfer: u64,
+    /// The number of the item, from 0.
+    pub item: u64,
+}
+
+/// An item of a transfer, in protocol order.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Item {
+    /// A snapshot begins, of the state after the command with this index.
+    Begin(u64),
+    Chunk(Blob),
+    EndOfSnapshot,
+    /// Commands that the sender has applied since. Without them, a transfer that outlasts the log would never suffice.
+    Commands(Vec<Blob>),
+    End,
+    /// The sender does not know this transfer.
+    Unknown,
+}
