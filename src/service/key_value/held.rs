@@ -4,7 +4,7 @@ use super::{Bytes, Key};
 use serde::{Deserialize, Serialize};
 
 /// The memory that a command or a key takes in addition to its bytes.
-pub(super) const BESIDE: u64 = 256;
+const BESIDE: u64 = 256;
 
 /// A value and its version.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! The key-value store as a state machine, which consensus replicates.
 
-use super::held::{BESIDE, Held, weight};
+use super::held::{Held, weight};
 use super::parts::{Part, Parts};
 use super::{Bytes, Key};
 use crate::consensus::replicated_log::StateMachine;
