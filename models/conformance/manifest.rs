@@ -51,8 +51,7 @@ impl Manifest {
     /// When one is malformed.
     pub fn read() -> Self {
         let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new() };
-        for file in super::families().map(|family| family.join("manifest.toml")) {
-            let text = std::fs::read_to_string(&file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+        for (file, text) in super::files("manifest.toml") {
             let tables: BTreeMap<String, SpecificationTable> =
                 toml::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
             tables.into_iter().for_each(|(spec, table)| manifest.add(&spec, table));

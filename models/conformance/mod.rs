@@ -74,6 +74,7 @@ pub use trace::Trace;
 use stateright::Model;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use synod::event::{Data, Module};
 use synod::system::{AnyState, AnyStep, AnySystem, Death, System, View};
 use tla_eval::{Modules, State as SpecState, Value};
@@ -252,9 +253,19 @@ pub struct RefusedMutant {
     pub instance: Conformance,
 }
 
-/// Returns `true` if the specifications can be found, which may not be so away from the source checkout.
+static EMBEDDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
+
+/// Makes this process read specifications and manifests from `files` (path and contents) instead of from `tla/`.
+///
+/// Only the first call has an effect. This package does not embed the files itself, because every edit to a
+/// specification would then recompile all models.
+pub fn embed(files: &'static [(&'static str, &'static str)]) {
+    EMBEDDED.get_or_init(|| files);
+}
+
+/// Returns `true` if the specifications are available, either [embedded](embed) or in the source checkout.
 pub fn is_there() -> bool {
-    directory().is_dir()
+    EMBEDDED.get().is_some() || directory().is_dir()
 }
 
 /// Where the specs are, each in the folder of its family.
@@ -262,10 +273,19 @@ fn directory() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../tla")
 }
 
-/// The folders of the families: those with a manifest.
-fn families() -> impl Iterator<Item = PathBuf> {
+/// Returns the path and contents of each family's file called `name`.
+fn files(name: &str) -> Vec<(PathBuf, String)> {
+    if let Some(embedded) = EMBEDDED.get() {
+        let named = embedded.iter().filter(|(path, _)| Path::new(path).ends_with(name));
+        return named.map(|(path, text)| (path.into(), text.to_string())).collect();
+    }
     let entries = directory().read_dir().unwrap_or_else(|error| panic!("{}: {error}", directory().display()));
-    entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| path.join("manifest.toml").is_file())
+    let paths = entries.filter_map(|entry| Some(entry.ok()?.path().join(name))).filter(|path| path.is_file());
+    let read = |path: PathBuf| {
+        let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+        (path, text)
+    };
+    paths.map(read).collect()
 }
 
 /// All specs, as one finds the other.
@@ -273,6 +293,6 @@ struct Library;
 
 impl Modules for Library {
     fn source(&self, name: &str) -> Option<String> {
-        families().find_map(|family| std::fs::read_to_string(family.join(format!("{name}.tla"))).ok())
+        files(&format!("{name}.tla")).pop().map(|(_, text)| text)
     }
 }

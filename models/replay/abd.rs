@@ -1,4 +1,4 @@
-//! Records of nodes that keep a register by ABD, held against `tla/register/Abd.tla`.
+//! Checks recordings of the ABD register against `tla/register/Abd.tla`.
 
 use crate::either::Either;
 use crate::lossy::without_timers;
@@ -14,7 +14,7 @@ use synod_models::conformance::Conformance;
 use synod_models::register::abd::spec::sharing;
 use synod_models::register::{Keeping, Value};
 
-/// An atomic register over majorities that everyone may write, which asks again where it has to.
+/// Returns the checker for a multi-writer atomic register with majority quorums, with or without retransmission.
 pub fn judge() -> Either<Stubborn<Json, Majority>, Abd<Json, Majority>> {
     let stubborn = Actor::new("abd", |n| Stubborn::new(register(n))).with_any_durations();
     let stubborn = stubborn.with_numbered_spec(
@@ -30,14 +30,14 @@ fn register<V>(processes: usize) -> Abd<V, Majority> {
     Abd::many_writers(Majority::new(processes))
 }
 
-/// Closes processes off that share a register: each does what its script says, and so many crash.
+/// Builds a conformance instance from the register's actors, one script per process, and the number of crashes.
 pub type Sharing<A> = fn(Vec<A>, &[&[Operation<Value>]], u8) -> Conformance;
 
-/// In the spec each value is written once.
+/// Replaces a request's number and value with ordinals, because the specification writes each value only once.
 ///
 /// # Errors
 ///
-/// When there are too many requests for that.
+/// Fails if the ordinal exceeds 255.
 pub fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<Value>, Unheld> {
     let number = ordinal.own()?.into();
     Ok(match request {
@@ -46,11 +46,12 @@ pub fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<Value
     })
 }
 
-/// Holds what actors did, those that `make` makes for a number of processes; `sharing` puts them into the words of the spec.
+/// Checks `run` against the specification. `make` creates an actor for a given number of processes, and `sharing` maps
+/// the actors to the specification.
 ///
 /// # Errors
 ///
-/// When an application did not wait for an answer, or the record is none of a run of such actors.
+/// Fails if an application did not wait for a response, or if these actors cannot produce the run.
 pub fn hold<A: Keeping>(sharing: Sharing<A>, make: impl Fn(usize) -> A, run: &Merged<A>) -> Result<Held, Unheld> {
     let operation = |request: &Request<Value>| match request {
         Request::Read { .. } => Operation::Read,

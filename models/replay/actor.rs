@@ -1,4 +1,4 @@
-//! An actor whose records can be judged.
+//! The recording checker for one type of actor.
 
 use crate::retold::{Ordinal, retold};
 use crate::specification::{FollowSpec, Held, Unheld};
@@ -13,16 +13,16 @@ use synod::runtime::replay::{
 use synod::runtime::store::Patch;
 use synod_models::conformance;
 
-/// Beyond so many processes there are too many quorums to say which they are.
+/// With more processes, there are too many quorums to enumerate.
 const PROCESSES_MAX: usize = 9;
 
-/// A system has no room for more crashes.
+/// The largest crash budget that a system supports.
 const CRASHES_MAX: usize = u8::MAX as usize;
 
-/// An actor whose records can be judged.
+/// Checks recordings by replaying them with one type of actor.
 ///
-/// What applications say is [`Json`](crate::Json) to it, whatever it was; how many processes there are is in the record. All else
-/// that an actor is made with is as here.
+/// Application values are treated as opaque [`Json`](crate::Json), and the number of processes comes from the
+/// recording. Every other setting of the actor must match the one that was recorded.
 pub struct Actor<A: Runnable> {
     algorithm: &'static str,
     make: Arc<dyn Fn(usize) -> A + Send + Sync>,
@@ -33,12 +33,12 @@ pub struct Actor<A: Runnable> {
 }
 
 impl<A: Runnable> Actor<A> {
-    /// The actor that `make` makes for a number of processes.
+    /// Creates a checker. `make` creates the actor for a given number of processes.
     pub fn new(algorithm: &'static str, make: impl Fn(usize) -> A + Send + Sync + 'static) -> Self {
         Actor { algorithm, make: Arc::new(make), comparison: Saving::whole().into(), grows: false, spec: None }
     }
 
-    /// Of what it saves, what has changed is recorded.
+    /// Expects the recording to contain patches to the actor's storage instead of whole values.
     pub fn by_changes(self) -> Self
     where
         A::Storage: Patch,
@@ -46,27 +46,29 @@ impl<A: Runnable> Actor<A> {
         Actor { comparison: Saving::changes().into(), ..self }
     }
 
-    /// Processes may have come after it was made, and the record does not say how many: then it is run again as made for fewer.
+    /// Allows for processes that joined after the actor was created. A recording does not say how many did, so a replay
+    /// that differs is retried with smaller initial clusters.
     pub fn with_newcomers(self) -> Self {
         Actor { grows: true, ..self }
     }
 
-    /// Its timers last as long as each application likes.
+    /// Ignores timer durations, which each application may configure differently.
     pub fn with_any_durations(self) -> Self {
         Actor { comparison: self.comparison.without_durations(), ..self }
     }
 
-    /// What it tells applications is not known here.
+    /// Ignores indications, for actors whose output depends on the application.
     pub fn with_any_indications(self) -> Self {
         Actor { comparison: self.comparison.without_indications(), ..self }
     }
 
-    /// And its spec.
+    /// Also checks the merged run of all nodes with `spec`.
     pub fn with_spec(self, spec: impl Fn(&Merged<A>) -> Result<Held, Unheld> + Send + Sync + 'static) -> Self {
         Actor { spec: Some(Arc::new(spec)), ..self }
     }
 
-    /// And its spec, whose systems are about numbers: `make` makes the actor for them, and `number` says what is asked for then.
+    /// Like [`with_spec`](Self::with_spec), for a specification whose values are small numbers. `make` creates the
+    /// actor for numeric values, and `number` converts each request.
     pub fn with_numbered_spec<B: Module<Timer = A::Timer, Random = A::Random>>(
         self,
         make: impl Fn(usize) -> B + Send + Sync + 'static,

@@ -1,6 +1,7 @@
-//! Records of nodes that broadcast, held against the specs of their algorithms.
+//! Checks recordings of broadcast algorithms against their specifications.
 //!
-//! The specs tell what a process broadcasts apart by the payloads: each is the number of its broadcast among those of the process.
+//! The specifications identify messages by payload, so each payload is replaced with the message's sequence number at
+//! its sender.
 
 use crate::lossy::{above_links, is_own_initiative};
 use crate::retold::Ordinal;
@@ -14,7 +15,7 @@ use synod::runtime::replay::Merged;
 use synod_models::broadcast::{self as models, Broadcasting, Payload};
 use synod_models::conformance::Conformance;
 
-/// A judge for each broadcast.
+/// Returns a checker for each broadcast algorithm.
 pub fn judges() -> Vec<Box<dyn Judge>> {
     macro_rules! judges {
         ($($name:ident)*) => {
@@ -28,10 +29,10 @@ pub fn judges() -> Vec<Box<dyn Judge>> {
     synod_models::broadcasts!(judges)
 }
 
-/// What makes an instance of a spec: of actors of which so many may stop, and of what each is asked to broadcast.
+/// Builds a conformance instance from the actors, the number that may crash, and each process's payloads.
 type Instance<B> = fn(Vec<B>, u8, &[&[Payload]]) -> Conformance;
 
-/// A broadcast on a network that loses nothing, or loses it for good.
+/// Returns the checker for a broadcast that runs directly on the network, with no retransmission below it.
 pub fn alone<A, B>(
     algorithm: &'static str,
     make: fn(usize) -> A,
@@ -47,7 +48,8 @@ where
         .with_numbered_spec(numbered, number, move |run| hold(run, numbered, spec))
 }
 
-/// A broadcast with perfect links beneath. `actor` makes what is there without them, for numbers too.
+/// Returns the checker for a broadcast that runs over perfect links. `actor` creates the broadcast layer alone, with
+/// numeric payloads.
 pub fn over_links<L, M, B>(
     algorithm: &'static str,
     make: impl Fn(usize) -> L + Send + Sync + 'static,
@@ -61,7 +63,7 @@ where
     B: Broadcasting,
 {
     let spec = move |run: &Merged<M>| match run.steps.iter().any(is_own_initiative::<M>) {
-        true => Err(Unheld::unknown("the actor over the links has timers or random choices of its own")),
+        true => Err(Unheld::unknown("the actor above the links has its own timers or random choices")),
         false => hold(&above_links(run), actor, spec),
     };
     Actor::new(algorithm, make).with_any_durations().with_numbered_spec(numbered, number, spec)
@@ -74,10 +76,10 @@ fn number(ordinal: Ordinal, _: &Broadcast<Json>) -> Result<Broadcast<Payload>, U
 fn hold<B: Broadcasting>(run: &Merged<B>, make: fn(usize) -> B, spec: Instance<B>) -> Result<Held, Unheld> {
     let processes = run.requests.len();
     if processes == 1 {
-        return Err(Unheld::unknown("the spec is about several processes"));
+        return Err(Unheld::unknown("the specification requires at least 2 processes"));
     }
     if run.crashes > 0 {
-        return Err(Unheld::unknown("a node was started again, and in the spec whoever stops does not come back"));
+        return Err(Unheld::unknown("a node restarted, but the specification assumes crash-stop failures"));
     }
     let payloads = |requests: &Vec<_>| requests.iter().map(|Broadcast(payload)| *payload).collect();
     let scripts: Vec<Vec<Payload>> = run.requests.iter().map(payloads).collect();

@@ -1,4 +1,4 @@
-//! Records of the actors in the table of deployments.
+//! Checks recordings with the actors in the table of deployments.
 
 use crate::problem::{self, Entry};
 use crate::{Judge, Judgement, Verdict};

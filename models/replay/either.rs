@@ -1,10 +1,10 @@
-//! Algorithms that are run in one of two forms.
+//! The recording checker for algorithms that run in one of two forms.
 
 use crate::{Actor, Judge, Judgement};
 use synod::runtime::Runnable;
 use synod::runtime::replay::{Error, Records};
 
-/// Judges records of an algorithm that is run in one of two forms, such as over perfect links or alone.
+/// Checks recordings of an algorithm that runs in one of two forms, such as with or without perfect links.
 pub struct Either<A: Runnable, B: Runnable>(pub Actor<A>, pub Actor<B>);
 
 impl<A: Runnable, B: Runnable> Judge for Either<A, B> {
@@ -12,7 +12,7 @@ impl<A: Runnable, B: Runnable> Judge for Either<A, B> {
         self.0.algorithm()
     }
 
-    /// By the form that does more of what is recorded.
+    /// Returns the result for the form that reproduces more of the recorded steps.
     fn judge(&self, records: &Records, steps: usize) -> Result<Judgement, Error> {
         let first = self.0.judge(records, steps)?;
         if first.nodes.iter().all(|node| node.difference.is_none()) {

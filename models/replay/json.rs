@@ -1,15 +1,15 @@
-//! What an application says, whatever it is.
+//! Opaque application values.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::RawValue;
 use std::fmt;
 
-/// A value of an application, as the JSON that stands for it in a record. Equal values are those that are written alike.
+/// An application value, kept as its JSON text from the recording. Two values are equal if their texts are.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Json(Box<str>);
 
 impl Json {
-    /// How it is written.
+    /// Returns the JSON text.
     pub fn text(&self) -> &str {
         &self.0
     }

@@ -1,19 +1,19 @@
-//! What comes of judging records.
+//! The interface of recording checkers, and their results.
 
 use synod::runtime::replay::{Error, Place, Records, Replayed};
 use synod_models::conformance::Report;
 
-/// What came of judging records.
+/// The result of checking the recordings of a cluster.
 #[derive(Debug)]
 pub struct Judgement {
-    /// What came of each node's record.
+    /// The result of replaying each node's recording.
     pub nodes: Vec<Replayed>,
-    /// What the spec says.
+    /// The result of the check against the specification.
     pub spec: Verdict,
 }
 
 impl Judgement {
-    /// Whether nothing was found that is not as it should be.
+    /// Returns `true` if no node differs from its actor and the specification check found no error.
     pub fn is_fine(&self) -> bool {
         let spec = match &self.spec {
             Verdict::Judged { report, .. } => report.refusal.is_none(),
@@ -23,45 +23,46 @@ impl Judgement {
         spec && self.nodes.iter().all(|node| node.difference.is_none())
     }
 
-    /// Whether something was left out: lives whose beginning is gone, or steps that were too many for the spec.
+    /// Returns `true` if the check is incomplete: the start of an incarnation's recording was removed, or the run
+    /// exceeds the step limit.
     pub fn is_cut(&self) -> bool {
         let spec = matches!(self.spec, Verdict::Judged { steps, taken, .. } if steps < taken);
         spec || self.nodes.iter().any(|node| node.unjudged > 0)
     }
 }
 
-/// What the spec says of the records of all nodes.
+/// The result of checking the merged run of all nodes against the specification.
 #[derive(Debug)]
 pub enum Verdict {
-    /// They were held against it.
+    /// The run was checked; `report` says whether it conforms.
     Judged {
-        /// How many steps of all nodes together were, crashes and recoveries included.
+        /// The number of steps checked, over all nodes, including crashes and recoveries.
         steps: usize,
-        /// How many they took: there may be more than were to be judged.
+        /// The number of steps recorded, which may exceed the number checked.
         taken: usize,
-        /// How many crashes there are among them.
+        /// The number of crashes among the checked steps.
         crashes: usize,
-        /// What came of it.
+        /// The conformance report.
         report: Box<Report>,
-        /// Where the step is recorded that it does not allow, if there is one.
+        /// The location of the step that the specification rejects, if any.
         refused: Option<Place>,
     },
-    /// They were not held against it, and why.
+    /// The run was not checked, for the given reason.
     NotJudged(String),
-    /// They are the records of no run at all, and why.
+    /// The recordings cannot come from any run, for the given reason.
     Impossible(String),
 }
 
-/// Judges records of one algorithm.
+/// A checker for the recordings of one algorithm.
 pub trait Judge: Send + Sync {
-    /// The algorithm: "paxos".
+    /// Returns the algorithm's name, such as `paxos`.
     fn algorithm(&self) -> &'static str;
 
-    /// Judges the records of some nodes of a cluster; holds at most so many steps of all together against the spec, of which each
-    /// takes longer than the one before.
+    /// Replays the recordings of some or all nodes of a cluster, and checks at most `steps` steps of the merged run
+    /// against the specification. Each step takes longer to check than the previous one.
     ///
     /// # Errors
     ///
-    /// [`Error`] when a record cannot be read.
+    /// Returns an [`Error`] if a recording cannot be read.
     fn judge(&self, records: &Records, steps: usize) -> Result<Judgement, Error>;
 }

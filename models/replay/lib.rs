@@ -1,29 +1,34 @@
-//! Checks records of nodes: each against its actor, and all together against a TLA+ specification.
+//! Record and replay: checks each node's recording against its actor, and the merged run against a TLA+ specification.
 //!
-//! [`judges`] has an entry for every algorithm in [`synod_nodes::deployments`], and is what `synod replay` reads. A
-//! record is replayed with the actor of that table, with or without perfect links below it. Its requests and
-//! indications are then checked against the specification of the algorithm's [problem].
+//! [`judges`] returns a checker for every algorithm in [`synod_nodes::deployments`]; `synod replay` uses these. A
+//! recording is replayed with the actor from that table, with or without perfect links below it. Its requests and
+//! indications are then checked against the specification of the algorithm's [problem]. The specifications are compiled
+//! into this package, so no source checkout is needed.
 //!
-//! The table fixes what a record does not contain: quorum systems, keys, the placement of shards, and state machines.
-//! Records of an actor with other settings differ from the replay; [`Actor`] checks those in a program of your own.
+//! The table supplies the settings that a recording lacks: quorum systems, keys, shard placement and state machines. A
+//! recording made with other settings may differ from its replay; use [`Actor`] in your own program to check it.
 //!
-//! For the following algorithms, messages are checked too, against the specification of the protocol. A record with
-//! something that this specification does not know is checked against that of the problem instead.
+//! For the following algorithms, messages are also checked, against the specification of the protocol. If a recording
+//! uses something that this specification does not model, it is checked against the problem's specification instead.
 //!
-//! | name | the actor that is run again | what its spec does not know |
-//! | --- | --- | --- |
-//! | `perfect` | `PerfectLinks::new()` | what a process sends to itself |
-//! | the broadcasts | alone, or [`linked`](synod::stack::linked); layers over `eager` | a node that is started again |
-//! | `paxos` | over majorities | |
-//! | `raft` | `Raft::new` with all processes as voters, for any state machine | all requests but for single commands and other voters; `check_quorum` |
-//! | `abd` | `many_writers` over majorities, `Stubborn` or not | a request before the answer to the last |
-//! | `two_phase` | | a coordinator with a vote; second votes; votes on what nobody commits |
-//! | `raft_key_value`, `paxos_key_value`, `key_value` | as `synod serve` runs them | they are judged by the actor alone |
+//! - `perfect`, replayed with `PerfectLinks::new()`. Not modeled: messages from a process to itself.
+//! - The broadcasts, alone or [`linked`](synod::stack::linked), with layers running over `eager`. Not modeled:
+//!   restarts.
+//! - `paxos`, with majority quorums.
+//! - `raft`, replayed with `Raft::new`, all processes as voters, and any state machine. Not modeled: `check_quorum`,
+//!   and requests other than single commands and membership changes.
+//! - `abd`, replayed with `many_writers` and majority quorums, with or without `Stubborn`. Not modeled: a request
+//!   issued before the previous one is answered.
+//! - `two_phase`. Not modeled: a coordinator that votes, repeated votes, and votes on a transaction that no commit
+//!   request names the voter for.
 //!
-//! Timers may last as long as they like. A record with what a spec does not know is not judged by it, and [`Verdict`] says why.
+//! `raft_key_value`, `paxos_key_value` and `key_value` are replayed as `synod serve` runs them, and are checked against
+//! the actor only.
 //!
-//! This is a package of its own because it has types of its own: what applications say is [`Json`] here. Who only checks systems
-//! need not compile it.
+//! Timer durations are ignored. If no specification models a recording, the [`Verdict`] gives the reason.
+//!
+//! This is a separate package because it instantiates the algorithms again, with [`Json`] as the type of application
+//! values. Programs that only model-check systems need not compile it.
 
 pub mod abd;
 mod actor;
@@ -51,7 +56,8 @@ pub use specification::{Held, Unheld};
 use synod::quorum::Majority;
 use synod::service::key_value::{keyspace_server, paxos_server, replica};
 
-/// Every algorithm whose records can be judged, in the order of the library's own table; then the services.
+/// Returns a checker for every algorithm, in the order of the table of deployments, followed by those for the key-value
+/// stores.
 pub fn judges() -> Vec<Box<dyn Judge>> {
     let mut protocols: Vec<Box<dyn Judge>> = vec![Box::new(perfect::judge())];
     protocols.extend(broadcast::judges());

@@ -1,4 +1,4 @@
-//! Runs of actors with something beneath that makes up for losses, as runs of the actors alone.
+//! Removes the retransmission layer from a run, leaving a run of the actors above it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use synod::runtime::replay::Merged;
 use synod::step::{Input, react};
 use synod::system::{Action, Envelope, EnvelopeOf, Local, LocalOf, Step};
 
-/// A run of actors over perfect links, of which none was started again: a message arrives when the links deliver it, and what these
-/// say to one another is no step.
+/// Converts a run over perfect links, without restarts, into a run of the actors above the links. A message arrives
+/// when the links deliver it; the links' own traffic is dropped.
 pub fn above_links<L, A>(run: &Merged<L>) -> Merged<A>
 where
     L: Module<Request = A::Request, Wire = Frame<A::Wire>>,
@@ -49,8 +49,8 @@ fn deliver<M: Data>(links: &mut State<M>, envelope: &Envelope<Frame<M>>) -> Opti
     effects.indications.into_iter().next().map(|Deliver { message, .. }| message)
 }
 
-/// A run of actors whose timers only say again what was said, as a run of actors that have none. `message` gives what arrives with a
-/// message, if anything does.
+/// Converts a run of actors whose timers only retransmit into a run of actors without timers. `message` returns what
+/// each envelope delivers, if anything.
 pub fn without_timers<T, A>(run: &Merged<T>, mut message: impl FnMut(&EnvelopeOf<T>) -> Option<A::Wire>) -> Merged<A>
 where
     T: Module<Request = A::Request>,

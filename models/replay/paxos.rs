@@ -1,4 +1,4 @@
-//! Records of nodes that run Paxos, held against `tla/consensus/Paxos.tla`.
+//! Checks recordings of Paxos against `tla/consensus/Paxos.tla`.
 
 use crate::specification::{follow, of_the_run};
 use crate::{Actor, Held, Json, Unheld};
@@ -13,27 +13,27 @@ use synod_models::conformance::value::*;
 use synod_models::consensus::Word;
 use synod_models::consensus::paxos::spec::{in_the_words_of, value};
 
-/// Paxos over majorities, for values of any kind.
+/// Returns the checker for Paxos with majority quorums and values of any type.
 pub fn judge() -> Actor<Paxos<Json, Majority>> {
     let make = |processes| Paxos::new(Majority::new(processes));
     Actor::new("paxos", make).with_spec(move |run| hold(in_the_words_of, make, run))
 }
 
 impl Word for Json {
-    /// As it is written: `None` is no JSON.
+    /// Returns the JSON text. It cannot collide with `None`, which is not valid JSON.
     fn word(&self) -> String {
         self.text().to_string()
     }
 }
 
-/// Puts a system into the words of the spec, with the constants of a configuration.
+/// Maps a system to the specification, with the constants of the named TLC configuration.
 pub type Words<A> = fn(&'static str, System<A>) -> Conformance;
 
-/// Holds what actors did, those that `make` makes for a number of processes.
+/// Checks `run` against the specification. `make` creates an actor for a given number of processes.
 ///
 /// # Errors
 ///
-/// When the record is none of a run of theirs.
+/// Fails if these actors cannot produce the run.
 pub fn hold<V: Word, A: Module<Request = Propose<V>>>(
     in_the_words_of: Words<A>,
     make: impl Fn(usize) -> A,

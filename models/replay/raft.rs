@@ -1,4 +1,4 @@
-//! Records of nodes that run Raft, held against `tla/consensus/Raft.tla`.
+//! Checks recordings of Raft against `tla/consensus/Raft.tla`.
 
 use crate::retold::{Cluster, Ordinal};
 use crate::specification::{crashes, follow};
@@ -10,11 +10,11 @@ use synod::system::Action;
 use synod_models::consensus::raft::spec::replicating;
 use synod_models::consensus::raft::{Journal, Known, Server};
 
-/// Raft as it is made when nothing else is said, or with leaders that look for a quorum. Whatever is replicated, nobody has that
-/// machine here.
+/// Returns the checker for Raft with default settings, with or without `check_quorum`. The application's state machine
+/// is not available here, so indications are ignored.
 pub fn judge() -> Either<Raft<Unknown>, Raft<Unknown>> {
     let judge = |make: fn(usize) -> _| Actor::new("raft", make).with_any_durations().with_any_indications();
-    let unknown = |_: &Merged<_>| Err(Unheld::unknown("leaders look for a quorum, which the spec does not know"));
+    let unknown = |_: &Merged<_>| Err(Unheld::unknown("leaders use check_quorum, which the specification does not model"));
     Either(
         judge(servers).with_numbered_spec(servers, number, hold),
         judge(|count| servers(count).check_quorum()).with_spec(unknown),
@@ -31,7 +31,7 @@ fn servers<M: Default>(count: usize) -> Raft<M> {
     Raft::new(voters, M::default())
 }
 
-/// A state machine of which nothing is known but the commands.
+/// A placeholder for the application's state machine, of which only the commands are known.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Unknown;
 
@@ -51,17 +51,17 @@ impl StateMachine for Unknown {
 
 /// In the spec each command is proposed once.
 fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<u8>, Unheld> {
-    let unknown = |what| Err(Unheld::unknown(format!("an application asks for {what}, which the spec does not know")));
+    let unknown = |what| Err(Unheld::unknown(format!("the specification does not model requests for {what}")));
     let number = ordinal.own()?.into();
     match request {
         Request::Propose { .. } => Ok(Request::Propose { number, command: ordinal.all()? }),
         Request::Reconfigure { configuration, .. } => {
             Ok(Request::Reconfigure { number, configuration: *configuration })
         }
-        Request::ProposeAll { .. } => unknown("several commands at once"),
+        Request::ProposeAll { .. } => unknown("a batch of commands"),
         Request::Open { .. } | Request::ProposeOnce { .. } => unknown("a session"),
         Request::Read { .. } => unknown("a read"),
-        Request::Transfer { .. } => unknown("another leader"),
+        Request::Transfer { .. } => unknown("a leadership transfer"),
     }
 }
 
@@ -72,7 +72,7 @@ fn hold(run: &Merged<Server>) -> Result<Held, Unheld> {
     let held = follow(&replicating(servers(), &run.requests, crashes(run)), run)?;
     match &held.report.refusal {
         Some(refusal) if takes_several(Cluster::start(servers())?, &run.steps[..=refusal.place])? => {
-            Err(Unheld::unknown("a leader takes several commands at once, and in the spec one after the other"))
+            Err(Unheld::unknown("a leader appends a batch of commands, but the specification appends one at a time"))
         }
         _ => Ok(held),
     }
@@ -139,7 +139,7 @@ mod tests {
         let places = vec![Place { file: PathBuf::new(), line: 1 }; steps.len()];
         let origins = vec![None; steps.len()];
         let run = Merged { steps, places, origins, requests: vec![Vec::new(), requests.to_vec()], crashes: 0 };
-        let reason = "a leader takes several commands at once, and in the spec one after the other";
+        let reason = "a leader appends a batch of commands, but the specification appends one at a time";
         assert_eq!(hold(&run).map(|_| "held"), Err(Unheld::unknown(reason)));
     }
 }

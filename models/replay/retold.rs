@@ -1,7 +1,7 @@
-//! A run in which applications ask for something else.
+//! Reruns a recorded run with numbers in place of application values.
 //!
-//! The systems of the models, and so their mappings to the specs, are about small numbers, each of which is asked for once. What the
-//! algorithms do is the same whatever applications say, so that a run of theirs can be told with numbers.
+//! The models' systems, and their mappings to the specifications, use small distinct numbers as values. The algorithms
+//! behave the same for any values, so a recorded run can be reproduced with numbers.
 
 use crate::Unheld;
 use stateright::actor::Id;
@@ -11,7 +11,7 @@ use synod::runtime::replay::{Merged, Origin};
 use synod::step::{Effects, Input, InputOf, Misuse, react, start};
 use synod::system::{Action, Envelope, Local, LocalOf, Step};
 
-/// Which of the requests of a run one is.
+/// The position of a request in a run.
 #[derive(Clone, Copy, Debug)]
 pub struct Ordinal {
     own: usize,
@@ -19,35 +19,35 @@ pub struct Ordinal {
 }
 
 impl Ordinal {
-    /// Its place among the requests of its process, counted from 1.
+    /// Returns the position among the requests of the same process, starting at 1.
     ///
     /// # Errors
     ///
-    /// When there are more than the systems of the models have numbers for.
+    /// Fails if the position exceeds 255, the largest value in the models' systems.
     pub fn own(self) -> Result<u8, Unheld> {
         u8::try_from(self.own).map_err(|_| too_many())
     }
 
-    /// Its place among the requests of all processes, counted from 1.
+    /// Returns the position among the requests of all processes, starting at 1.
     ///
     /// # Errors
     ///
-    /// As [`Ordinal::own`].
+    /// Fails if the position exceeds 255.
     pub fn all(self) -> Result<u8, Unheld> {
         u8::try_from(self.all).map_err(|_| too_many())
     }
 }
 
 fn too_many() -> Unheld {
-    Unheld::unknown("there are more requests than the spec is evaluated for")
+    Unheld::unknown("the specification check supports at most 255 requests")
 }
 
-/// The same run of actors that `make` makes for a number of processes: whoever received a message receives the one that is sent in
-/// its place. `request` says what they are asked for.
+/// Reproduces `run` with the actors that `make` creates. `request` converts each request, and each delivery carries the
+/// corresponding message of the new actors.
 ///
 /// # Errors
 ///
-/// When it cannot say that, or these actors do something else.
+/// Fails if `request` does, or if the new actors behave differently.
 pub(crate) fn retold<A, B>(
     run: &Merged<A>,
     make: impl Fn(usize) -> B,
@@ -118,7 +118,7 @@ impl<B: Module> Cluster<B> {
                 let (from, to) = (envelope.from, envelope.to);
                 let message = origin.and_then(|origin| self.message(from, origin));
                 let message =
-                    message.ok_or_else(|| Unheld::unknown("with distinct requests its actors do something else"))?;
+                    message.ok_or_else(|| Unheld::unknown("the actors behave differently once the requests are made distinct"))?;
                 Step::Deliver { envelope: Arc::new(Envelope { from, to, message }), kept: false, death: None }
             }
             Step::Act { process, local, .. } => {

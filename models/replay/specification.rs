@@ -1,4 +1,4 @@
-//! Holds the run of a cluster against a TLA+ specification.
+//! Checks the merged run of a cluster against a TLA+ specification.
 
 use std::sync::Arc;
 use synod::event::{Data, Module};
@@ -6,28 +6,28 @@ use synod::runtime::replay::{Merged, Place};
 use synod::system::{Action, AnyStep, Limit, Local, LocalOf, Network, Script, Step, System};
 use synod_models::conformance::{Conformance, NotAStep, Report};
 
-/// What came of holding a run against the spec.
+/// The result of checking a run against the specification.
 #[derive(Debug)]
 pub struct Held {
-    /// The report.
+    /// The conformance report.
     pub report: Report,
-    /// Where the step is recorded that the spec does not allow, if there is one.
+    /// The location of the step that the specification rejects, if any.
     pub refused: Option<Place>,
 }
 
 /// Holds a run against the spec.
 pub(crate) type FollowSpec<A> = Arc<dyn Fn(&Merged<A>) -> Result<Held, Unheld> + Send + Sync>;
 
-/// Why a run was not held against the spec, or not to its end.
+/// The reason why a run was not checked against the specification, or only in part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unheld {
-    /// It has something that the spec does not know.
+    /// The run uses something that the specification does not model.
     Unknown(String),
-    /// No system of such processes allows a step of it.
+    /// The run has a step that is not enabled in any system of these actors.
     Impossible {
-        /// Where the step is recorded.
+        /// The location of the step in the recording.
         place: Place,
-        /// The step.
+        /// A description of the step.
         step: String,
     },
 }

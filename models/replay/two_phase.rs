@@ -1,4 +1,4 @@
-//! Records of nodes that run two-phase commit, held against `tla/commit/TwoPhase.tla`, with all their transactions.
+//! Checks recordings of two-phase commit, with all their transactions, against `tla/commit/TwoPhase.tla`.
 
 use crate::specification::{follow, of_the_run};
 use crate::{Actor, Held, Unheld};
@@ -16,20 +16,22 @@ use synod_models::commit::two_phase::spec::committing;
 use synod_models::commit::{Committing, Outcomes};
 use synod_models::conformance::Conformance;
 
-/// Two-phase commit, whatever its patience.
+/// Returns the checker for two-phase commit with any timeouts.
 pub fn judge() -> Actor<TwoPhase> {
     let make = |_| TwoPhase::new(Duration::from_secs(1), Duration::from_secs(1));
     Actor::new("two_phase", make).with_any_durations().with_spec(move |run| hold(committing, make, run))
 }
 
-/// Puts a system of such actors into the words of the spec, given its crashes and its transactions.
+/// Maps a system to the specification, given its number of crashes and its transactions.
 pub type Words<A> = fn(System<A, Outcomes>, usize, &BTreeMap<Transaction, ProcessSet>) -> Conformance;
 
-/// Holds what actors did, those that `make` makes for a number of processes; `committing` puts them into the words of the spec.
+/// Checks `run` against the specification. `make` creates an actor for a given number of processes, and `committing`
+/// maps the actors to the specification.
 ///
 /// # Errors
 ///
-/// When applications asked for something that the spec does not know, or the record is none of a run of such actors.
+/// Fails if an application made a request that the specification does not model, or if these actors cannot produce the
+/// run.
 pub fn hold<A: Committing>(committing: Words<A>, make: impl Fn(usize) -> A, run: &Merged<A>) -> Result<Held, Unheld> {
     let transactions = transactions(&run.requests).map_err(Unheld::Unknown)?;
     let processes = run.requests.len();
@@ -52,10 +54,10 @@ fn transactions(requests: &[Vec<Request>]) -> Result<BTreeMap<Transaction, Proce
         let Request::Vote { transaction, .. } = request else { continue };
         let (node, name) = (usize::from(process), named(*transaction));
         if !voted.entry(*transaction).or_default().insert(process) {
-            return Err(format!("node {node} votes twice on {name}, and in the spec an application votes once"));
+            return Err(format!("node {node} votes twice on {name}, but the specification allows one vote"));
         }
         if !may_vote(&begun, *transaction, process) {
-            return Err(format!("node {node} votes on {name}, and nobody asked to commit that with its vote"));
+            return Err(format!("node {node} votes on {name}, but no commit request lists it as a participant"));
         }
     }
     // Some may have voted before anybody asked to commit.
@@ -89,13 +91,13 @@ fn begin(
     }
     let name = named(transaction);
     if is_late(begun, transaction) {
-        return Err(format!("{name} is asked for after one with a larger number, and has no effect"));
+        return Err(format!("{name} is requested after one with a higher number, so it has no effect"));
     }
     if participants.contains(transaction.coordinator) {
-        return Err(format!("{name} has its coordinator among the participants, which the spec does not know"));
+        return Err(format!("{name} has its coordinator as a participant, which the specification does not model"));
     }
     if participants.is_empty() {
-        return Err(format!("{name} has no participants, which the spec does not know"));
+        return Err(format!("{name} has no participants, which the specification does not model"));
     }
     begun.insert(transaction, participants);
     Ok(())

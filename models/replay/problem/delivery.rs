@@ -115,7 +115,7 @@ fn trace(n: usize, once: bool, order: &str, history: &[Entry<Sent, Delivered>]) 
                 let alike = sent.filter(|(Sent(to, sent), _)| sent == payload && to.is_none_or(|to| to == node));
                 let mut alike = alike.map(|(_, number)| (*from, number)).peekable();
                 if alike.peek().is_none() {
-                    return Err(Unmapped::Impossible(entry.at, "a message is delivered that was not sent"));
+                    return Err(Unmapped::Impossible(entry.at, "a message is delivered but was never sent"));
                 }
                 match alike.find(|message| !now.delivered[node].contains(message)) {
                     Some(new) => now.deliver(node, new, order == "total"),

@@ -111,7 +111,7 @@ const CONCURRENT_MAX: usize = 6;
 /// When the history is not mapped to the specification.
 pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Result<Checked, Unmapped> {
     if n > PROCESSES_MAX {
-        return Err(Unmapped::Unknown("the spec is evaluated for 9 processes at most"));
+        return Err(Unmapped::Unknown("the specification check supports at most 9 processes"));
     }
     let knows_restarts = matches!(
         problem,
@@ -139,7 +139,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Transaction { clocked: false } => transaction::map(&transaction::history(false, history)),
         Problem::Transaction { clocked: true } => {
             return Err(Unmapped::Unknown(
-                "a transaction begins when its application reads the clock, and a record has no event for that",
+                "a transaction begins when its application reads the clock, which is not recorded",
             ));
         }
         Problem::Detector { perfect } => detector::map(n, perfect, &typed(history)),
@@ -147,10 +147,10 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Mutex => mutex::map(n, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
         Problem::Snapshot => {
-            return Err(Unmapped::Unknown("Snapshot.tla is about one application, which passes coins around a ring"));
+            return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }
     };
-    let report = mapped.check().ok_or(Unmapped::Unknown("there is no request that the spec knows"))?;
+    let report = mapped.check().ok_or(Unmapped::Unknown("the recordings contain no request that the specification models"))?;
     Ok(Checked { report, events: mapped.end.unwrap_or(history.len()) })
 }
 

@@ -61,7 +61,7 @@ fn who_does_not_wait_for_an_answer_is_judged_by_the_actor_alone() {
     cluster.request(0, write(1, "tea"));
     cluster.request(0, write(2, "milk"));
     cluster.shut_down();
-    let reason = "an application did not wait for an answer, and in the spec they do";
+    let reason = "an application did not wait for a response, but the specification requires it";
     is_not_judged(&judged(&judge(), folder.path()), reason);
 }
 

@@ -153,6 +153,6 @@ fn who_was_started_again_is_judged_by_the_actor_alone() {
     say(&cluster, 0, "milk");
     cluster.told(2);
     cluster.shut_down();
-    let reason = "a node was started again, and in the spec whoever stops does not come back";
+    let reason = "a node restarted, but the specification assumes crash-stop failures";
     is_not_judged(&judged(&*judge("eager"), folder.path()), reason);
 }

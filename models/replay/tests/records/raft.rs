@@ -96,6 +96,6 @@ fn leaders_that_look_for_a_quorum_are_unknown_to_the_spec() {
     let cluster = Cluster::start("raft", |count| server(count).check_quorum(), folder.path());
     assert_eq!(propose(&cluster, 0, &mut 0, "once"), "once");
     cluster.shut_down();
-    let reason = "leaders look for a quorum, which the spec does not know";
+    let reason = "leaders use check_quorum, which the specification does not model";
     is_not_judged(&judged(&judge(), folder.path()), reason);
 }

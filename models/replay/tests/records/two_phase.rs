@@ -91,6 +91,6 @@ fn what_the_spec_does_not_know_is_not_judged() {
     let cluster = Cluster::start("two_phase", make, folder.path());
     cluster.request(0, Request::Commit { number: 1, participants: [0, 1].map(Id::from).into_iter().collect() });
     cluster.shut_down();
-    let reason = "transaction 1 of node 0 has its coordinator among the participants, which the spec does not know";
+    let reason = "transaction 1 of node 0 has its coordinator as a participant, which the specification does not model";
     is_not_judged(&judged(&judge(), folder.path()), reason);
 }
