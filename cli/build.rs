@@ -1,4 +1,5 @@
-//! Lists the known-wrong variants of the algorithms by name, whether they are built in or not: `ALGORITHM/VARIANT.diff`.
+//! Lists the known-wrong variants of the algorithms by name, whether they are built in or not:
+//! `ALGORITHM/VARIANT.diff`.
 
 use std::error::Error;
 use std::fs;

@@ -16,7 +16,7 @@ pub fn threads(text: &str) -> Result<NonZeroUsize, String> {
         .ok()
         .and_then(NonZeroUsize::new)
         .filter(|threads| threads.get() <= THREADS_MAX)
-        .ok_or_else(|| format!("between 1 and {THREADS_MAX} threads can explore"))
+        .ok_or_else(|| format!("must be between 1 and {THREADS_MAX}"))
 }
 
 /// Parses a number of states.
@@ -26,12 +26,12 @@ pub fn states(text: &str) -> Result<u64, String> {
 
 /// Parses a depth, counted in states.
 pub fn depth(text: &str) -> Result<usize, String> {
-    usize::try_from(positive(text)?).map_err(|_| "no run is as long as that".to_string())
+    usize::try_from(positive(text)?).map_err(|_| format!("must be at most {}", usize::MAX))
 }
 
 /// Parses the length of runs that a search covers, in steps. With zero it covers the initial state.
 pub fn reach(text: &str) -> Result<usize, String> {
-    usize::try_from(whole(text)?).map_err(|_| "no run is as long as that".to_string())
+    usize::try_from(whole(text)?).map_err(|_| format!("must be at most {}", usize::MAX))
 }
 
 /// Parses a number of random walks.
@@ -61,15 +61,15 @@ pub fn memory(text: &str) -> Result<u64, String> {
         "kib" => 1u64 << 10,
         "mib" => 1 << 20,
         "gib" => 1 << 30,
-        "" => return Err("say the unit too: KiB, MiB or GiB".to_string()),
-        _ => return Err(format!("the units are KiB, MiB and GiB, not \"{unit}\"")),
+        "" => return Err("missing unit: use KiB, MiB or GiB".to_string()),
+        _ => return Err(format!("unknown unit \"{unit}\": use KiB, MiB or GiB")),
     };
     let bytes = decimal(number)? * unit as f64;
     if bytes > MEMORY_MAX {
-        return Err("no machine has as much as that".to_string());
+        return Err("must be at most 1048576GiB".to_string());
     }
     match bytes as u64 {
-        0 => Err("a search takes some memory".to_string()),
+        0 => Err("must be greater than 0".to_string()),
         bytes => Ok(bytes),
     }
 }
@@ -82,21 +82,21 @@ pub fn time(text: &str) -> Result<Duration, String> {
         "ms" => 0.001,
         "m" | "min" => 60.0,
         "h" => 3600.0,
-        _ => return Err(format!("the units are ms, s, min and h, not \"{unit}\"")),
+        _ => return Err(format!("unknown unit \"{unit}\": use ms, s, min or h")),
     };
     let time = Duration::try_from_secs_f64(decimal(number)? * unit).map_err(|_| NO_TIME.to_string())?;
     match time {
-        Duration::ZERO => Err("a search takes some time".to_string()),
+        Duration::ZERO => Err("must be greater than 0".to_string()),
         time if time > TIME_MAX => Err(NO_TIME.to_string()),
         time => Ok(time),
     }
 }
 
-const NO_TIME: &str = "nobody waits as long as that";
+const NO_TIME: &str = "must be at most 8784h (366 days)";
 
 fn positive(text: &str) -> Result<u64, String> {
     match whole(text)? {
-        0 => Err("it is at least 1".to_string()),
+        0 => Err("must be at least 1".to_string()),
         number => Ok(number),
     }
 }
@@ -105,15 +105,15 @@ fn positive(text: &str) -> Result<u64, String> {
 fn whole(text: &str) -> Result<u64, String> {
     let digits = text.replace('_', "");
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err("that is no whole number".to_string());
+        return Err("must be a non-negative integer".to_string());
     }
-    digits.parse().map_err(|_| "that is beyond all numbers of this program".to_string())
+    digits.parse().map_err(|_| format!("must be at most {}", u64::MAX))
 }
 
 /// Parses a number that may have a fraction.
 fn decimal(text: &str) -> Result<f64, String> {
     let plain = text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-    text.parse().ok().filter(|_| plain).ok_or_else(|| "that is no number".to_string())
+    text.parse().ok().filter(|_| plain).ok_or_else(|| "must be a non-negative number".to_string())
 }
 
 /// Splits a text into the number at its beginning and the rest.

@@ -11,7 +11,7 @@ use std::time::Duration;
 use synod::check::Walks;
 use synod::consistency::models::Model;
 
-/// Checks, explains, explores and runs distributed algorithms
+/// Model-check, explore, simulate and run distributed algorithms
 #[derive(Debug, Parser)]
 #[command(name = "synod", version, long_about = ABOUT, after_help = AFTER)]
 pub struct Args {
@@ -21,53 +21,56 @@ pub struct Args {
 }
 
 const ABOUT: &str = "\
-Checks, explains, explores and runs distributed algorithms.
+Model-check, explore, simulate and run distributed algorithms.
 
-Each algorithm is checked in several systems: closed worlds of a few processes, a network, faults
-and requests, small enough to look at every state they can reach. NAME is an algorithm (\"paxos\") and
-stands for all its systems; NAME/SYSTEM is one of them (\"paxos/two_ballots\").";
+Each algorithm is checked in several systems. A system is a few processes, a network, a fault model
+and a workload, small enough to visit every reachable state. NAME selects all systems of an
+algorithm (\"paxos\"); NAME/SYSTEM selects one (\"paxos/two_ballots\"). Usual names such as rpc, 2pc and
+total-order work too. Case is ignored, and a hyphen may stand for an underscore.";
 
 const AFTER: &str = "\
 Examples:
-  synod list                        what there is
-  synod check                       every system that is not slow, exhaustively
-  synod check paxos/two_ballots     one system
-  synod check paxos --walks 100     random walks through systems that are too large
-  synod mutants paxos               known-wrong variants, each caught
-  synod trace paxos/leader_stops    a run that shows what goes wrong
-  synod explore paxos               walk through the states in a browser
-  synod simulate paxos --seed 7     run it in virtual time, with faults at random
-  synod cluster                     a replicated key-value store to try
-  synod replay paxos FILE…          what nodes have recorded, run again
-  synod judge history.edn           whether the clients of a store saw it as they should
+  synod list                        list the algorithms
+  synod check                       model-check every system that is not slow
+  synod check 2pc                   model-check two-phase commit
+  synod check paxos/two_ballots     model-check one system
+  synod check paxos --walks 100     run random walks instead of an exhaustive search
+  synod mutants paxos               check that every mutant is caught
+  synod trace paxos/leader_stops    print a shortest counterexample
+  synod explore paxos               step through the states in a browser
+  synod simulate paxos --seed 7     simulate in virtual time, with random faults
+  synod cluster                     run a replicated key-value store on this machine
+  synod replay paxos FILE…          replay node recordings
+  synod check-history history.edn   check a client history for linearizability
 
-Results go to standard output, progress and remarks to standard error.
-Exit codes: 0 all is as it should be, 1 it is not, 2 wrong usage or input, 3 incomplete and nothing
-violated, 130 interrupted.";
+Results go to standard output; progress and diagnostics go to standard error.
+Exit codes: 0 as expected, 1 unexpected result, 2 invalid usage or input, 3 incomplete with no
+unexpected result, 130 interrupted.";
 
 /// What can be done.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Lists the algorithms and their systems
+    /// List the algorithms and their systems
     List(List),
-    /// Checks systems exhaustively, and whether each is as it should be
+    /// Model-check systems and compare each result with the expected one
     Check(Check),
-    /// Checks known-wrong variants: each must be caught
+    /// Run mutation tests (needs a source checkout)
     Mutants(Mutants),
-    /// Serves the Explorer: all algorithms, and every state of their systems, in a browser
+    /// Explore the algorithms and their states in a browser
     Explore(Explore),
-    /// Prints a shortest run that violates a property, or that reaches something
+    /// Print a shortest run that violates or reaches a property
     Trace(Trace),
-    /// Runs systems in virtual time, with faults at random, and judges every step
+    /// Simulate systems with random faults, checking every step
     Simulate(Simulate),
-    /// Puts together what several machines have found, each in its share
+    /// Merge the results of sharded runs
     Join(Join),
     /// The commands of the key-value store.
     #[command(flatten)]
     Store(synod_kv::Command),
-    /// Runs records of nodes through the actor, and all together through the spec
+    /// Check node recordings against the actor and the TLA+ specification
     Replay(Replay),
-    /// Judges what clients of any store have recorded: is it linearizable?
+    /// Check a client history against a consistency model
+    #[command(name = "check-history", visible_alias = "judge")]
     Judge(Judge),
 }
 
@@ -75,12 +78,20 @@ pub enum Command {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod list
+  synod list                           families and algorithms, with their usual names
+  synod list raft                      the systems of one algorithm
+  synod list --all                     every system
   synod list --json | jq -r .system
 
-The number of states is pinned: 'synod check' finds exactly as many.")]
+State counts are pinned: 'synod check' fails if it finds a different number.")]
 pub struct List {
-    /// Prints a line of JSON for each system
+    /// Algorithms or families whose systems to list
+    #[arg(value_name = "NAME")]
+    pub names: Vec<String>,
+    /// List the systems of every algorithm
+    #[arg(long)]
+    pub all: bool,
+    /// Print one line of JSON per system
     #[arg(long)]
     pub json: bool,
 }
@@ -90,25 +101,25 @@ pub struct List {
 #[command(after_help = "\
 Examples:
   synod check                                   every system that is not slow
-  synod check --slow                            every system
-  synod check paxos/two_ballots                 one system, its assumptions and properties
-  synod check paxos/lossy paxos/grid            two of them
-  synod check paxos --max-memory 2GiB --json    with a limit, a line of JSON for each system
-  synod check paxos/lossy --walks 50 --seed 7   random walks through it, always the same ones
-  synod check paxos/lossy --walks 50 --shard 1/2 --json   half of them
+  synod check --slow                            slow systems too
+  synod check paxos/two_ballots                 one system, with its assumptions and properties
+  synod check paxos/lossy paxos/grid            two systems
+  synod check paxos --max-memory 2GiB --json    with a memory limit, as JSON
+  synod check paxos/lossy --walks 50 --seed 7   reproducible random walks
+  synod check paxos/lossy --walks 50 --shard 1/2 --json   the first half of the walks
 
-A system is as it should be when all its properties hold, or when the property that it expects to be
-violated falls first, after as many steps as expected; and when it has as many states as are pinned.
-A search that meets a limit is incomplete: it proves nothing, and the exit code is 3. So are random
-walks, however many; they can find violations where there are too many states to look at all.")]
+A system is as expected if it has its pinned number of states, and either all its properties hold or
+the violation it declares is found first, at the declared number of steps.
+A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
+are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
     /// Algorithms or systems [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
-    /// Checks slow systems too, which are skipped unless they are named themselves
+    /// Include slow systems, which are otherwise checked only when named
     #[arg(long)]
     pub slow: bool,
-    /// Prints a line of JSON for each system
+    /// Print one line of JSON per system
     #[arg(long)]
     pub json: bool,
     /// Whether to explore at random.
@@ -124,36 +135,40 @@ pub struct Check {
 #[command(after_help = "\
 Examples:
   synod mutants                            every mutant of every algorithm
-  synod mutants paxos                      those of one
-  synod mutants paxos/promise_not_saved    one of them
+  synod mutants paxos                      the mutants of one algorithm
+  synod mutants paxos/promise_not_saved    one mutant
   synod mutants --json
-  synod mutants --generated uniform        errors that a program makes in one algorithm
-  synod mutants --generated --shard 3/64   a share of those in all
-  synod mutants --generated raft --max-states 50000   in its systems with at most so many states
+  synod mutants --generated uniform        generated mutants of one algorithm
+  synod mutants --generated --shard 3/64   one shard of all generated mutants
+  synod mutants --generated raft --max-states 50000   only systems of up to 50,000 states
 
-A mutant is caught when its property falls first, after as many steps as expected, and the run ends
-with the expected step. Its run: synod trace paxos/two_ballots --mutant promise_not_saved
+This command needs cargo and a source checkout, unless synod was built with --features mutants;
+--generated always needs both. It looks in the current directory and its parents, then where synod
+was built.
 
-Nobody chooses the errors of --generated: a condition is always true, or false; a comparison is off
-by one; a statement is left out; two arguments are exchanged. Each is made in the source of the
-algorithm, whose systems are then searched, but for slow ones. It is
+A mutant is caught if its property is violated first, at the expected number of steps and with the
+expected last step. To see the run: synod trace paxos/two_ballots --mutant promise_not_saved
 
-  caught     when a property notices: that is how it should be
-  counted    when only a number of states is not as pinned
-  tested     when no system notices, but a test of the algorithm's own does
-  harmless   when models/FAMILY/NAME/harmless.txt says why it may stay unnoticed
-  open       when it says there what would notice it
-  missed     when nothing notices: then a system or a property is missing, and the exit code is 1
+--generated mutates the source automatically: it makes a condition always true or false, shifts a
+comparison by one, deletes a statement or swaps two arguments. It then checks the algorithm's
+systems, except slow ones. Each mutant has one of these outcomes:
 
-So it is when harmless.txt names an error that is caught, or that there is not.")]
+  caught     a property is violated, which is the goal
+  counted    only a state count differs from the pinned one
+  tested     no system detects it, but one of the algorithm's unit tests does
+  harmless   models/FAMILY/NAME/harmless.txt explains why it may survive
+  open       harmless.txt describes the check that would detect it
+  missed     nothing detects it: a system or property is missing, and the exit code is 1
+
+The exit code is also 1 if harmless.txt lists a mutant that is caught or does not exist.")]
 pub struct Mutants {
     /// Algorithms or mutants [default: all]
     #[arg(value_name = "NAME[/MUTANT]", value_parser = former::renamed)]
     pub names: Vec<String>,
-    /// Makes errors from the source of whole algorithms, and says which nobody notices
+    /// Generate mutants from the source and report survivors
     #[arg(long, conflicts_with_all = ["max_memory", "max_depth", "max_time"])]
     pub generated: bool,
-    /// Prints a line of JSON for each mutant
+    /// Print one line of JSON per mutant
     #[arg(long)]
     pub json: bool,
     /// Whether to do a share alone.
@@ -168,17 +183,21 @@ pub struct Mutants {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod explore                             all algorithms
-  synod explore paxos/two_ballots           opens at this system
-  synod explore --addr 127.0.0.1:8080       on another port; with port 0, on any that is free
+  synod explore                                  all algorithms
+  synod explore paxos/two_ballots                start at this system
+  synod explore paxos/two_ballots --stateright   this system in stateright's own Explorer
+  synod explore --addr 127.0.0.1:8080            another port; port 0 picks a free one
 
-Prints the address to open in a browser once it answers; Ctrl-C ends it. Whoever reaches the address
-can use it, so leave it on 127.0.0.1 unless that is what you want.")]
+Prints the URL once the server is ready; press Ctrl-C to stop. There is no authentication, so keep
+the address on 127.0.0.1 unless others should have access.")]
 pub struct Explore {
-    /// A system to begin at; of an algorithm, the first that 'synod list' shows
+    /// System to start at; an algorithm's name selects its first system
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub name: Option<String>,
-    /// Where to listen
+    /// Serve stateright's own Explorer on that system instead
+    #[arg(long, requires = "name")]
+    pub stateright: bool,
+    /// Address to listen on
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:3000")]
     pub addr: String,
 }
@@ -187,27 +206,30 @@ pub struct Explore {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod trace paxos/leader_stops                              the property that is violated
-  synod trace paxos/two_ballots --property \"a recovery\"       how that is reached
-  synod trace paxos/two_ballots --mutant promise_not_saved    what the mutant does wrong
-  synod trace paxos/lossy --svg lossy.svg                     with a space-time diagram
+  synod trace paxos/leader_stops                              a counterexample
+  synod trace paxos/two_ballots --property \"a recovery\"       a run that reaches this property
+  synod trace paxos/two_ballots --mutant promise_not_saved    a mutant's counterexample
+  synod trace paxos/lossy --svg lossy.svg                     with a sequence diagram
 
-Without a choice it is the first property that is violated, else the first 'sometimes'. The run is a
-shortest one.")]
+The default is the first violated property, or else the first 'sometimes' property. The run is a
+shortest one.
+
+--mutant needs cargo and a source checkout, unless synod was built with --features mutants. It looks
+in the current directory and its parents, then where synod was built.")]
 pub struct Trace {
-    /// A system
+    /// System to trace
     #[arg(value_name = "NAME/SYSTEM", value_parser = former::renamed)]
     pub name: String,
-    /// What violates this property, or for a 'sometimes' what reaches it
+    /// Property to violate or, for a 'sometimes' property, to reach
     #[arg(long, value_name = "P", value_parser = former::renamed, conflicts_with = "mutant")]
     pub property: Option<String>,
-    /// What catches this mutant of the system
+    /// Trace this mutant's counterexample (needs a source checkout)
     #[arg(long, value_name = "M")]
     pub mutant: Option<String>,
-    /// Also draws a space-time diagram into this file
+    /// Also write a sequence diagram to this SVG file
     #[arg(long, value_name = "FILE")]
     pub svg: Option<PathBuf>,
-    /// Prints one line of JSON
+    /// Print one line of JSON
     #[arg(long)]
     pub json: bool,
     /// How much may be spent.
@@ -220,28 +242,29 @@ pub struct Trace {
 #[command(after_help = "\
 Examples:
   synod simulate paxos                                        all its systems
-  synod simulate abd/inversion --seed 7 --events 1000000      one, for longer
+  synod simulate abd/inversion --seed 7 --events 1000000      one system, for longer
   synod simulate paxos/two_ballots --json
-  synod simulate paxos --runs 1000 --shard 3/8 --json         the third of eight machines
+  synod simulate paxos --runs 1000 --shard 3/8 --json         the third of eight shards
 
-The same actors that are checked run in virtual time, in one thread: delays, losses, duplicates,
-crashes inside a step and slow disks are drawn from the seed, within what the system allows. A run
-that violates a property is made small and printed; its seed gives it again. However long it goes
-on, it proves nothing.")]
+Runs the model-checked actors in virtual time, on one thread. The seed determines delays, losses,
+duplicates, mid-step crashes and slow disks, within the system's fault model. A run that violates a
+property is shrunk and printed, and its seed reproduces it. Simulation can find violations, but it
+cannot prove their absence.")]
 pub struct Simulate {
     /// Algorithms or systems [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
-    /// Draws everything from this seed: the same runs each time
+    /// Random seed; the same seed gives the same runs
     #[arg(long, value_name = "S", value_parser = amount::seed, allow_hyphen_values = true, default_value = "1")]
     pub seed: u64,
-    /// So many deliveries, timers, requests and faults in each system
+    /// Events (deliveries, timers, requests, faults) per system
     #[arg(long, value_name = "N", value_parser = amount::events, allow_hyphen_values = true, default_value = "100000")]
     pub events: u64,
-    /// So many runs in each system instead, of at most 10,000 events each
-    #[arg(long, value_name = "COUNT", value_parser = amount::events, allow_hyphen_values = true, conflicts_with = "events")]
+    /// Runs per system, of at most 10,000 events each; replaces --events
+    #[arg(long, value_name = "COUNT", value_parser = amount::events, allow_hyphen_values = true)]
+    #[arg(conflicts_with = "events")]
     pub runs: Option<u64>,
-    /// Prints a line of JSON for each system
+    /// Print one line of JSON per system
     #[arg(long)]
     pub json: bool,
     /// Which of the runs are to be made here.
@@ -253,16 +276,15 @@ pub struct Simulate {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod join share-1.json share-2.json share-3.json share-4.json
+  synod join shard-1.json shard-2.json shard-3.json shard-4.json
   synod join < all.json
 
-Each share is what 'synod simulate' or 'synod check --walks' has printed with --shard and --json.
-Together they say what one machine would have said, a line of JSON for each system, and the exit
-code is the same. Nothing is printed if a share is missing, was interrupted, is there twice or is of
-another command, seed or version. States that several machines have seen are not told apart: of
-walks, \"unique\" is what they saw at least.")]
+Each input is the output of 'synod simulate' or 'synod check --walks' with --shard and --json. The
+result is what one machine would have printed, one line of JSON per system, with the same exit code.
+Nothing is printed if a shard is missing, interrupted, duplicated, or from another command, seed or
+version. Shards may visit the same states, so for random walks \"unique\" is a lower bound.")]
 pub struct Join {
-    /// Results of all shares, in any order [default: standard input]
+    /// Output of every shard, in any order [default: standard input]
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
 }
@@ -271,65 +293,67 @@ pub struct Join {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod replay paxos /var/log/orders                every file of a record in a folder
-  synod replay paxos node-0.life-1.part-0.ndjson    the record of one node
-  synod replay paxos node-*.ndjson --json           a line of JSON for each node and for the spec
+  synod replay paxos /var/log/orders                every recording in a directory
+  synod replay paxos node-0.life-1.part-0.ndjson    the recording of one node
+  synod replay paxos node-*.ndjson --json           one line of JSON per node, and one for the spec
 
-With what went into a node, its actor must do what came out: the first difference is named, and the
-exit code is 1. The records of all nodes, from their first start, are put into one order and held
-against the TLA+ spec too; of fewer, the spec is not judged, which is no failure. If something is
-left out, the exit code is 3: a life whose beginning was removed, or steps beyond --steps.
+Given a node's recorded inputs, its actor must produce the recorded outputs. The first difference is
+reported, with exit code 1. If all nodes' recordings are given from their first start, they are also
+merged and checked against the TLA+ specification; otherwise that check is skipped, which is not a
+failure. The exit code is 3 if the start of a recording was removed or the run exceeds --max-steps.
 
-A record does not say how its actor was made. It is replayed with the actor in
-models/nodes/table.rs. One with other quorums, keys, shards or layers may differ for that reason
-alone: check it with a program of your own (synod_replay::Actor).")]
+A recording does not contain the actor's settings, so it is replayed with the actor from
+models/nodes/table.rs. An actor with other quorums, keys, shards or layers may differ for that
+reason alone: check it with your own program (synod_replay::Actor). No source checkout is needed.")]
 pub struct Replay {
-    /// The algorithm
+    /// Algorithm that the nodes ran
     pub name: String,
-    /// Files of records, or folders of them
+    /// Recording files, or directories that contain them
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
-    /// Holds at most so many steps, of all nodes together, against the spec
-    #[arg(long, value_name = "N", value_parser = amount::steps, allow_hyphen_values = true, default_value = "300")]
+    /// Maximum steps to check against the spec, over all nodes
+    #[arg(value_name = "N", value_parser = amount::steps, allow_hyphen_values = true, default_value = "300")]
+    #[arg(long = "max-steps", alias = "steps")]
     pub steps: usize,
-    /// Prints a line of JSON for each node, and one for the spec
+    /// Print one line of JSON per node, and one for the specification
     #[arg(long)]
     pub json: bool,
 }
 
-/// `synod judge`.
+/// `synod check-history`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod judge history.edn                       what a test of Jepsen has recorded
-  synod judge history.edn --model sequential    under a weaker model
-  synod judge history.edn --svg why.svg         what has no explanation, as a picture
-  tail -n 1000 events.ndjson | synod judge -    from standard input
+  synod check-history history.edn                       a history recorded by Jepsen
+  synod check-history history.edn --model sequential    under a weaker model
+  synod check-history history.edn --svg why.svg         draw the conflicting operations
+  tail -n 1000 events.ndjson | synod check-history -    from standard input
 
-A history is a list of events, in EDN or JSON, or a log of Jepsen:
+A history is a list of events in EDN or JSON, or a Jepsen log:
   {:process 0, :type :invoke, :f :write, :value 3}
   {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"value\": 3}
-An operation begins with the type invoke. It ends with ok, with fail if it has certainly had no
-effect, or with info if nobody knows. There are read, write, delete, append, cas and txn. Keys stand
-under :key or as the first of two values.
+An operation starts with type invoke. It ends with ok, with fail if it certainly had no effect, or
+with info if the outcome is unknown. The functions are read, write, delete, append, cas and txn. A
+key is given under :key or as the first of two values.
 
 The models are linearizable, strictly-serializable, sequential, serializable, causal, fifo,
 read-your-writes, regular and safe.
 
-The exit code is 0 if the history satisfies the model, 1 if it does not, 3 if that stayed open.")]
+The exit code is 0 if the history satisfies the model, 1 if it does not, and 3 if undecided.")]
 pub struct Judge {
-    /// The history; - is standard input
+    /// History file, or - for standard input
     pub file: PathBuf,
-    /// What it is held against
+    /// Consistency model
     #[arg(long, value_parser = models(), default_value = Model::Linearizable.name(), hide_possible_values = true)]
     pub model: Model,
-    /// Gives up after so many positions
-    #[arg(long, value_name = "N", value_parser = amount::states, allow_hyphen_values = true, default_value = "10000000")]
+    /// Maximum search states
+    #[arg(value_name = "N", value_parser = amount::states, allow_hyphen_values = true, default_value = "10000000")]
+    #[arg(long = "max-states", alias = "positions")]
     pub positions: u64,
-    /// Draws what has no explanation into this file
+    /// Write the conflicting operations to this SVG file
     #[arg(long, value_name = "FILE")]
     pub svg: Option<PathBuf>,
-    /// Prints a line of JSON
+    /// Print one line of JSON
     #[arg(long)]
     pub json: bool,
 }
@@ -344,14 +368,14 @@ fn models() -> impl TypedValueParser<Value = Model> {
 #[derive(Debug, Default, clap::Args)]
 #[command(next_help_heading = "Random walks")]
 pub struct Walking {
-    /// Makes so many random walks through each system instead of an exhaustive search
+    /// Run COUNT random walks per system instead of an exhaustive search
     #[arg(long, value_name = "COUNT", value_parser = amount::walks, allow_hyphen_values = true)]
     #[arg(conflicts_with_all = ["threads", "max_depth"])]
     pub walks: Option<u64>,
-    /// Ends a walk after so many steps [default: 1000]
+    /// Maximum steps per random walk [default: 1000]
     #[arg(long, value_name = "N", value_parser = amount::steps, allow_hyphen_values = true, requires = "walks")]
     pub steps: Option<usize>,
-    /// Draws the steps from this seed: the same walks each time [default: 1]
+    /// Random seed; the same seed gives the same walks [default: 1]
     #[arg(long, value_name = "S", value_parser = amount::seed, allow_hyphen_values = true, requires = "walks")]
     pub seed: Option<u64>,
     /// Which of the walks are to be made here.
@@ -386,23 +410,23 @@ impl Walking {
 #[derive(Clone, Debug, Default, clap::Args)]
 #[command(next_help_heading = "Limits")]
 pub struct Effort {
-    /// So many threads explore [default: as many as there are cores]
+    /// Number of threads [default: one per core]
     #[arg(long, value_name = "N", value_parser = amount::threads, allow_hyphen_values = true)]
     pub threads: Option<NonZeroUsize>,
-    /// Ends a search at so many states
+    /// Maximum states per search
     #[arg(long, value_name = "N", value_parser = amount::states, allow_hyphen_values = true)]
     pub max_states: Option<u64>,
-    /// Ends a search at so many KiB, MiB or GiB [default: 3/4 of what is free]
+    /// Memory limit, in KiB, MiB or GiB [default: 3/4 of free memory]
     #[arg(long, value_name = "SIZE", value_parser = amount::memory, allow_hyphen_values = true)]
     pub max_memory: Option<u64>,
-    /// Ends a search when it has looked at all runs of so many steps
+    /// Explore only runs of at most N steps
     #[arg(long, value_name = "N", value_parser = amount::reach, allow_hyphen_values = true)]
     #[arg(conflicts_with = "max_depth")]
     pub max_steps: Option<usize>,
     /// The former name of --max-steps, which is one less: this counts states, the initial one too
     #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, hide = true)]
     pub max_depth: Option<usize>,
-    /// Ends a search after this time, in s, or ms, min or h
+    /// Time limit per search, in ms, s (the default unit), min or h
     #[arg(long, value_name = "TIME", value_parser = amount::time, allow_hyphen_values = true)]
     pub max_time: Option<Duration>,
 }

@@ -42,9 +42,9 @@ pub fn run(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     if let (Some(share), None) = (args.walking.sharding.shard, args.walking.walks) {
-        let why = "an exhaustive search is one piece: whether a state is new, only those who know all others can say";
-        let instead = "say how many --walks are to be divided, or name other systems on each machine";
-        return Err(Refusal(format!("--shard {share} means nothing here, because {why}; {instead}")));
+        let why = "an exhaustive search cannot be split, because it needs one set of visited states";
+        let instead = "add --walks COUNT, or check different systems on each machine";
+        return Err(Refusal(format!("--shard {share} requires --walks: {why}; {instead}")));
     }
     let chosen = select::systems(algorithms, &args.names)?;
     let chosen = chosen.into_iter().filter(|chosen| !chosen.case.endless || chosen.by_name);
@@ -97,7 +97,10 @@ fn check<'a>(chosen: Chosen<'a>, walks: Option<Walks>, search: &Search) -> Resul
         Some(walks) => case.walk(options, walks),
         None => case.try_check(options),
     })?;
-    let judgement = judge(case, &report);
+    let judgement = match &report.walked {
+        Some(walked) => crate::walks::judge(case, &report, walked),
+        None => judge(case, &report),
+    };
     Ok(Checked { name, chosen, report, judgement })
 }
 
@@ -123,7 +126,7 @@ fn remark_on(done: &[Checked<'_>], Others { left, skipped, .. }: &Others, out: &
         out.remark(format_args!("not checked: {}", left.join(", ")));
     }
     if !skipped.is_empty() {
-        out.remark(format_args!("skipped, because slow: {}", skipped.join(", ")));
+        out.remark(format_args!("skipped as slow: {}", skipped.join(", ")));
     }
 }
 

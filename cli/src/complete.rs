@@ -1,31 +1,44 @@
-//! Runs commands that this program was built without. Known-wrong variants and judges of records take long to compile,
-//! and most commands need neither; so each is a feature of this package, and cargo builds a program with it on demand.
+//! Finds a source checkout and runs cargo in it. Mutants take minutes to compile and most commands do not need them,
+//! so they are a feature of this package, which cargo builds on demand.
 
 use crate::exit::{Exit, Refusal};
-use std::env;
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
-/// The manifest of the project: with it, cargo shares this program's build as far as it can.
-const PROJECT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../Cargo.toml");
+/// The package's directory at build time. It may no longer exist.
+const BUILT_FROM: &str = env!("CARGO_MANIFEST_DIR");
 
-/// Has cargo build the program with this feature, and runs the current command again in it.
+/// Builds the program with this feature, and runs the current command again in it.
 pub fn run_with(feature: &str) -> Result<Exit, Refusal> {
-    if !Path::new(PROJECT).exists() {
-        let install = format!("cargo install --path cli --features {feature}");
-        return Err(Refusal(format!("this program was built without \"{feature}\"; '{install}' builds it in")));
-    }
+    checkout(&format!("build {feature}"))
+        .map_err(|Refusal(why)| Refusal(format!("{why}, or install synod with --features {feature}")))?;
     let mut cargo = cargo("run");
     end_as(cargo.args(["--features", &format!("synod-cli/{feature}"), "--"]).args(env::args_os().skip(1)))
 }
 
-/// Returns the folder of the project, if it is still where this program was built.
-pub fn project() -> Option<PathBuf> {
-    Path::new(PROJECT).parent()?.canonicalize().ok()
+/// Returns the source checkout, or an error that says that the program "cannot `action`" without one.
+pub fn checkout(action: &str) -> Result<PathBuf, Refusal> {
+    project().ok_or_else(|| {
+        let here = env::current_dir().unwrap_or_else(|_| ".".into());
+        let found = format!("source checkout not found at {} or above", here.to_string_lossy().escape_debug());
+        Refusal(format!("cannot {action}: {found}; run this command in a clone of the Synod repository"))
+    })
 }
 
-/// Returns a command of cargo on the project.
+/// Returns the checkout that contains the current directory, or else the one this program was built from.
+pub fn project() -> Option<PathBuf> {
+    env::current_dir().ok().and_then(|here| checkout_around(&here)).or_else(|| checkout_around(Path::new(BUILT_FROM)))
+}
+
+fn checkout_around(directory: &Path) -> Option<PathBuf> {
+    let name = concat!("name = \"", env!("CARGO_PKG_NAME"), "\"");
+    let is_root = |root: &&Path| fs::read_to_string(root.join("cli/Cargo.toml")).is_ok_and(|text| text.contains(name));
+    directory.ancestors().find(is_root)?.canonicalize().ok()
+}
+
+/// Returns a cargo command for the [checkout](project), which must exist.
 pub fn cargo(command: &str) -> Command {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     // Cargo sets variables for the programs that it runs. Build scripts that see them would run again, and most
@@ -38,7 +51,7 @@ pub fn cargo(command: &str) -> Command {
             cargo.env_remove(name);
         }
     }
-    cargo.args([command, "--manifest-path", PROJECT]);
+    cargo.args([command, "--manifest-path"]).arg(project().unwrap_or_default().join("Cargo.toml"));
     // The first build takes minutes, so its progress is shown on a terminal.
     if !std::io::stderr().is_terminal() {
         cargo.arg("--quiet");
@@ -73,5 +86,21 @@ fn end_as(command: &mut Command) -> Result<Exit, Refusal> {
 }
 
 fn unstarted(error: &std::io::Error) -> Refusal {
-    Refusal(format!("cargo, which builds what this command needs, cannot be started: {error}"))
+    Refusal(format!("cannot run cargo, which this command needs to build mutants: {error}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_checkout_is_found_from_inside_it_and_another_project_is_not_one() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let root = directory.path().canonicalize().expect("it exists");
+        fs::create_dir_all(root.join("cli/src")).expect("a directory");
+        for (package, found) in [("other-cli", None), ("synod-cli", Some(root.clone()))] {
+            fs::write(root.join("cli/Cargo.toml"), format!("[package]\nname = \"{package}\"\n")).expect("a file");
+            assert_eq!(checkout_around(&root.join("cli/src")), found);
+        }
+    }
 }

@@ -1,4 +1,5 @@
-//! `synod explore`: serves the Explorer, a site with all algorithms and the states of their systems.
+//! `synod explore`: serves the Explorer, a site with every algorithm and the states of its systems.
+//! With `--stateright`, serves stateright's Explorer on one system instead.
 
 mod change;
 mod frame;
@@ -16,34 +17,60 @@ use crate::args;
 use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
 use crate::output::Output;
-use crate::select;
+use crate::select::{self, Chosen};
 use site::Site;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
+use std::thread;
+use std::time::Duration;
 use synod_models::Algorithm;
 use tokio::runtime::Builder;
 
 /// Serves the Explorer until Ctrl-C. A system that is named is the first page.
 pub fn run(args: &args::Explore, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let start = args.name.as_deref().map(|name| select::first_system(algorithms, name)).transpose()?;
-    let start = start.map(|chosen| chosen.name());
     let listener = listen(parse(&args.addr)?)?;
     let address = listener.local_addr().map_err(|error| Refusal(format!("cannot listen: {error}")))?;
     Interrupt::ends_the_program()?;
-    let title = start.as_deref().unwrap_or("the Explorer");
-    out.line(format_args!("{title} is at http://{}/ (Ctrl-C ends it)", reachable(address)));
+    if let Some(chosen) = start.filter(|_| args.stateright) {
+        // stateright binds the address itself. The listener has shown that it is free, and has chosen the port.
+        drop(listener);
+        return serve_stateright(chosen, address, out);
+    }
+    let start = start.map(|chosen| chosen.name());
+    announce(start.as_deref().unwrap_or("the Explorer"), address, out);
     let site = Site::new(algorithms, start);
     let runtime = Builder::new_multi_thread().enable_all().build();
     let served = runtime
         .and_then(|runtime| runtime.block_on(async { site.serve(tokio::net::TcpListener::from_std(listener)?).await }));
-    served.map_err(|error| Refusal(format!("cannot go on at {address}: {error}")))?;
+    served.map_err(|error| Refusal(format!("the server on {address} failed: {error}")))?;
     Ok(Exit::Fine)
+}
+
+/// Serves stateright's Explorer. It runs on the type-erased system, so it is compiled only once.
+fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    let system = chosen.case.system.clone();
+    let server = thread::spawn(move || system.serve(address));
+    while !server.is_finished() {
+        if TcpStream::connect(reachable(address)).is_ok() {
+            announce(&format!("{} in stateright's Explorer", chosen.name()), address, out);
+            break;
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    server.join().map_err(|_| Refusal(format!("the server on {address} failed: stateright's Explorer panicked")))?;
+    Ok(Exit::Fine)
+}
+
+fn announce(title: &str, address: SocketAddr, out: &mut Output<'_>) {
+    out.line(format_args!("{title} is at http://{}/ (press Ctrl-C to stop)", reachable(address)));
 }
 
 /// Parses an address to listen on: numbers, or "localhost". Other names would have to be looked up, and may have
 /// several addresses.
 fn parse(text: &str) -> Result<SocketAddr, Refusal> {
     let local = text.strip_prefix("localhost:").map(|port| format!("{}:{port}", Ipv4Addr::LOCALHOST));
-    let refusal = || Refusal(format!("\"{}\" is no address to listen on; one is 127.0.0.1:3000", text.escape_debug()));
+    let rule = "expected IP:PORT or localhost:PORT, such as 127.0.0.1:3000";
+    let refusal = || Refusal(format!("invalid --addr \"{}\": {rule}", text.escape_debug()));
     local.as_deref().unwrap_or(text).parse().map_err(|_| refusal())
 }
 
@@ -51,7 +78,7 @@ fn parse(text: &str) -> Result<SocketAddr, Refusal> {
 fn listen(address: SocketAddr) -> Result<TcpListener, Refusal> {
     let listener = TcpListener::bind(address);
     let listener = listener.and_then(|listener| listener.set_nonblocking(true).map(|()| listener));
-    listener.map_err(|error| Refusal(format!("cannot listen on {address}: {error}; --addr HOST:PORT chooses another")))
+    listener.map_err(|error| Refusal(format!("cannot listen on {address}: {error}; choose another with --addr")))
 }
 
 /// Returns the address at which a browser on this machine reaches a listener on `address`.

@@ -18,7 +18,7 @@ impl Interrupt {
         // The order matters: the first signal must find the flag unset, and set it.
         flag::register_conditional_shutdown(SIGINT, INTERRUPTED.into(), told.clone())
             .and_then(|_| flag::register(SIGINT, told))
-            .map_err(|error| Refusal(format!("cannot listen for Ctrl-C: {error}")))?;
+            .map_err(|error| Refusal(format!("cannot install the Ctrl-C handler: {error}")))?;
         Ok(interrupt)
     }
 
@@ -27,7 +27,7 @@ impl Interrupt {
         let always = Arc::new(AtomicBool::new(true));
         flag::register_conditional_shutdown(SIGINT, INTERRUPTED.into(), always)
             .map(|_| ())
-            .map_err(|error| Refusal(format!("cannot listen for Ctrl-C: {error}")))
+            .map_err(|error| Refusal(format!("cannot install the Ctrl-C handler: {error}")))
     }
 
     /// Returns whether the user has pressed Ctrl-C.

@@ -7,27 +7,13 @@ mod errors;
 
 use crate::exit::{Exit, Refusal};
 use crate::output::Output;
-use crate::shard::Origin;
+use crate::shard::{Origin, Shared};
 use crate::{args, check, simulate};
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::path::PathBuf;
-
-/// A result that exists in each share, for the same system or mutant.
-pub trait Shared: Serialize + DeserializeOwned {
-    /// Returns the name of the system or mutant.
-    fn name(&self) -> &str;
-    /// Returns whether a violation was found. One machine would have stopped there.
-    fn is_violated(&self) -> bool;
-    /// Combines the results of the shares up to the one that ended the whole, and those of the shares after it.
-    ///
-    /// # Errors
-    ///
-    /// When the results do not belong together, with the reason.
-    fn join(shares: Vec<Self>, later: Vec<Self>) -> Result<Self, &'static str>;
-}
 
 /// A line of a file.
 struct Line {
@@ -39,7 +25,7 @@ impl Line {
     /// Parses the line.
     fn read<T: DeserializeOwned>(&self) -> Result<T, Refusal> {
         serde_json::from_str(&self.text)
-            .map_err(|error| Refusal(format!("{} is no result of a share: {error}", self.place)))
+            .map_err(|error| Refusal(format!("{} is not a shard result: {error}", self.place)))
     }
 }
 
@@ -75,7 +61,7 @@ fn read(args: &args::Join) -> Result<Vec<Line>, Refusal> {
 }
 
 fn join(lines: &[Line], out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    let first = lines.first().ok_or_else(|| Refusal("there is nothing to join: no line was given".to_string()))?;
+    let first = lines.first().ok_or_else(|| Refusal("nothing to join: the input is empty".to_string()))?;
     if errors::is_one(first)? {
         return errors::tell(lines, out);
     }
@@ -86,13 +72,13 @@ fn join(lines: &[Line], out: &mut Output<'_>) -> Result<Exit, Refusal> {
     match parts[0].origin.command.split(' ').next() {
         Some("check") => tell::<check::Row>(&parts, out),
         Some("simulate") => tell::<simulate::Row>(&parts, out),
-        _ => Err(Refusal(format!("{} is of a command whose shares cannot be joined", first.place))),
+        _ => Err(Refusal(format!("{} comes from a command whose shards cannot be joined", first.place))),
     }
 }
 
 fn lines_of(name: &str, bytes: io::Result<Vec<u8>>, lines: &mut Vec<Line>) -> Result<(), Refusal> {
     let bytes = bytes.map_err(|error| Refusal(format!("cannot read {name}: {error}")))?;
-    let text = String::from_utf8(bytes).map_err(|_| Refusal(format!("{name} is no text in UTF-8")))?;
+    let text = String::from_utf8(bytes).map_err(|_| Refusal(format!("{name} is not valid UTF-8")))?;
     for (number, text) in (1..).zip(text.lines()) {
         // Where files were concatenated, each may begin with a byte order mark.
         let text = text.trim_start_matches('\u{feff}').trim();
@@ -109,7 +95,7 @@ fn part(line: &Line) -> Result<Part<'_>, Refusal> {
     struct Any {
         shard: Option<Origin>,
     }
-    let why = "is of no share: what can be joined was printed with --shard and --json";
+    let why = "has no shard information; produce the input with --shard and --json";
     let origin = line.read::<Any>()?.shard.ok_or_else(|| Refusal(format!("{} {why}", line.place)))?;
     Ok(Part { line, origin })
 }
@@ -118,8 +104,8 @@ fn part(line: &Line) -> Result<Part<'_>, Refusal> {
 fn refuse_stranger(part: &Part<'_>, first: &Part<'_>) -> Result<(), Refusal> {
     let (one, other, place) = (&part.origin, &first.origin, &part.line.place);
     let differs = |one: String, other: String| {
-        let of = format!("{place} is of {one}, and {} of {other}", first.line.place);
-        Err(Refusal(format!("these are shares of different things: {of}")))
+        let of = format!("{place} is from {one}, but {} is from {other}", first.line.place);
+        Err(Refusal(format!("the shards do not match: {of}")))
     };
     if one.version != other.version {
         return differs(format!("synod {}", one.version), format!("synod {}", other.version));
@@ -128,14 +114,12 @@ fn refuse_stranger(part: &Part<'_>, first: &Part<'_>) -> Result<(), Refusal> {
         return differs(format!("\"synod {}\"", one.command), format!("\"synod {}\"", other.command));
     }
     if one.share.of() != other.share.of() {
-        return differs(format!("share {}", one.share), format!("share {}", other.share));
+        return differs(format!("shard {}", one.share), format!("shard {}", other.share));
     }
     match exit(one) {
-        Some(Exit::Interrupted) => {
-            Err(Refusal(format!("{place}: share {} was interrupted, so make it again", one.share)))
-        }
+        Some(Exit::Interrupted) => Err(Refusal(format!("{place}: shard {} was interrupted; run it again", one.share))),
         Some(_) => Ok(()),
-        None => Err(Refusal(format!("{place} has the exit code {}, which no share has", one.exit))),
+        None => Err(Refusal(format!("{place} has exit code {}, which is not valid for a shard", one.exit))),
     }
 }
 
@@ -157,7 +141,7 @@ fn tell<T: Shared>(parts: &[Part<'_>], out: &mut Output<'_>) -> Result<Exit, Ref
     for (exits, result) in &all {
         out.json(result);
         for (number, _) in (1..).zip(exits).filter(|(_, exit)| **exit == Exit::NotSo) {
-            out.remark(format_args!("{}: not as it should be in share {number}/{}", result.name(), exits.len()));
+            out.remark(format_args!("{}: unexpected result in shard {number}/{}", result.name(), exits.len()));
         }
     }
     Ok(all.into_iter().flat_map(|(exits, _)| exits).max().unwrap_or(Exit::Fine))
@@ -181,7 +165,7 @@ fn by_result<T: Shared>(parts: &[Part<'_>]) -> Result<Vec<Results<T>>, Refusal> 
         if let Some((first, _)) = share.iter().find(|(_, other)| other.name() == result.name()) {
             let (name, which) = (result.name(), part.origin.share);
             let places = format!("{} and {}", first.line.place, part.line.place);
-            return Err(Refusal(format!("share {which} of {name} is there twice: {places}")));
+            return Err(Refusal(format!("shard {which} of {name} appears twice: {places}")));
         }
         share.push((part, result));
     }
@@ -189,10 +173,10 @@ fn by_result<T: Shared>(parts: &[Part<'_>]) -> Result<Vec<Results<T>>, Refusal> 
     if let Some(missing) = (1..=of).find(|number| !shares.contains_key(number)) {
         let others = of - shares.len() as u64 - 1;
         let others = if others == 0 { String::new() } else { format!(", and so are {others} others") };
-        return Err(Refusal(format!("share {missing}/{of} is missing{others}")));
+        return Err(Refusal(format!("shard {missing}/{of} is missing{others}")));
     }
     if let Some((number, _)) = shares.iter().find(|(_, share)| share.iter().all(|(part, _)| part.origin.more)) {
-        return Err(Refusal(format!("the last results of share {number}/{of} are missing, so make it again")));
+        return Err(Refusal(format!("the output of shard {number}/{of} is truncated; run it again")));
     }
     let names: Vec<String> = shares[&1].iter().map(|(_, result)| result.name().to_string()).collect();
     let mut all: Vec<Results<T>> = names.iter().map(|_| Vec::new()).collect();
@@ -210,9 +194,7 @@ fn by_result<T: Shared>(parts: &[Part<'_>]) -> Result<Vec<Results<T>>, Refusal> 
 }
 
 fn incomplete(number: u64, of: u64, name: &str) -> Refusal {
-    Refusal(format!(
-        "share {number}/{of} says nothing of {name}, and others do: it has ended too early, so make it again"
-    ))
+    Refusal(format!("shard {number}/{of} has no result for {name}, but other shards do; run it again"))
 }
 
 #[cfg(test)]

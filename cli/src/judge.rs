@@ -1,7 +1,7 @@
 //! Compares the verdict on a system with the expected one, in words.
 
 use crate::exit::Exit;
-use crate::{text, walks};
+use crate::text;
 use synod::check::{Limit, PropertyReport, Report, Undecided, Verdict};
 use synod::system::Kind;
 use synod_models::{Case, Expectation};
@@ -15,12 +15,9 @@ pub struct Judgement {
     pub words: String,
 }
 
-/// Judges a system by its report.
+/// Compares the report of an exhaustive search with the system's expected result.
 pub fn judge(case: &Case, report: &Report) -> Judgement {
     let judgement = |exit, words| Judgement { exit, words };
-    if let Some(walked) = &report.walked {
-        return walks::judge(case, report, walked);
-    }
     let found = finding(report);
     if case.is_met_by(report) {
         return judgement(Exit::Fine, found_as_expected(case.expects));
@@ -32,19 +29,20 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
     match (report.verdict, report.limit, case.expects) {
         (Verdict::Incomplete, _, _) => judgement(Exit::Incomplete, found),
         (_, Some(limit), _) if verdict_is_expected => {
-            let words =
-                format!("{}; not all of its states were found: {}", found_as_expected(case.expects), cut(limit));
+            let words = format!("{}; the state count is incomplete: {}", found_as_expected(case.expects), cut(limit));
             judgement(Exit::Incomplete, words)
         }
         _ if verdict_is_expected && report.unique == case.unique => {
-            let states =
-                |orbits: Option<u128>| orbits.map_or("themselves".to_string(), |orbits| format!("{orbits} states"));
+            let states = |orbits: Option<u128>| orbits.unwrap_or(report.unique.into());
             let (found_in, pinned) = (states(report.orbits), states(case.orbits.map(u128::from)));
-            judgement(Exit::NotSo, format!("{found}, but its states stand for {found_in}, and {pinned} is pinned"))
+            judgement(
+                Exit::NotSo,
+                format!("{found}, but it has {found_in} states without symmetry reduction; expected {pinned}"),
+            )
         }
         _ if verdict_is_expected => {
             let (pinned, unique) = (text::grouped(case.unique), text::counted(report.unique, "state"));
-            judgement(Exit::NotSo, format!("{found}, but it has {unique}, and {pinned} are pinned"))
+            judgement(Exit::NotSo, format!("{found}, but it has {unique}; expected {pinned}"))
         }
         (_, _, Expectation::Verified) => judgement(Exit::NotSo, found),
         (_, _, Expectation::Violated { property, steps }) => {
@@ -76,7 +74,7 @@ pub fn finding(report: &Report) -> String {
 /// Returns the first property that was left open though no limit ended the search, with the reason.
 fn left_open(report: &Report) -> String {
     let mut open = report.properties.iter().filter_map(|property| Some((property, property.undecided?)));
-    open.next().map_or("not everything was decided".to_string(), |(property, why)| undecided(property, why))
+    open.next().map_or("some properties are undecided".to_string(), |(property, why)| undecided(property, why))
 }
 
 /// Returns the reason why a property was left open.
@@ -97,18 +95,18 @@ pub fn violation(property: &PropertyReport) -> String {
 
 /// Returns the probability that was found, as the end of a sentence, where one is claimed.
 pub fn least(property: &PropertyReport) -> String {
-    property.probability.map_or(String::new(), |found| format!(", the least probability is {found}"))
+    property.probability.map_or(String::new(), |found| format!(", with a minimum probability of {found}"))
 }
 
 /// Returns the reason why a search was cut short.
 pub fn cut(limit: Limit) -> &'static str {
     match limit {
-        Limit::Memory => "it ended at the limit of memory",
-        Limit::States => "it ended at the limit of states",
-        Limit::Depth => "it ended at the limit of depth",
-        Limit::Time => "it ended at the limit of time",
-        Limit::Interrupt => "it was interrupted",
-        Limit::Walks => "it visited states at random",
+        Limit::Memory => "the search reached the memory limit",
+        Limit::States => "the search reached the state limit",
+        Limit::Depth => "the search reached the depth limit",
+        Limit::Time => "the search reached the time limit",
+        Limit::Interrupt => "the search was interrupted",
+        Limit::Walks => "random walks are not exhaustive",
     }
 }
 
@@ -141,7 +139,7 @@ mod tests {
             assert_eq!(exit, Exit::NotSo, "{words}");
             words
         };
-        assert_eq!(not_so("miscounted"), "verified, but it has 3 states, and 1,004 are pinned");
+        assert_eq!(not_so("miscounted"), "verified, but it has 3 states; expected 1,004");
         assert_eq!(not_so("broken"), "violated: delivered at most once in 2 steps");
         assert_eq!(not_so("vacuous"), "violated: delivered thrice is never reached");
         assert_eq!(not_so("restless"), "violated: at rest, because no state is quiescent");
@@ -176,7 +174,7 @@ mod tests {
         let (verdict, steps, probability) = (Verdict::Violated, Some(7), Some((3, 4).into()));
         let heard =
             PropertyReport { name: "all hear", kind, verdict, undecided: None, steps, probability, trace: None };
-        assert_eq!(violation(&heard), "all hear in 7 steps, the least probability is 3/4");
+        assert_eq!(violation(&heard), "all hear in 7 steps, with a minimum probability of 3/4");
     }
 
     #[test]
@@ -190,7 +188,7 @@ mod tests {
     #[test]
     fn what_was_cut_short() {
         let shallow = Options::default().max_steps(1);
-        let words = "incomplete: it ended at the limit of depth";
+        let words = "incomplete: the search reached the depth limit";
         assert_eq!(judged("holds", shallow.clone()), (Exit::Incomplete, words.to_string()));
         assert_eq!(judged("fails", shallow.clone()), (Exit::Incomplete, words.to_string()));
         // An unexpected violation counts, however the search ended.

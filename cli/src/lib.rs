@@ -1,4 +1,5 @@
-//! The command-line tool `synod`: checks, explains and explores the systems of every algorithm, and runs a key-value store.
+//! The command-line tool `synod`: checks, explains and explores the systems of every algorithm, and runs a key-value
+//! store.
 //!
 //! Results go to standard output, progress and remarks to standard error. [`exit::Exit`] lists the exit codes.
 
@@ -18,7 +19,6 @@ mod mutants;
 mod nearest;
 mod panics;
 mod progress;
-#[cfg(feature = "replay")]
 mod replay;
 mod search;
 mod select;
@@ -56,15 +56,12 @@ fn run(command: &Command, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         Command::Mutants(_) | Command::Trace(args::Trace { mutant: Some(_), .. }) if !cfg!(feature = "mutants") => {
             complete::run_with("mutants")
         }
-        #[cfg(not(feature = "replay"))]
-        Command::Replay(_) => complete::run_with("replay"),
-        Command::List(args) => Ok(list::run(args, &algorithms()?, out)),
+        Command::List(args) => list::run(args, &algorithms()?, out),
         Command::Check(args) => check::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::Mutants(args) => mutants::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::Trace(args) => trace::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::Simulate(args) => simulate::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        #[cfg(feature = "replay")]
-        Command::Replay(args) => replay::run(args, &synod_replay::judges(), out),
+        Command::Replay(args) => replay::run(args, &algorithms()?, out),
         Command::Join(args) => join::run(args, out),
         Command::Judge(args) => history::run(args, out),
         Command::Explore(args) => explore::run(args, &algorithms()?, out),

@@ -1,9 +1,9 @@
 //! `synod list`: lists the algorithms, their systems and their mutants.
 
 use crate::args;
-use crate::exit::Exit;
+use crate::exit::{Exit, Refusal};
 use crate::output::Output;
-use crate::select::full_name;
+use crate::select::{self, full_name};
 use crate::text;
 use serde::Serialize;
 use synod_models::{Algorithm, Case, Expectation};
@@ -22,9 +22,16 @@ struct Row<'a> {
     spec: &'a str,
 }
 
-/// Lists the systems.
-pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) -> Exit {
-    for (index, algorithm) in algorithms.iter().enumerate() {
+/// The number of columns that the overview fills.
+const WIDTH: usize = 100;
+
+/// Prints an overview of the algorithms, or the systems of the chosen ones.
+pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    if args.names.is_empty() && !args.all && !args.json {
+        overview(algorithms, out);
+        return Ok(Exit::Fine);
+    }
+    for (index, algorithm) in select::algorithms(algorithms, &args.names)?.into_iter().enumerate() {
         if args.json {
             algorithm.systems.iter().for_each(|case| out.json(&row(algorithm, case)));
         } else {
@@ -34,7 +41,27 @@ pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) ->
             describe(algorithm, out);
         }
     }
-    Exit::Fine
+    Ok(Exit::Fine)
+}
+
+/// Prints each family with its algorithms and their usual names, as many to a line as fit.
+fn overview(algorithms: &[Algorithm], out: &mut Output<'_>) {
+    let margin = algorithms.iter().map(|algorithm| algorithm.family.len()).max().unwrap_or(0);
+    for family in algorithms.chunk_by(|one, other| one.family == other.family) {
+        let mut lines: Vec<String> = Vec::new();
+        for algorithm in family {
+            let entry = format!("{}: {}", algorithm.name, algorithm.usual_name());
+            let heading = if lines.is_empty() { algorithm.family } else { "" };
+            match lines.last_mut().filter(|line| line.len() + 3 + entry.len() <= WIDTH) {
+                Some(line) => *line += &format!(" | {entry}"),
+                None => lines.push(format!("{heading:<margin$}  {entry}")),
+            }
+        }
+        out.line(lines.join("\n"));
+    }
+    let systems = text::counted(algorithms.iter().map(|algorithm| algorithm.systems.len() as u64).sum(), "system");
+    let algorithms = text::counted(algorithms.len() as u64, "algorithm");
+    out.line(format_args!("\n{algorithms}, {systems}. See 'synod list NAME' or 'synod list --all' for the systems."));
 }
 
 fn row<'a>(algorithm: &'a Algorithm, case: &'a Case) -> Row<'a> {
@@ -51,7 +78,7 @@ fn row<'a>(algorithm: &'a Algorithm, case: &'a Case) -> Row<'a> {
     }
 }
 
-/// Returns the names of the known-wrong variants, whether this program contains them or not.
+/// Returns the names of an algorithm's mutants, whether this program contains them or not.
 pub fn mutants(algorithm: &Algorithm) -> Vec<&'static str> {
     const VARIANTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/variants.rs"));
     let variants = VARIANTS.iter().filter(|(of, _)| *of == algorithm.name).map(|(_, name)| *name);
@@ -65,6 +92,9 @@ fn describe(algorithm: &Algorithm, out: &mut Output<'_>) {
     let Algorithm { name, family, summary, spec, .. } = algorithm;
     let mutants = text::counted(mutants(algorithm).len() as u64, "mutant");
     out.line(format_args!("{name} ({family}): {summary}"));
+    let aliases = Some(algorithm.aliases()).filter(|aliases| !aliases.is_empty());
+    let aliases = aliases.map_or(String::new(), |aliases| format!("; aliases: {}", aliases.join(", ")));
+    out.line(format_args!("  usual name: {}{aliases}", algorithm.usual_name()));
     out.line(format_args!("  specified in {spec}, {mutants}"));
     let names: Vec<String> = algorithm.systems.iter().map(|case| full_name(algorithm, case.name)).collect();
     let width = names.iter().map(String::len).max().unwrap_or(0);
@@ -77,12 +107,13 @@ fn describe(algorithm: &Algorithm, out: &mut Output<'_>) {
 
 fn remarks(case: &Case) -> String {
     let slow = match (case.endless, case.slow) {
-        (true, _) => ", checked only when it is named",
+        (true, _) => ", checked only when named",
         (false, true) => ", slow",
         (false, false) => "",
     };
-    let classes =
-        case.orbits.map_or(String::new(), |orbits| format!(", classes of {}", text::counted(orbits, "state")));
+    let classes = case
+        .orbits
+        .map_or(String::new(), |orbits| format!(", {} without symmetry reduction", text::counted(orbits, "state")));
     match case.expects {
         Expectation::Verified => format!("{classes}{slow}"),
         Expectation::Violated { property, .. } => format!("{classes}{slow}, expects \"{property}\" to be violated"),
@@ -95,8 +126,9 @@ mod tests {
     use crate::samples;
 
     fn listed(json: bool) -> String {
-        let (exit, text, remarks) = Output::of(|out| run(&args::List { json }, &samples::algorithms(), out));
-        assert_eq!((exit, remarks.as_str()), (Exit::Fine, ""));
+        let args = args::List { names: Vec::new(), all: !json, json };
+        let (exit, text, remarks) = Output::of(|out| run(&args, &samples::algorithms(), out));
+        assert_eq!((exit, remarks.as_str()), (Ok(Exit::Fine), ""));
         text
     }
 
@@ -116,9 +148,10 @@ mod tests {
         let text = listed(false);
         assert!(text.starts_with("flood (broadcast): a broadcast to two processes\n"), "{text}");
         let slow = "  flood/slow                     3 states   3 properties, slow";
-        let fails = "  flood/fails                    3 states     1 property, expects \"delivered at most once\" to be violated";
-        assert_eq!(text.lines().skip(3).take(2).collect::<Vec<_>>(), [slow, fails]);
-        let endless = "  flood/endless           too many states   3 properties, checked only when it is named";
+        let fails = "  flood/fails                    3 states     1 property, \
+                     expects \"delivered at most once\" to be violated";
+        assert_eq!(text.lines().skip(4).take(2).collect::<Vec<_>>(), [slow, fails]);
+        let endless = "  flood/endless           too many states   3 properties, checked only when named";
         assert_eq!(text.lines().last(), Some(endless));
     }
 }

@@ -16,17 +16,13 @@ pub fn unknown<'a>(what: &str, wanted: &str, names: impl IntoIterator<Item = &'a
     let near = nearest(wanted, &names);
     // The name may contain anything, and the line must stay one line.
     let wanted = wanted.escape_debug();
-    match (near.as_slice(), names.as_slice()) {
-        ([], []) => format!("there is no {what} \"{wanted}\"; there is none at all"),
-        ([], few) if few.len() <= LISTED_MAX => {
-            format!("there is no {what} \"{wanted}\"; there is {}", alternatives(few))
-        }
-        ([], many) => {
-            let few = many[..LISTED_MAX].join(", ");
-            format!("there is no {what} \"{wanted}\"; there is {few}, …: see 'synod list'")
-        }
-        (near, _) => format!("there is no {what} \"{wanted}\"; did you mean {}?", alternatives(near)),
-    }
+    let hint = match (near.as_slice(), names.as_slice()) {
+        ([], []) => "none exist".to_string(),
+        ([], few) if few.len() <= LISTED_MAX => format!("expected {}", alternatives(few)),
+        ([], _) => "see 'synod list'".to_string(),
+        (near, _) => format!("did you mean {}?", alternatives(near)),
+    };
+    format!("unknown {what} \"{wanted}\"; {hint}")
 }
 
 /// Returns the names that are most similar to the wanted one, in that order.
@@ -53,7 +49,8 @@ fn similarity(wanted: &str, name: &str) -> f64 {
     whole.max(part)
 }
 
-fn plain(name: &str) -> String {
+/// Returns the form in which names are compared: lowercase, with underscores for hyphens and spaces.
+pub fn plain(name: &str) -> String {
     name.to_lowercase().replace(['-', ' '], "_")
 }
 
@@ -77,9 +74,9 @@ mod tests {
 
     #[test]
     fn where_nothing_is_similar_everything_is_named() {
-        assert_eq!(unknown("system", "zzz", ["a", "b"]), "there is no system \"zzz\"; there is a or b");
-        assert_eq!(unknown("mutant", "x", []), "there is no mutant \"x\"; there is none at all");
-        assert!(unknown("system", "zzz", ["a"; 40]).ends_with(", …: see 'synod list'"));
+        assert_eq!(unknown("system", "zzz", ["a", "b"]), "unknown system \"zzz\"; expected a or b");
+        assert_eq!(unknown("mutant", "x", []), "unknown mutant \"x\"; none exist");
+        assert!(unknown("system", "zzz", ["a"; 40]).ends_with("; see 'synod list'"));
     }
 
     #[test]

@@ -17,9 +17,9 @@ pub fn build<T>(systems: impl FnOnce() -> T) -> Result<T, Refusal> {
     built.map_err(|payload| {
         let text = payload.downcast_ref::<&str>().copied();
         let text = text.or_else(|| payload.downcast_ref::<String>().map(String::as_str));
-        let line = text.and_then(|text| text.lines().next()).unwrap_or("a panic without a message");
-        let place = place.get().cloned().flatten().unwrap_or("a place that is not known".to_string());
-        Refusal(format!("a system cannot be built, at {place}: {line}"))
+        let line = text.and_then(|text| text.lines().next()).unwrap_or("no message");
+        let place = place.get().cloned().flatten().unwrap_or("an unknown location".to_string());
+        Refusal(format!("cannot build a system: panic at {place}: {line}"))
     })
 }
 
@@ -44,7 +44,7 @@ mod tests {
             return;
         }
         let refusal = build(|| panic!("a timer of {} ticks\nand more", 7)).map(|()| "built").expect_err("it panicked");
-        assert!(refusal.0.starts_with("a system cannot be built, at cli/src/panics.rs:"), "{refusal:?}");
+        assert!(refusal.0.starts_with("cannot build a system: panic at cli/src/panics.rs:"), "{refusal:?}");
         assert!(refusal.0.ends_with(": a timer of 7 ticks"), "{refusal:?}");
     }
 }

@@ -1,12 +1,14 @@
-//! `synod replay`: replays the records of nodes, and holds them against the specification.
+//! `synod replay`: replays node recordings, and checks them against the specification.
 
 use crate::args;
 use crate::exit::{Exit, Refusal};
-use crate::nearest;
+use crate::nearest::{plain, unknown};
 use crate::output::Output;
+use crate::select::spellings;
 use crate::text::{counted, grouped, steps};
 use serde::Serialize;
 use synod::runtime::replay::{Records, Replayed};
+use synod_models::Algorithm;
 use synod_replay::{Judge, Judgement, Verdict};
 
 /// The result for the record of a node, as `--json` prints it.
@@ -30,17 +32,14 @@ struct Spec {
     why: Option<String>,
 }
 
-/// Replays and judges the records.
-pub fn run(args: &args::Replay, judges: &[Box<dyn Judge>], out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    let names = judges.iter().map(|judge| judge.algorithm());
-    let judge = judges
-        .iter()
-        .find(|judge| judge.algorithm() == args.name)
-        .ok_or_else(|| Refusal(nearest::unknown("algorithm whose records can be judged", &args.name, names)))?;
+/// Replays and checks the recordings.
+pub fn run(args: &args::Replay, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    let judges = synod_replay::judges();
+    let judge = chosen(&judges, algorithms, &args.name)?;
     let records = Records::open(&args.files).map_err(|error| Refusal(error.to_string()))?;
-    if records.algorithm != args.name {
+    if records.algorithm != judge.algorithm() {
         let recorded = records.algorithm.escape_debug();
-        return Err(Refusal(format!("these are records of \"{recorded}\", not of {}", args.name)));
+        return Err(Refusal(format!("these are recordings of \"{recorded}\", not of {}", judge.algorithm())));
     }
     let judgement = judge.judge(&records, args.steps).map_err(|error| Refusal(error.to_string()))?;
     let spec = spec(&judgement.spec);
@@ -52,6 +51,18 @@ pub fn run(args: &args::Replay, judges: &[Box<dyn Judge>], out: &mut Output<'_>)
         tell_spec(&spec, judgement.nodes.len(), out);
     }
     Ok(exit(&judgement))
+}
+
+/// Returns the checker for an algorithm, or for a key-value store, which is not among `algorithms`.
+fn chosen<'a>(judges: &'a [Box<dyn Judge>], algorithms: &[Algorithm], name: &str) -> Result<&'a dyn Judge, Refusal> {
+    let wanted = plain(Algorithm::find(algorithms, name).map_or(name, |algorithm| algorithm.name));
+    let judge = judges.iter().find(|judge| judge.algorithm() == wanted);
+    judge.map(Box::as_ref).ok_or_else(|| {
+        let aliases = algorithms.iter().flat_map(|algorithm| spellings(algorithm).skip(1));
+        let mut names: Vec<&str> = judges.iter().map(|judge| judge.algorithm()).collect();
+        names.extend(aliases);
+        Refusal(unknown("algorithm", name, names))
+    })
 }
 
 fn exit(judgement: &Judgement) -> Exit {
@@ -72,14 +83,14 @@ fn node(replayed: &Replayed) -> Node {
 
 fn tell(replayed: &Replayed, out: &mut Output<'_>) {
     let Replayed { node, lives, unjudged, difference, .. } = replayed;
-    let lives = if *lives == 1 { "1 life".to_string() } else { format!("{lives} lives") };
+    let lives = counted(*lives as u64, "incarnation");
     let judged = format!("node {node}: {lives}, {}", counted(replayed.steps, "step"));
     match difference {
-        None => out.line(format_args!("{judged}: the actor does the same")),
-        Some(difference) => out.line(format_args!("{judged}, then the actor differs\n  {difference}")),
+        None => out.line(format_args!("{judged}: the replay matches")),
+        Some(difference) => out.line(format_args!("{judged}, then the replay diverges\n  {difference}")),
     }
     if *unjudged > 0 {
-        out.line(format_args!("  {unjudged} more not judged: the beginning of the record was removed"));
+        out.line(format_args!("  {unjudged} more not judged: the start of the recording was removed"));
     }
 }
 
@@ -104,7 +115,7 @@ fn tell_spec(spec: &Spec, nodes: usize, out: &mut Output<'_>) {
             let first =
                 if judged < taken { format!("the first {} of ", grouped(judged as u64)) } else { String::new() };
             let (taken, crashes) = (steps(taken), crashes_of(crashes));
-            let run = format!("{first}{taken} of {nodes} nodes in one order, {crashes} among them");
+            let run = format!("{first}{taken} merged from {nodes} nodes, with {crashes}");
             out.line(format_args!("spec: {run}: {}", spec.spec));
             if !why.is_empty() {
                 out.line(why);

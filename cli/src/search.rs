@@ -64,7 +64,7 @@ fn refuse_too_little_memory(effort: &Effort) -> Result<(), Refusal> {
     let least = MEMORY_OF_PROGRAM + threads * MEMORY_OF_THREAD;
     match effort.max_memory {
         Some(bytes) if bytes < least => Err(Refusal(format!(
-            "--max-memory {} is too little: a search with {} takes at least {}MiB",
+            "--max-memory {} is too low: a search with {} needs at least {}MiB; raise it or lower --threads",
             text::memory(bytes).replace(' ', ""),
             text::counted(threads, "thread"),
             least >> 20
@@ -81,7 +81,7 @@ fn memory_budget(asked: Option<u64>, available: Option<u64>, out: &mut Output<'_
     let most = available / 10 * 9;
     if asked.is_some_and(|asked| asked > most) {
         out.remark(format_args!(
-            "--max-memory is more than can be had: {} are available, so a search ends at {}",
+            "--max-memory is too high: only {} is available, so searches will stop at {}",
             text::memory(available),
             text::memory(most)
         ));
@@ -100,7 +100,8 @@ mod tests {
             refuse_too_little_memory(&Effort { threads, max_memory: Some(memory), ..Effort::default() })
         };
         assert_eq!(refused(104 << 20, 8), Ok(()));
-        let why = "--max-memory 103MiB is too little: a search with 8 threads takes at least 104MiB";
+        let why = "--max-memory 103MiB is too low: a search with 8 threads needs at least 104MiB; \
+                   raise it or lower --threads";
         assert_eq!(refused(103 << 20, 8), Err(Refusal(why.to_string())));
         assert!(refused(1, 1).is_err());
     }
@@ -122,7 +123,7 @@ mod tests {
         assert_eq!(budget(None, None).0, None);
         let (bytes, _, remark) = budget(Some(8 << 30), Some(1 << 30));
         assert_eq!(bytes, Some((1 << 30) / 10 * 9));
-        let why = "--max-memory is more than can be had: 1.0 GiB are available, so a search ends at 922 MiB";
+        let why = "--max-memory is too high: only 1.0 GiB is available, so searches will stop at 922 MiB";
         assert_eq!(remark, format!("synod: {why}\n"));
     }
 }

@@ -1,7 +1,9 @@
-//! Selects systems and mutants by the names on the command line.
+//! Selects algorithms, systems and mutants by the names on the command line.
+//!
+//! An algorithm may be named by an alias (`2pc`). Case is ignored, and a hyphen may stand for an underscore.
 
 use crate::exit::Refusal;
-use crate::nearest::unknown;
+use crate::nearest::{plain, unknown};
 use synod_models::{Algorithm, Case, Mutant};
 
 /// A system, and the algorithm that it belongs to.
@@ -43,12 +45,27 @@ pub fn full_name(algorithm: &Algorithm, part: &str) -> String {
     format!("{}/{part}", algorithm.name)
 }
 
+/// Returns the algorithms with these names, or of the families with these names, each once, in the order of the list.
+/// Without a name, returns all algorithms.
+pub fn algorithms<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<&'a Algorithm>, Refusal> {
+    let selects = |name: &str, algorithm: &Algorithm| algorithm.is_called(name) || algorithm.family == plain(name);
+    if let Some(name) = names.iter().find(|name| !algorithms.iter().any(|algorithm| selects(name, algorithm))) {
+        let families = algorithms.chunk_by(|one, other| one.family == other.family).map(|family| family[0].family);
+        return Err(Refusal(unknown("algorithm", name, algorithms.iter().flat_map(spellings).chain(families))));
+    }
+    let is_wanted = |algorithm: &&Algorithm| names.is_empty() || names.iter().any(|name| selects(name, algorithm));
+    Ok(algorithms.iter().filter(is_wanted).collect())
+}
+
+/// Returns the name and the aliases of an algorithm.
+pub fn spellings(algorithm: &Algorithm) -> impl Iterator<Item = &str> {
+    std::iter::once(algorithm.name).chain(algorithm.aliases())
+}
+
 /// Returns the systems with these names, or of the algorithms with these names, each once, in the order of the list.
 /// Without a name, returns all systems.
 pub fn systems<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Chosen<'a>>, Refusal> {
-    for name in names {
-        known(algorithms, name, "algorithm or system", |algorithm| algorithm.systems.iter().map(|case| case.name))?;
-    }
+    let names = resolve(algorithms, names, "system", |of| of.systems.iter().map(|case| case.name).collect())?;
     let all = algorithms.iter().flat_map(|algorithm| algorithm.systems.iter().map(move |case| (algorithm, case)));
     let chosen = all.filter_map(|(algorithm, case)| {
         let by_name = names.contains(&full_name(algorithm, case.name));
@@ -67,9 +84,7 @@ pub fn first_system<'a>(algorithms: &'a [Algorithm], name: &str) -> Result<Chose
 /// Returns the mutants with these names, or of the algorithms with these names, each once, in the order of the list.
 /// Without a name, returns all mutants.
 pub fn mutants<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<ChosenMutant<'a>>, Refusal> {
-    for name in names {
-        known(algorithms, name, "algorithm or mutant", |algorithm| algorithm.mutants.iter().map(|mutant| mutant.name))?;
-    }
+    let names = resolve(algorithms, names, "mutant", |of| of.mutants.iter().map(|mutant| mutant.name).collect())?;
     let all = algorithms.iter().flat_map(|algorithm| algorithm.mutants.iter().map(move |mutant| (algorithm, mutant)));
     let chosen = all.filter_map(|(algorithm, mutant)| {
         let named = |name: &String| name == algorithm.name || *name == full_name(algorithm, mutant.name);
@@ -80,35 +95,37 @@ pub fn mutants<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
 
 /// Returns the mutant of an algorithm with this name.
 pub fn mutant<'a>(algorithm: &'a Algorithm, name: &str) -> Result<ChosenMutant<'a>, Refusal> {
-    let found = algorithm.mutants.iter().find(|mutant| mutant.name == name);
+    let found = algorithm.mutants.iter().find(|mutant| plain(mutant.name) == plain(name));
     let names = algorithm.mutants.iter().map(|mutant| mutant.name);
-    let refusal = || Refusal(unknown(&format!("mutant of {}", algorithm.name), name, names));
+    let refusal = || Refusal(unknown(&format!("{} mutant", algorithm.name), name, names));
     found.map(|mutant| ChosenMutant { algorithm, mutant }).ok_or_else(refusal)
 }
 
-/// Refuses a name that belongs neither to an algorithm nor to one of its parts.
-fn known<'a, I>(
-    algorithms: &'a [Algorithm],
-    name: &str,
+/// Returns each name as NAME or NAME/PART in the spelling of the list. `parts` returns an algorithm's systems or
+/// mutants, and `what` says which.
+fn resolve(
+    algorithms: &[Algorithm],
+    names: &[String],
     what: &str,
-    parts: impl Fn(&'a Algorithm) -> I,
-) -> Result<(), Refusal>
-where
-    I: Iterator<Item = &'a str>,
-{
-    let full_names = |algorithm: &'a Algorithm| {
-        let parts = parts(algorithm).map(move |part| full_name(algorithm, part));
-        std::iter::once(algorithm.name.to_string()).chain(parts)
+    parts: fn(&Algorithm) -> Vec<&'static str>,
+) -> Result<Vec<String>, Refusal> {
+    let full_names = |of: &Algorithm| parts(of).into_iter().map(|part| full_name(of, part)).collect::<Vec<_>>();
+    let resolve = |name: &String| {
+        let (first, part) = name.split_once('/').map_or((name.as_str(), None), |(first, part)| (first, Some(part)));
+        let candidates = match (Algorithm::find(algorithms, first), part) {
+            (Some(algorithm), None) => return Ok(algorithm.name.to_string()),
+            (Some(algorithm), Some(part)) => match parts(algorithm).iter().find(|known| plain(known) == plain(part)) {
+                Some(part) => return Ok(full_name(algorithm, part)),
+                None => full_names(algorithm),
+            },
+            (None, _) => {
+                let names = algorithms.iter().flat_map(spellings).map(str::to_string);
+                names.chain(algorithms.iter().flat_map(full_names)).collect()
+            }
+        };
+        Err(Refusal(unknown(&format!("algorithm or {what}"), name, candidates.iter().map(String::as_str))))
     };
-    let all: Vec<String> = algorithms.iter().flat_map(full_names).collect();
-    if all.iter().any(|known| known == name) {
-        return Ok(());
-    }
-    // Where the algorithm exists, only its parts are suggested.
-    let prefix = name.split_once('/').map_or(String::new(), |(algorithm, _)| format!("{algorithm}/"));
-    let siblings: Vec<&str> = all.iter().map(String::as_str).filter(|known| known.starts_with(&prefix)).collect();
-    let candidates = if siblings.is_empty() { all.iter().map(String::as_str).collect() } else { siblings };
-    Err(Refusal(unknown(what, name, candidates)))
+    names.iter().map(resolve).collect()
 }
 
 #[cfg(test)]
@@ -132,10 +149,23 @@ mod tests {
     #[test]
     fn unknown_names_are_answered_with_the_nearest_ones() {
         let refusal = |name: &str| names(&[name]).unwrap_err().0;
-        assert_eq!(refusal("flod"), "there is no algorithm or system \"flod\"; did you mean flood?");
-        assert_eq!(refusal("flood/hold"), "there is no algorithm or system \"flood/hold\"; did you mean flood/holds?");
-        assert_eq!(refusal("holds"), "there is no algorithm or system \"holds\"; did you mean flood/holds?");
-        assert!(refusal("flood/").starts_with("there is no algorithm or system \"flood/\"; "));
+        assert_eq!(refusal("flod"), "unknown algorithm or system \"flod\"; did you mean flood?");
+        assert_eq!(refusal("flood/hold"), "unknown algorithm or system \"flood/hold\"; did you mean flood/holds?");
+        assert_eq!(refusal("holds"), "unknown algorithm or system \"holds\"; did you mean flood/holds?");
+        assert!(refusal("flood/").starts_with("unknown algorithm or system \"flood/\"; "));
+    }
+
+    #[test]
+    fn usual_names_select_in_any_spelling() {
+        let all = synod_models::algorithms();
+        let first = |name| first_system(&all, name).map(|chosen| (chosen.algorithm.name, chosen.by_name));
+        for (name, algorithm) in [("rpc", "call"), ("2PL", "locking"), ("total-order", "agreed"), ("Raft", "raft")] {
+            assert_eq!(first(name), Ok((algorithm, false)));
+        }
+        let system = first_system(&all, "2pc/Blocked-For-Ever").map(|chosen| (chosen.name(), chosen.by_name));
+        assert_eq!(system, Ok(("two_phase/blocked_for_ever".to_string(), true)));
+        assert!(first("total-ordr").is_err_and(|why| why.0.contains("did you mean total-order")));
+        assert!(first("2pc/blocked_forever").is_err_and(|why| why.0.contains("mean two_phase/blocked_for_ever")));
     }
 
     #[test]

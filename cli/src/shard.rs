@@ -1,15 +1,16 @@
 //! `--shard K/N`: does one of several equal shares of a command's work, and marks the results with it.
 
 use crate::exit::Exit;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::ops::Range;
 use synod_models::share::Share;
 
 /// The requested share.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
-#[command(next_help_heading = "Several machines")]
+#[command(next_help_heading = "Sharding")]
 pub struct Sharding {
-    /// Does the K-th of N shares alone; 'synod join' puts their results together
+    /// Run only shard K of N; 'synod join' merges the results
     #[arg(long, value_name = "K/N", allow_hyphen_values = true)]
     pub shard: Option<Share>,
 }
@@ -47,6 +48,20 @@ pub struct Origin {
     pub exit: u8,
     /// Whether other results of the share follow. Without its last result a share is incomplete.
     pub more: bool,
+}
+
+/// A result that exists in each share, for the same system or mutant.
+pub trait Shared: Serialize + DeserializeOwned {
+    /// Returns the name of the system or mutant.
+    fn name(&self) -> &str;
+    /// Returns whether a violation was found. One machine would have stopped there.
+    fn is_violated(&self) -> bool;
+    /// Combines the results of the shares up to the one that ended the whole, and those of the shares after it.
+    ///
+    /// # Errors
+    ///
+    /// When the results do not belong together, with the reason.
+    fn join(shares: Vec<Self>, later: Vec<Self>) -> Result<Self, &'static str>;
 }
 
 fn write<S: Serializer>(share: &Share, to: S) -> Result<S::Ok, S::Error> {

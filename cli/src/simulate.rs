@@ -21,8 +21,8 @@ pub fn run(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     if let (Some(share), None) = (args.sharding.shard, args.runs) {
-        let why = "how many runs make so many events is known only when they are made";
-        return Err(Refusal(format!("--shard {share} needs --runs, because {why}: say --runs 1000, for example")));
+        let why = "the number of runs that --events takes is not known in advance";
+        return Err(Refusal(format!("--shard {share} requires --runs: {why}; add --runs 1000, for example")));
     }
     let mut worst = Exit::Fine;
     let wanted = select::systems(algorithms, &args.names)?;
@@ -85,7 +85,7 @@ fn words(simulated: &Simulated, case: &Case) -> String {
         let missed = properties.filter(|(name, kind)| *kind == Kind::Sometimes && !reached.contains(name));
         let missed: Vec<&str> = missed.map(|(name, _)| name).collect();
         let missed = if missed.is_empty() { String::new() } else { format!("; never reached: {}", missed.join(", ")) };
-        return format!("nothing wrong in {seen}, of which {} came to rest{missed}", grouped(*rests));
+        return format!("no violation in {seen}, of which {} became quiescent{missed}", grouped(*rests));
     };
     let word = match case.expects {
         Expectation::Verified => "violated".to_string(),
@@ -93,7 +93,7 @@ fn words(simulated: &Simulated, case: &Case) -> String {
             "violated, as expected".to_string()
         }
         Expectation::Violated { property: expected, .. } => {
-            format!("violated, where \"{expected}\" is expected to fall")
+            format!("violated (expected a violation of \"{expected}\")")
         }
     };
     format!("{word}: {property}, in the run from seed {seed}, after {seen}")
@@ -118,7 +118,7 @@ mod tests {
     fn what_holds_and_what_falls() {
         let (exit, results, _) = simulated(&["flood/holds"], 1_000, false);
         assert_eq!(exit, Exit::Fine, "{results}");
-        assert!(results.starts_with("flood/holds: nothing wrong in 1,000 events in "), "{results}");
+        assert!(results.starts_with("flood/holds: no violation in 1,000 events in "), "{results}");
         let (exit, results, _) = simulated(&["flood/fails"], 1_000, false);
         assert_eq!(exit, Exit::Fine, "{results}");
         assert!(results.starts_with("flood/fails: violated, as expected: delivered at most once, in the"), "{results}");

@@ -86,7 +86,11 @@ fn subject<'a>(args: &args::Trace, algorithms: &'a [Algorithm]) -> Result<Subjec
         (None, false) => {
             let systems = chosen.algorithm.systems.iter().map(|case| select::full_name(chosen.algorithm, case.name));
             let systems: Vec<String> = systems.collect();
-            Err(Refusal(format!("\"{}\" has several systems, say which: {}", args.name, systems.join(", "))))
+            Err(Refusal(format!(
+                "\"{}\" is an algorithm; choose one of its systems: {}",
+                args.name,
+                systems.join(", ")
+            )))
         }
     }
 }
@@ -95,13 +99,13 @@ fn subject_of_mutant<'a>(name: &str, chosen: Chosen<'a>) -> Result<Subject<'a>, 
     let mutant = select::mutant(chosen.algorithm, name)?;
     let system = mutant.system();
     if chosen.by_name && system != chosen.name() {
-        return Err(Refusal(format!("the mutant {name} alters {system}: say 'synod trace {system} --mutant {name}'")));
+        return Err(Refusal(format!("mutant {name} applies to {system}; use 'synod trace {system} --mutant {name}'")));
     }
     let mutant = mutant.mutant;
     Ok(Subject {
         title: format!("{system} with {name}"),
         system,
-        searched: mutant.system().map_err(|why| Refusal(format!("{name} cannot be made: {why}")))?,
+        searched: mutant.system().map_err(|why| Refusal(format!("cannot build mutant {name}: {why}")))?,
         states: None,
         property: Some(mutant.property.to_string()),
         was_asked_for: false,
@@ -113,7 +117,7 @@ fn subject_of_system<'a>(property: Option<&str>, chosen: Chosen<'a>) -> Result<S
     let properties = case.system.properties();
     let names = || properties.iter().map(|(name, _)| *name).chain([NO_PANIC]);
     if let Some(property) = property.filter(|property| names().all(|name| name != *property)) {
-        return Err(Refusal(unknown(&format!("property of {name}"), property, names())));
+        return Err(Refusal(unknown(&format!("{name} property"), property, names())));
     }
     let first_sometimes = || properties.iter().find(|(_, kind)| *kind == Kind::Sometimes).map(|(name, _)| *name);
     Ok(Subject {
@@ -162,7 +166,7 @@ fn why_not(report: &Report, subject: &Subject<'_>) -> String {
         return match (first, report.limit) {
             (Some(first), _) => no_run(first),
             (None, Some(limit)) => undecided(limit),
-            (None, None) => "nothing is violated, and it has no 'sometimes' that could be reached".to_string(),
+            (None, None) => "no property is violated, and there is no 'sometimes' property to trace".to_string(),
         };
     };
     let property = report.property(name);
@@ -170,7 +174,7 @@ fn why_not(report: &Report, subject: &Subject<'_>) -> String {
         (Verdict::Verified, _, _) => format!("{name} holds in every state: no run violates it"),
         (Verdict::Violated, _, _) => no_run(property),
         (Verdict::Incomplete, _, Some(first)) => {
-            format!("{name} was not decided, because another property falls before: {}", violation(first))
+            format!("{name} was not decided, because another was violated first: {}", violation(first))
         }
         (Verdict::Incomplete, Some(limit), None) => format!("{name} was not decided: {}", undecided(limit)),
         (Verdict::Incomplete, None, None) => match property.undecided {

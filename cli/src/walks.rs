@@ -14,14 +14,14 @@ pub fn judge(case: &Case, report: &Report, walked: &Walked) -> Judgement {
     match (report.first_violation(), case.expects) {
         (Some(first), Expectation::Verified) => judgement(Exit::NotSo, format!("violated: {}", violation(first))),
         (None, _) if too_many => {
-            judgement(Exit::NotSo, format!("it has more states than the {} that are pinned", grouped(case.unique)))
+            judgement(Exit::NotSo, format!("it has more states than the expected {}", grouped(case.unique)))
         }
         (None, _) => Judgement { exit: Exit::Incomplete, words: format!("incomplete: {seen}") },
         (Some(_), Expectation::Violated { property, steps }) if report.violates(property, steps) => {
             judgement(Exit::Incomplete, found_as_expected(case.expects))
         }
         (Some(first), Expectation::Violated { property, steps: least }) => {
-            let expected = format!("a shortest run that violates {property} has {}", steps(least));
+            let expected = format!("the shortest counterexample to {property} should have {}", steps(least));
             let exit = if is_shorter(first, least) { Exit::NotSo } else { Exit::Incomplete };
             judgement(exit, format!("violated: {}, and {expected}", violation(first)))
         }
@@ -64,7 +64,7 @@ mod tests {
         let algorithms = samples::algorithms();
         let case = algorithms[0].systems.iter().find(|case| case.name == system).expect("a sample");
         let report = case.walk(options, Walks { seed: 5, count, steps: 10 }).expect("a good system");
-        let Judgement { exit, words } = crate::judge::judge(case, &report);
+        let Judgement { exit, words } = judge(case, &report, &report.walked.expect("it has walked"));
         (exit, words)
     }
 
@@ -90,7 +90,7 @@ mod tests {
         assert_eq!(judged_by_one("broken"), (Exit::NotSo, words.to_string()));
         let (exit, words) = judged_by_one("undercounted");
         assert_eq!(exit, Exit::NotSo);
-        assert!(words.starts_with("it has more states than the 2 that are pinned; 1 random walk "), "{words}");
+        assert!(words.starts_with("it has more states than the expected 2; 1 random walk "), "{words}");
     }
 
     #[test]
@@ -102,7 +102,7 @@ mod tests {
         assert!(words.ends_with("saw 3 states"), "how many there are is not known: {words}");
         let (exit, words) = judged_by_one("too_early");
         assert_eq!(exit, Exit::NotSo);
-        let why = "and a shortest run that violates delivered at most once has 7 steps";
+        let why = "and the shortest counterexample to delivered at most once should have 7 steps";
         assert!(words.contains(why), "{words}");
         let (exit, words) = judged_by_one("too_late");
         assert_eq!(exit, Exit::Incomplete, "it may have a shorter run: {words}");
@@ -114,7 +114,7 @@ mod tests {
         let (exit, words) = judged("restless", &options, 500);
         assert_eq!(exit, Exit::Incomplete);
         assert!(
-            words.contains(" of 500 random walks ") && words.ends_with("; it ended at the limit of states"),
+            words.contains(" of 500 random walks ") && words.ends_with("; the search reached the state limit"),
             "{words}"
         );
     }

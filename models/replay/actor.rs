@@ -1,7 +1,7 @@
 //! The recording checker for one type of actor.
 
 use crate::retold::{Ordinal, retold};
-use crate::specification::{FollowSpec, Held, Unheld};
+use crate::specification::{FollowSpec, Held, Unheld, embed_specifications};
 use crate::{Judge, Judgement, Verdict};
 use std::sync::Arc;
 use synod::event::Module;
@@ -11,7 +11,6 @@ use synod::runtime::replay::{
     Comparison, Error, History, Merged, Record, Records, Replayed, Unmerged, history_with, merge, replay_with,
 };
 use synod::runtime::store::Patch;
-use synod_models::conformance;
 
 /// With more processes, there are too many quorums to enumerate.
 const PROCESSES_MAX: usize = 9;
@@ -93,16 +92,12 @@ impl<A: Runnable> Actor<A> {
 
     fn by_the_spec(&self, nodes: &[Replayed], histories: &[History<A>], steps: usize) -> Verdict {
         if nodes.iter().any(|node| node.difference.is_some()) {
-            return Verdict::NotJudged("what the actor does not do is no run of it".to_string());
+            return Verdict::NotJudged("a recording differs from the actor's behavior".to_string());
         }
         let Some(spec) = &self.spec else {
-            return Verdict::NotJudged(format!("records of {} are not mapped to its spec", self.algorithm));
+            return Verdict::NotJudged(format!("recordings of {} have no mapping to a specification", self.algorithm));
         };
-        if !conformance::is_there() {
-            return Verdict::NotJudged(
-                "this program was built in a folder that is gone, and the specs with it".to_string(),
-            );
-        }
+        embed_specifications();
         let merged = match merge(histories) {
             Ok(merged) => merged,
             Err(Unmerged::Incomplete(missing)) => return Verdict::NotJudged(missing),
@@ -111,10 +106,10 @@ impl<A: Runnable> Actor<A> {
         let taken = merged.steps.len();
         let merged = merged.first(steps);
         if merged.requests.len() > PROCESSES_MAX {
-            return Verdict::NotJudged(format!("the spec is evaluated for {PROCESSES_MAX} processes at most"));
+            return Verdict::NotJudged(format!("the specification check supports at most {PROCESSES_MAX} processes"));
         }
         if merged.crashes > CRASHES_MAX {
-            return Verdict::NotJudged(format!("the spec is evaluated for {CRASHES_MAX} crashes at most"));
+            return Verdict::NotJudged(format!("the specification check supports at most {CRASHES_MAX} crashes"));
         }
         match spec(&merged) {
             Ok(Held { report, refused }) => {
@@ -123,7 +118,7 @@ impl<A: Runnable> Actor<A> {
             }
             Err(Unheld::Unknown(why)) => Verdict::NotJudged(why),
             Err(Unheld::Impossible { place, step }) => {
-                Verdict::Impossible(format!("{place}: no system of these processes allows this: {step}"))
+                Verdict::Impossible(format!("{place}: this step is not enabled in any system of these actors: {step}"))
             }
         }
     }

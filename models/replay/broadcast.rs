@@ -22,7 +22,8 @@ pub fn judges() -> Vec<Box<dyn Judge>> {
             vec![$(Box::new({
                 use models::$name::{conformance, over_links, process};
                 let name = stringify!($name);
-                Either(self::over_links(name, over_links, over_links, process, conformance), alone(name, process, process, conformance))
+                let linked = self::over_links(name, over_links, over_links, process, conformance);
+                Either(linked, alone(name, process, process, conformance))
             })),*]
         };
     }

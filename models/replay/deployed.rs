@@ -1,6 +1,7 @@
 //! Checks recordings with the actors in the table of deployments.
 
 use crate::problem::{self, Entry};
+use crate::specification::embed_specifications;
 use crate::{Judge, Judgement, Verdict};
 use synod::link::perfect::PerfectLinks;
 use synod::patch::Patch;
@@ -8,7 +9,6 @@ use synod::runtime::Runnable;
 use synod::runtime::record::Saving;
 use synod::runtime::replay::{Comparison, Error, Records, Replayed, Unmerged, observe, replay_with};
 use synod::stack::linked;
-use synod_models::conformance;
 use synod_nodes::problem::Problem;
 use synod_nodes::{Deployment, Links, deployments};
 
@@ -61,9 +61,9 @@ impl Deployed {
         for (row, links, indications) in forms.chain(machines.map(|row| (row, row.links, false))) {
             let judgement = replay(row, links, indications, records).map(|nodes| {
                 let spec = if !is_same(&nodes) {
-                    Verdict::NotJudged(format!("this is no run of {}", one_line(row.source)))
+                    Verdict::NotJudged(format!("the recordings do not match the actor {}", one_line(row.source)))
                 } else if !indications {
-                    Verdict::NotJudged("the indications are those of an unknown state machine".to_string())
+                    Verdict::NotJudged("the indications come from an unknown state machine".to_string())
                 } else {
                     by_problem(row.problem, records, steps)
                 };
@@ -124,9 +124,7 @@ fn replay(row: &Deployment, links: Links, indications: bool, records: &Records) 
 
 /// Checks the first requests and indications against the specification of the problem.
 fn by_problem(problem: Problem, records: &Records, steps: usize) -> Verdict {
-    if !conformance::is_there() {
-        return Verdict::NotJudged("the specs are not in the directory where this program was built".to_string());
-    }
+    embed_specifications();
     let observations = match observe(records) {
         Ok(observations) => observations,
         Err(Unmerged::Incomplete(missing)) => return Verdict::NotJudged(missing),

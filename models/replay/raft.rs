@@ -14,7 +14,8 @@ use synod_models::consensus::raft::{Journal, Known, Server};
 /// is not available here, so indications are ignored.
 pub fn judge() -> Either<Raft<Unknown>, Raft<Unknown>> {
     let judge = |make: fn(usize) -> _| Actor::new("raft", make).with_any_durations().with_any_indications();
-    let unknown = |_: &Merged<_>| Err(Unheld::unknown("leaders use check_quorum, which the specification does not model"));
+    let reason = "leaders use check_quorum, which the specification does not model";
+    let unknown = move |_: &Merged<_>| Err(Unheld::unknown(reason));
     Either(
         judge(servers).with_numbered_spec(servers, number, hold),
         judge(|count| servers(count).check_quorum()).with_spec(unknown),

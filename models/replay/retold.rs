@@ -117,8 +117,8 @@ impl<B: Module> Cluster<B> {
             Step::Deliver { envelope, .. } => {
                 let (from, to) = (envelope.from, envelope.to);
                 let message = origin.and_then(|origin| self.message(from, origin));
-                let message =
-                    message.ok_or_else(|| Unheld::unknown("the actors behave differently once the requests are made distinct"))?;
+                let reason = "the actors behave differently once the requests are made distinct";
+                let message = message.ok_or_else(|| Unheld::unknown(reason))?;
                 Step::Deliver { envelope: Arc::new(Envelope { from, to, message }), kept: false, death: None }
             }
             Step::Act { process, local, .. } => {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use synod::event::{Data, Module};
 use synod::runtime::replay::{Merged, Place};
 use synod::system::{Action, AnyStep, Limit, Local, LocalOf, Network, Script, Step, System};
-use synod_models::conformance::{Conformance, NotAStep, Report};
+use synod_models::conformance::{self, Conformance, NotAStep, Report};
 
 /// The result of checking a run against the specification.
 #[derive(Debug)]
@@ -39,7 +39,8 @@ impl Unheld {
     }
 }
 
-/// The system of which this is a run: any network, as many crashes as there were, and applications that ask for what was asked.
+/// The system of which this is a run: any network, as many crashes as there were, and applications that ask for what
+/// was asked.
 pub(crate) fn of_the_run<A: Module, H: Data>(system: System<A, H>, run: &Merged<A>) -> System<A, H> {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     let system = system.network(network).crash_recovery(crashes(run));
@@ -63,14 +64,19 @@ pub(crate) fn follow<A: Module>(conformance: &Conformance, run: &Merged<A>) -> R
     held.map_err(|NotAStep { place, step }| match by_itself::<A>(&run.steps[place]) {
         // That an answer is missing is all that keeps an application from asking,
         Some(Local::Request(_)) => {
-            Unheld::unknown("an application did not wait for an answer, and in the spec they do")
+            Unheld::unknown("an application did not wait for a response, but the specification requires it")
         }
         // and a limit all that keeps a timer from running out.
-        Some(Local::Timeout(_)) => Unheld::unknown("a timer runs out more often than the spec is evaluated for"),
+        Some(Local::Timeout(_)) => Unheld::unknown("a timer fires more often than the specification check supports"),
         _ => Unheld::Impossible { place: run.places[place].clone(), step },
     })
 }
 
 fn by_itself<A: Module>(step: &Action<A>) -> Option<&LocalOf<A>> {
     if let Step::Act { local, .. } = step { Some(local) } else { None }
+}
+
+/// Makes conformance checks use the specifications that are compiled into this package.
+pub(crate) fn embed_specifications() {
+    conformance::embed(include!(concat!(env!("OUT_DIR"), "/tla.rs")));
 }

@@ -90,7 +90,7 @@ fn refusal(line: &str) -> String {
 fn refusals_are_one_line_that_says_what_is_wrong() {
     assert_eq!(
         refusal("synod check --threads 0"),
-        "error: invalid value '0' for '--threads <N>': between 1 and 512 threads can explore"
+        "error: invalid value '0' for '--threads <N>': must be between 1 and 512"
     );
     assert_eq!(refusal("synod trace"), "error: the following required arguments were not provided: <NAME/SYSTEM>");
     assert_eq!(refusal("synod chekc"), "error: unrecognized subcommand 'chekc'; a similar subcommand exists: 'check'");

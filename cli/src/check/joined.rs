@@ -5,10 +5,10 @@
 //! and lengths are upper bounds.
 
 use super::json::{PropertyRow, Row, WalkedRow};
-use crate::join::Shared;
+use crate::shard::Shared;
 use synod::check::{Limit, Verdict};
 
-const DIFFERENT: &str = "the shares are of different systems: let one version of the program make them all";
+const DIFFERENT: &str = "the shards describe different systems; run them all with the same version of synod";
 
 impl Shared for Row {
     fn name(&self) -> &str {

@@ -27,7 +27,8 @@ pub struct Row {
     /// Of which share of the walks it is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shard: Option<Origin>,
-    /// How many shares it was put together from: their states may be the same ones, so `unique` is the most that one of them saw.
+    /// How many shares it was put together from: their states may be the same ones, so `unique` is the most that one of
+    /// them saw.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shares: Option<u64>,
 }

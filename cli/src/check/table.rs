@@ -1,5 +1,5 @@
-//! The table of `synod check`: a row for each system as soon as it is checked; beneath it the reports of those that are not
-//! as they should be, or of the only one that was named, and what it all comes to.
+//! The table of `synod check`: a row for each system as soon as it is checked; beneath it the reports of those that are
+//! not as they should be, or of the only one that was named, and what it all comes to.
 
 use super::{Checked, Others};
 use crate::exit::Exit;
@@ -49,7 +49,7 @@ impl Table {
         }
         if !skipped.is_empty() {
             let them = if skipped.len() == 1 { "it" } else { "them" };
-            out.line(format_args!("skipped, because slow: {} (--slow checks {them} too)", skipped.join(", ")));
+            out.line(format_args!("skipped as slow: {} (use --slow to check {them})", skipped.join(", ")));
         }
     }
 
@@ -75,7 +75,7 @@ fn verdict(checked: &Checked<'_>) -> String {
     }
 }
 
-/// "12 systems in 3.2 s: all as they should be", or which ones are not.
+/// "12 systems in 3.2 s: all as expected", or which ones are not.
 fn summary(done: &[Checked<'_>], others: &Others, time: Duration) -> String {
     let with = |exit: Exit| -> Vec<&str> {
         done.iter().filter(|checked| checked.judgement.exit == exit).map(|checked| checked.name.as_str()).collect()
@@ -86,11 +86,13 @@ fn summary(done: &[Checked<'_>], others: &Others, time: Duration) -> String {
     let systems = counted((done.len() + left.len() + refused.len()) as u64, "system");
     let mut line = format!("{systems} in {} s: ", seconds(time));
     if fine.len() == done.len() && left.is_empty() && refused.is_empty() {
-        line += if fine.len() == 1 { "as it should be" } else { "all as they should be" };
+        line += if fine.len() == 1 { "as expected" } else { "all as expected" };
         return line;
     }
-    line += &format!("{} as it should be", fine.len());
-    for (what, names) in [("not", not_so), ("incomplete", incomplete), ("refused", refused), ("not checked", left)] {
+    line += &format!("{} as expected", fine.len());
+    for (what, names) in
+        [("unexpected", not_so), ("incomplete", incomplete), ("refused", refused), ("not checked", left)]
+    {
         if !names.is_empty() {
             line += &format!(", {} {what} ({})", names.len(), names.join(", "));
         }

@@ -30,7 +30,7 @@ fn what_is_as_expected_passes() {
     assert!(lines[0].starts_with("system ") && lines[0].ends_with("verdict"), "{text}");
     assert!(lines[1].starts_with("flood/holds ") && lines[1].ends_with("  verified"), "{text}");
     assert!(lines[2].ends_with("  violated, as expected: delivered at most once in 2 steps"), "{text}");
-    assert!(lines[4].starts_with("2 systems in ") && lines[4].ends_with(": all as they should be"), "{text}");
+    assert!(lines[4].starts_with("2 systems in ") && lines[4].ends_with(": all as expected"), "{text}");
     assert_eq!(lines.len(), 5, "no report of what is as it should be: {text}");
 }
 
@@ -40,14 +40,14 @@ fn of_the_only_one_the_whole_report_is_printed() {
     assert_eq!(exit, Exit::Fine);
     assert!(text.contains("\n  assuming 2 processes; unordered network"), "{text}");
     assert!(text.contains("\n  sometimes delivered twice: reached (2 steps)\n"), "{text}");
-    assert!(text.ends_with(": as it should be\n"), "{text}");
+    assert!(text.ends_with(": as expected\n"), "{text}");
 }
 
 #[test]
 fn another_count_than_the_pinned_one_is_not_as_it_should_be() {
     let (exit, text) = check_of(&["flood/miscounted"]);
     assert_eq!(exit, Exit::NotSo);
-    assert!(text.contains("NOT AS EXPECTED: verified, but it has 3 states, and 1,004 are pinned"), "{text}");
+    assert!(text.contains("NOT AS EXPECTED: verified, but it has 3 states; expected 1,004"), "{text}");
 }
 
 #[test]
@@ -58,14 +58,17 @@ fn a_violation_is_printed_below_with_its_run() {
         text.split_once("\n\nflood/broken: violated: delivered at most once in 2 steps\n").expect(&text);
     assert!(table.contains("flood/holds"), "the table is complete before: {text}");
     assert!(report.contains("delivered at most once is violated by:\n   1  request"), "{text}");
-    assert!(report.contains("2 systems in ") && report.contains(": 1 as it should be, 1 not (flood/broken)"), "{text}");
+    assert!(
+        report.contains("2 systems in ") && report.contains(": 1 as expected, 1 unexpected (flood/broken)"),
+        "{text}"
+    );
 }
 
 #[test]
 fn slow_systems_are_skipped_and_named() {
     let (exit, text) = check_of(&["flood"]);
     assert_eq!(exit, Exit::NotSo);
-    assert!(text.contains("skipped, because slow: flood/slow (--slow checks it too)"), "{text}");
+    assert!(text.contains("skipped as slow: flood/slow (use --slow to check it)"), "{text}");
     for (names, slow) in [(["flood"], true), (["flood/slow"], false)] {
         let (_, text, _) = checked(&names, |args| args.slow = slow);
         assert!(text.contains("flood/slow ") && !text.contains("skipped"), "{text}");
@@ -80,15 +83,15 @@ fn an_endless_system_is_checked_only_when_it_is_named() {
     assert_eq!(check_of(&["flood/endless"]).0, Exit::Fine);
     let (exit, text, _) = checked(&["flood/endless"], |args| args.effort.max_depth = Some(2));
     assert_eq!(exit, Exit::Incomplete);
-    assert!(text.contains("incomplete: it ended at the limit of depth"), "{text}");
+    assert!(text.contains("incomplete: the search reached the depth limit"), "{text}");
 }
 
 #[test]
 fn a_search_that_met_a_limit_is_incomplete() {
     let (exit, text, _) = checked(&["flood/holds"], |args| args.effort.max_depth = Some(2));
     assert_eq!(exit, Exit::Incomplete);
-    assert!(text.contains("incomplete: it ended at the limit of depth"), "{text}");
-    assert!(text.contains("0 as it should be, 1 incomplete (flood/holds)"), "{text}");
+    assert!(text.contains("incomplete: the search reached the depth limit"), "{text}");
+    assert!(text.contains("0 as expected, 1 incomplete (flood/holds)"), "{text}");
     let (exit, _, _) = checked(&["flood"], |args| args.effort.max_depth = Some(2));
     assert_eq!(exit, Exit::NotSo, "what is violated within the limit counts more");
 }
@@ -100,11 +103,8 @@ fn an_interrupt_ends_the_search_and_nothing_more_is_checked() {
     let mut args = all();
     let (exit, text, remarks) = Output::of(|out| run(&args, &algorithms, &interrupt, out).expect("all systems"));
     assert_eq!((exit, remarks.as_str()), (Exit::Interrupted, ""));
-    assert!(text.contains("  incomplete: it was interrupted\n"), "{text}");
-    assert!(
-        text.contains("0 as it should be, 1 incomplete (flood/ends), 1 not checked (flood/never_begins)"),
-        "{text}"
-    );
+    assert!(text.contains("  incomplete: the search was interrupted\n"), "{text}");
+    assert!(text.contains("0 as expected, 1 incomplete (flood/ends), 1 not checked (flood/never_begins)"), "{text}");
     // The interrupt has come before it began.
     args.json = true;
     let (exit, text, remarks) = Output::of(|out| run(&args, &algorithms, &interrupt, out).expect("all systems"));
@@ -122,9 +122,7 @@ fn what_cannot_be_checked_is_refused_in_a_line_and_the_rest_is_checked() {
             Output::of(|out| run(&args, &samples::refused(), &Interrupt::default(), out).expect("all systems"));
         assert_eq!((exit, remarks), (Exit::Usage, format!("synod: error: {why}\n")));
         assert!(text.contains("flood/holds_too"), "{text}");
-        assert!(
-            json || text.contains("3 systems in ") && text.contains("2 as it should be, 1 refused (flood/refused)")
-        );
+        assert!(json || text.contains("3 systems in ") && text.contains("2 as expected, 1 refused (flood/refused)"));
     }
 }
 
@@ -132,9 +130,9 @@ fn what_cannot_be_checked_is_refused_in_a_line_and_the_rest_is_checked() {
 fn where_json_is_printed_the_rest_is_remarked() {
     let (exit, text, remarks) = checked(&["flood/holds", "flood"], |args| args.json = true);
     assert_eq!((exit, text.lines().count()), (Exit::NotSo, samples::algorithms()[0].systems.len() - 2));
-    let miscounted = "synod: flood/miscounted: verified, but it has 3 states, and 1,004 are pinned\n";
+    let miscounted = "synod: flood/miscounted: verified, but it has 3 states; expected 1,004\n";
     assert!(remarks.starts_with(miscounted), "{remarks}");
-    assert!(remarks.ends_with("synod: skipped, because slow: flood/slow\n"), "{remarks}");
+    assert!(remarks.ends_with("synod: skipped as slow: flood/slow\n"), "{remarks}");
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn parts(now: &Value<'_>, before: Before<'_>) -> Markup {
                 li { (label(part)) (nested(&part.value, before(place))) }
             }
             @for part in gone {
-                li { (label(part)) del { code { (shortened(part.value.text)) } } " " small { "is gone" } }
+                li { (label(part)) del { code { (shortened(part.value.text)) } } " " small { "removed" } }
             }
         }
     }
@@ -115,7 +115,7 @@ mod tests {
     fn what_is_new_in_a_set_and_what_is_gone_is_marked() {
         let html = shown("{2, 3}", "{1, 2}");
         assert!(html.contains("<li><code>2</code></li><li><mark><code>3</code></mark></li>"), "{html}");
-        assert!(html.contains("<li><del><code>1</code></del> <small>is gone</small></li>"), "{html}");
+        assert!(html.contains("<li><del><code>1</code></del> <small>removed</small></li>"), "{html}");
     }
 
     #[test]

@@ -26,7 +26,7 @@ pub fn refusal(why: &str) -> Markup {
         "Not found – Synod Explorer",
         &html! {
             header { nav { a href="/algorithms" { "All algorithms" } } }
-            main { h1 { "There is nothing here" } p { (why) } }
+            main { h1 { "Page not found" } p { (why) } }
         },
     )
 }

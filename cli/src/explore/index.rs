@@ -1,7 +1,7 @@
 //! The page of all algorithms.
 
 use super::frame;
-use super::searches::{Known, Searches};
+use super::searches::{self, Known, Searches};
 use super::standing::{self, Standing};
 use crate::select::full_name;
 use crate::text;
@@ -16,12 +16,20 @@ pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {
             header { h1 { "Synod Explorer" } }
             main {
                 p {
-                    "Each algorithm is checked in several systems: a few processes, a network and faults, small enough to look at every \
-                     state. Open a system to walk through its states, or a property to see a shortest run that violates or reaches it."
+                    "Each algorithm is model-checked in several systems. A system is a few processes, a network and \
+                     a fault model, small enough to visit every state. Open a system to step through its states, or \
+                     a property to see its shortest counterexample or example."
                 }
                 p {
-                    "Verdicts in italics are " em { "expected" } ": they are part of the system, which was not searched yet. All others \
-                     were found by a search since this program started. Opening a system starts its search, unless that takes long."
+                    "Verdicts in italics are " em { "expected" } ": the system declares them, and has not been \
+                     checked yet. All other verdicts come from a check in this session. Opening a system checks it, \
+                     unless it is marked as slow."
+                }
+                // The script reveals the box, which does not work without it.
+                p role="search" hidden {
+                    input id="search" type="search" aria-label="Search algorithms"
+                        placeholder="Search algorithms: Raft, RPC, 2PC, total order…";
+                    " " small id="matches" role="status" {}
                 }
                 @for family in algorithms.chunk_by(|one, other| one.family == other.family) {
                     section aria-labelledby=(family[0].family) {
@@ -37,11 +45,13 @@ pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {
 fn entry(algorithm: &Algorithm, searches: &Searches) -> Markup {
     let (holds, fails): (Vec<_>, Vec<_>) =
         algorithm.systems.iter().partition(|case| case.expects == Expectation::Verified);
+    let names = [&[algorithm.name, algorithm.usual_name(), algorithm.family], &algorithm.aliases()[..]].concat();
     html! {
-        details.algorithm id=(algorithm.name) {
+        details.algorithm id=(algorithm.name) data-names=(names.join(" ")) {
             summary {
-                strong { (algorithm.name) } " " (algorithm.summary)
+                strong { (algorithm.name) } " – " (algorithm.usual_name())
                 " " small { (text::counted(algorithm.systems.len() as u64, "system")) }
+                span.about { (algorithm.summary) }
             }
             ul.systems { @for case in holds { (system(algorithm, case, searches)) } }
             @if !fails.is_empty() {
@@ -67,7 +77,7 @@ fn system(algorithm: &Algorithm, case: &Case, searches: &Searches) -> Markup {
 /// The verdict on a system, its properties, and links to the runs that violate them.
 fn properties(name: &str, case: &Case, known: &Known) -> Markup {
     let report = known.report.as_deref();
-    let all: Vec<_> = standing::properties(&case.system).into_iter().enumerate().collect();
+    let all: Vec<_> = searches::properties(&case.system).into_iter().enumerate().collect();
     let of = |place| standing::of_property(case, report, place);
     let violated = all.iter().filter(|(place, _)| of(*place).mark == standing::Mark::Bad && of(*place).has_run);
     let size = case.states().map(|states| text::counted(states, "state"));
@@ -80,7 +90,7 @@ fn properties(name: &str, case: &Case, known: &Known) -> Markup {
             (list(name, case, known))
         }
         @for (place, (property, _)) in violated {
-            a.violation href={ "/" (name) "?run=" (place) } { "See the run that violates “" (property) "”" }
+            a.violation href={ "/" (name) "?run=" (place) } { "See the counterexample to “" (property) "”" }
         }
     }
 }
@@ -89,7 +99,7 @@ fn properties(name: &str, case: &Case, known: &Known) -> Markup {
 pub fn list(name: &str, case: &Case, known: &Known) -> Markup {
     html! {
         ul.properties {
-            @for (place, (property, kind)) in standing::properties(&case.system).into_iter().enumerate() {
+            @for (place, (property, kind)) in searches::properties(&case.system).into_iter().enumerate() {
                 @let standing = standing::of_property(case, known.report.as_deref(), place);
                 li {
                     small { (kind) } " " (property) ": "

@@ -1,8 +1,8 @@
 //! The page of a state: the run that leads to it, its parts, and the steps that are possible.
 
 use super::change::{self, Before};
-use super::searches::{Known, Run};
-use super::standing::{self, properties};
+use super::searches::{Known, Run, properties};
+use super::standing;
 use super::state::{self, Process, State};
 use super::value::Value;
 use super::walk::{self, Walk};
@@ -49,7 +49,7 @@ impl Scene<'_> {
                     section.state aria-labelledby="state" { (self.state(&trace)) }
                     section.next aria-labelledby="next" { (self.next(&here)) }
                     section.diagram aria-labelledby="diagram" {
-                        h2 id="diagram" { "Diagram" }
+                        h2 id="diagram" { "Sequence diagram" }
                         div.wide tabindex="0" role="group" aria-labelledby="diagram" { (PreEscaped(svg(&trace))) }
                     }
                 }
@@ -70,7 +70,7 @@ impl Scene<'_> {
                         " " button { "Stop" }
                     }
                 } @else if let Some(why) = refused {
-                    p role="status" { "It cannot be searched: " (why) }
+                    p role="status" { "This system cannot be checked: " (why) }
                 } @else {
                     (self.verdict())
                 }
@@ -79,7 +79,7 @@ impl Scene<'_> {
                     summary { (text::counted(properties(&self.case.system).len() as u64, "property")) }
                     (index::list(self.name, self.case, self.known))
                     @if report.as_ref().is_some_and(|report| report.verdict == Verdict::Violated) {
-                        p { "A search ends at the first violation, and may leave other properties undecided." }
+                        p { "A check stops at the first violation, so other properties may be undecided." }
                     }
                     p { "Assuming " (self.case.system.assumptions().join("; ")) }
                 }
@@ -94,14 +94,15 @@ impl Scene<'_> {
             @match report {
                 Some(report) => p role="status" {
                     (verdict) " " small {
-                        (text::counted(report.unique, "state")) " searched in " (format!("{:.2} s", report.time.as_secs_f64()))
+                        (text::counted(report.unique, "state")) " checked in "
+                        (format!("{:.2} s", report.time.as_secs_f64()))
                     }
                 },
-                None => p { (verdict) " " small { "not searched yet" } },
+                None => p { (verdict) " " small { "not checked yet" } },
             }
             @if report.is_none_or(|report| report.limit.is_some()) {
                 form method="post" action={ "/" (self.name) "/search" } {
-                    button { "Search it" }
+                    button { "Run the model checker" }
                     " " small { (self.cost()) }
                 }
             }
@@ -110,15 +111,14 @@ impl Scene<'_> {
 
     fn cost(&self) -> String {
         match self.case.states() {
-            Some(states) => format!("{}, which takes more than a few seconds", text::counted(states, "state")),
-            None => "too many states for a complete search, which ends when you stop it or at the limit of memory"
-                .to_string(),
+            Some(states) => format!("{}; this takes more than a few seconds", text::counted(states, "state")),
+            None => "too many states to finish: it runs until you stop it or it reaches the memory limit".to_string(),
         }
     }
 
     fn progress(&self, states: u64, depth: usize) -> String {
         let all = self.case.states().map_or(String::new(), |all| format!(" of {}", text::grouped(all)));
-        format!("Searching: {}{all} states, {} deep", text::grouped(states), text::steps(depth))
+        format!("Checking: {}{all} states, {} deep", text::grouped(states), text::steps(depth))
     }
 
     /// The steps of the run, each with a link to the state after it.
@@ -142,9 +142,9 @@ impl Scene<'_> {
             }
             @if !self.walk.steps.is_empty() {
                 p.keys {
-                    @if self.at > 0 { a rel="prev" href=(self.address(self.at - 1)) { "← before" } }
+                    @if self.at > 0 { a rel="prev" href=(self.address(self.at - 1)) { "← previous" } }
                     " "
-                    @if self.at < self.walk.steps.len() { a rel="next" href=(self.address(self.at + 1)) { "after →" } }
+                    @if self.at < self.walk.steps.len() { a rel="next" href=(self.address(self.at + 1)) { "next →" } }
                 }
             }
         }
@@ -176,6 +176,7 @@ impl Scene<'_> {
         let now = State::of(&trace.state);
         let before = self.at.checked_sub(1).map(|before| State::of(&format!("{:?}", self.walk.states[before])));
         let part = |part: fn(&State) -> &Option<String>| (part(&now).clone(), before.as_ref().map(part));
+        let others = [("History", part(|state| &state.history)), ("Faults", part(|state| &state.faults))];
         html! {
             h2 id="state" { "State " (after(self.at)) }
             (self.here())
@@ -184,21 +185,21 @@ impl Scene<'_> {
                     (card(id, process, before.as_ref().map(|before| &before.processes[id])))
                 }
             }
-            h3 { "In flight" }
-            @if trace.in_flight.is_empty() { p { "nothing" } }
+            h3 { "Messages in flight" }
+            @if trace.in_flight.is_empty() { p { "None." } }
             ul.messages {
                 @for message in &trace.in_flight {
                     li {
                         "p" (message.from) " → p" (message.to) " "
                         @if self.at > 0 && message.sent_in == self.at {
-                            mark { code { (message.message) } } " " small { "is new" }
+                            mark { code { (message.message) } } " " small { "new" }
                         } @else {
                             code { (message.message) }
                         }
                     }
                 }
             }
-            @for (name, (now, before)) in [("History", part(|state| &state.history)), ("Faults", part(|state| &state.faults))] {
+            @for (name, (now, before)) in others {
                 @if let Some(now) = now {
                     h3 { (name) }
                     (compared(&now, before.map(|before| before.as_deref())))
@@ -226,13 +227,14 @@ impl Scene<'_> {
         let steps = walk::possible(system, here.last());
         let taken = self.walk.places.get(self.at + 1);
         html! {
-            h2 id="next" { "What can happen next" }
-            @if steps.is_empty() { p { "Nothing more." } }
+            h2 id="next" { "Next steps" }
+            @if steps.is_empty() { p { "No step is enabled." } }
             ul.steps {
                 @for (place, step) in steps.iter().enumerate() {
                     @let is_taken = taken == Some(&place);
                     @let places = [&here.places[..], &[place]].concat();
-                    @let address = if is_taken { self.address(self.at + 1) } else { format!("{}#state", address(self.name, &places)) };
+                    @let branch = format!("{}#state", address(self.name, &places));
+                    @let address = if is_taken { self.address(self.at + 1) } else { branch };
                     li {
                         a href=(address) { (state::step(&system.format_action(step))) }
                         @if is_taken { " " small { "in this run" } }
@@ -262,14 +264,14 @@ fn card(id: usize, now: &Process, before: Option<&Process>) -> Markup {
                 "p" (id) " "
                 @match before.filter(|before| before.standing != now.standing) {
                     Some(before) => { mark { (now.standing) } " " small { "was " (before.standing) } },
-                    None => { (now.standing) @if is_changed { " " small { "has changed" } } },
+                    None => { (now.standing) @if is_changed { " " small { "changed" } } },
                 }
             }
             @for (name, text) in &now.parts {
                 @if *name != "state" { h4 { (name) } }
                 (compared(text, before.map(|before| before.part(name))))
             }
-            @for (name, _) in gone { p { del { (name) } " " small { "is gone" } } }
+            @for (name, _) in gone { p { del { (name) } " " small { "removed" } } }
         }
     }
 }

@@ -1,9 +1,8 @@
 //! The searches of this process and their results.
 //!
-//! Each system has at most one search at a time. A report has the run of its first violation only; the runs of other properties are
-//! searched for on request.
+//! Each system has at most one search at a time. A report has the run of its first violation only; the runs of other
+//! properties are searched for on request.
 
-use super::standing::properties;
 use super::walk;
 use crate::judge;
 use std::collections::{BTreeMap, HashMap};
@@ -13,8 +12,13 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 use synod::check::{Limit, Options, Progress, PropertyReport, Report, available_memory};
-use synod::system::AnySystem;
+use synod::system::{AnySystem, Kind, NO_PANIC};
 use synod_models::Case;
+
+/// Returns a system's properties in the order of reports: the declared ones, then "no panic".
+pub fn properties(system: &AnySystem) -> Vec<(&'static str, Kind)> {
+    system.properties().into_iter().chain([(NO_PANIC, Kind::Always)]).collect()
+}
 
 /// The results of the searches of a system.
 #[derive(Clone, Default)]
@@ -59,7 +63,8 @@ impl Searches {
         self.lock().get(name).cloned().unwrap_or_default()
     }
 
-    /// Starts a search of a system, or for a run that decides the `wanted` property. Does nothing while another search is running.
+    /// Starts a search of a system, or for a run that decides the `wanted` property. Does nothing while another search
+    /// is running.
     pub fn start(self: &Arc<Self>, name: &str, case: &Case, wanted: Option<usize>) {
         let mut all = self.lock();
         let known = all.entry(name.to_string()).or_default();
@@ -73,7 +78,7 @@ impl Searches {
         thread::spawn(move || {
             let look = || Look { case: &case, search: &search, report: report.as_deref() }.look(wanted);
             let found = catch_unwind(AssertUnwindSafe(look));
-            let found = found.unwrap_or_else(|_| Found::refused("the search broke off, which is a defect".to_string()));
+            let found = found.unwrap_or_else(|_| Found::refused("the checker panicked, which is a bug".to_string()));
             searches.lock().entry(name).or_default().learn(found);
             searches.ended.notify_all();
         });
@@ -167,8 +172,8 @@ impl Look<'_> {
         }
     }
 
-    /// The first limit of depth of a search for a run; none where the search has to be complete. In a slow system the limit is raised
-    /// until the run is found, which is sooner than a complete search.
+    /// The first limit of depth of a search for a run; none where the search has to be complete. In a slow system the
+    /// limit is raised until the run is found, which is sooner than a complete search.
     fn first_steps(&self, wanted: usize) -> Option<usize> {
         let (_, kind) = properties(&self.case.system)[wanted];
         let known = self.report.and_then(|report| report.properties[wanted].steps);
@@ -181,13 +186,13 @@ fn runs(system: &AnySystem, report: &Report) -> BTreeMap<usize, Result<Run, Stri
     let run = |(place, property): (usize, &PropertyReport)| {
         let trace = property.trace.as_ref()?;
         let run = walk::places(system, trace).map(|places| Run { places, continuation: trace.continuation() });
-        Some((place, run.ok_or_else(|| "its run cannot be shown here; 'synod trace' prints it".to_string())))
+        Some((place, run.ok_or_else(|| "the Explorer cannot display this run; use 'synod trace'".to_string())))
     };
     report.properties.iter().enumerate().filter_map(run).collect()
 }
 
 fn no_run(report: &Report) -> String {
-    format!("the search has found no such run: {}", judge::finding(report))
+    format!("the check found no such run: {}", judge::finding(report))
 }
 
 #[cfg(test)]
@@ -231,10 +236,7 @@ mod tests {
             let known = searched(name, Some(2));
             assert_eq!(steps(&known, 2), Some(2), "{name}");
             let none = searched(name, Some(0));
-            assert!(
-                none.runs[&0].as_ref().is_err_and(|why| why == "the search has found no such run: verified"),
-                "{name}"
-            );
+            assert!(none.runs[&0].as_ref().is_err_and(|why| why == "the check found no such run: verified"), "{name}");
             assert!(none.report.is_some_and(|report| report.unique == 3), "{name}");
         }
     }

@@ -10,8 +10,7 @@
 //! | `/NAME/SYSTEM/.states/0/3`, `/NAME/SYSTEM/.status` | the interface of stateright's Explorer, as JSON |
 
 use super::page::{self, Scene};
-use super::searches::{Known, Searches};
-use super::standing::properties;
+use super::searches::{Known, Searches, properties};
 use super::walk::Walk;
 use super::{frame, index, stateright};
 use crate::exit::Refusal;
@@ -71,7 +70,7 @@ impl Site {
         let answer = match *method {
             Method::GET | Method::HEAD => self.get(&path, uri.query().unwrap_or_default()),
             Method::POST => self.post(&path),
-            _ => return (StatusCode::METHOD_NOT_ALLOWED, "there are GET and POST\n").into_response(),
+            _ => return (StatusCode::METHOD_NOT_ALLOWED, "method not allowed: use GET or POST\n").into_response(),
         };
         answer.unwrap_or_else(|Refusal(why)| (StatusCode::NOT_FOUND, html(&frame::refusal(&why))).into_response())
     }
@@ -123,7 +122,7 @@ impl Site {
         let walk = walk(case, &places)?;
         let wanted = asked(query, "run")?;
         if wanted.is_some_and(|wanted| wanted >= properties(&case.system).len()) {
-            return Err(Refusal(format!("{name} has no property at this place")));
+            return Err(Refusal(format!("{name} has no property with this index")));
         }
         let at = asked(query, "at")?.unwrap_or(walk.steps.len());
         if at > walk.steps.len() {
@@ -136,7 +135,8 @@ impl Site {
         }
     }
 
-    /// The results for a system. Starts a search if the system is quick or a run is wanted, and waits for it for a moment.
+    /// The results for a system. Starts a search if the system is quick or a run is wanted, and waits for it for a
+    /// moment.
     fn known_soon(&self, name: &str, case: &Case, wanted: Option<usize>) -> Known {
         let known = self.searches.known(name);
         let is_settled = match wanted {
@@ -167,22 +167,22 @@ impl Site {
 }
 
 fn nothing() -> Refusal {
-    Refusal("A page is that of a system, such as /paxos/two_ballots, or of all algorithms.".to_string())
+    Refusal("Expected /algorithms or the path of a system, such as /paxos/two_ballots.".to_string())
 }
 
 fn numbers(places: &[&str]) -> Result<Vec<usize>, Refusal> {
-    let number = |place: &&str| place.parse().map_err(|_| Refusal(format!("\"{place}\" is no place of a step")));
+    let number = |place: &&str| place.parse().map_err(|_| Refusal(format!("step index \"{place}\" is not a number")));
     places.iter().map(number).collect()
 }
 
 fn walk(case: &Case, places: &[usize]) -> Result<Walk, Refusal> {
-    Walk::new(&case.system, places).ok_or_else(|| Refusal("No such steps are possible in this system.".to_string()))
+    Walk::new(&case.system, places).ok_or_else(|| Refusal("This system has no run with these steps.".to_string()))
 }
 
 /// The number with this name in a query.
 fn asked(query: &str, name: &str) -> Result<Option<usize>, Refusal> {
     let mut values = query.split('&').filter_map(|pair| pair.strip_prefix(name)?.strip_prefix('='));
-    let number = |text: &str| text.parse().map_err(|_| Refusal(format!("\"{name}\" is a number")));
+    let number = |text: &str| text.parse().map_err(|_| Refusal(format!("parameter \"{name}\" must be a number")));
     values.next().map(number).transpose()
 }
 
@@ -203,12 +203,12 @@ fn see(address: &str) -> Response {
 /// Answers a request on a thread of its own: handlers and properties may take long.
 async fn respond(State(site): State<Arc<Site>>, request: Request) -> Response {
     if is_from_elsewhere(request.method(), request.headers()) {
-        return (StatusCode::FORBIDDEN, "another site may link to this one, and nothing else\n").into_response();
+        return (StatusCode::FORBIDDEN, "cross-site requests other than links are forbidden\n").into_response();
     }
     let (method, uri) = (request.method().clone(), request.uri().clone());
     let answer = spawn_blocking(move || site.answer(&method, &uri)).await;
     let mut answer = answer.unwrap_or_else(|_| {
-        (StatusCode::INTERNAL_SERVER_ERROR, "the page cannot be made, which is a defect\n").into_response()
+        (StatusCode::INTERNAL_SERVER_ERROR, "rendering the page panicked, which is a bug\n").into_response()
     });
     for (name, value) in [(CACHE_CONTROL, "no-cache"), (CONTENT_SECURITY_POLICY, POLICY)] {
         answer.headers_mut().insert(name, value.parse().expect("it is a header"));

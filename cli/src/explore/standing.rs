@@ -2,10 +2,10 @@
 //!
 //! The expected verdicts are part of each system, and `cargo test` checks them. They are always shown as expected.
 
-use super::searches::Known;
+use super::searches::{Known, properties};
 use crate::{judge, text};
 use synod::check::{PropertyReport, Report, Verdict};
-use synod::system::{AnySystem, Kind, NO_PANIC};
+use synod::system::Kind;
 use synod_models::{Case, Expectation};
 
 /// The verdict on a system or a property.
@@ -62,16 +62,11 @@ impl From<Verdict> for Mark {
     }
 }
 
-/// The properties in the order of reports: those that the system states, and last the one that nothing panics.
-pub fn properties(system: &AnySystem) -> Vec<(&'static str, Kind)> {
-    system.properties().into_iter().chain([(NO_PANIC, Kind::Always)]).collect()
-}
-
 /// The verdict on a system.
 pub fn of_system(case: &Case, known: &Known) -> Standing {
     let Some(report) = &known.report else {
         let (mark, words) = match case.expects {
-            _ if case.endless => (Mark::Open, "too large for a complete search".to_string()),
+            _ if case.endless => (Mark::Open, "too large to check exhaustively".to_string()),
             Expectation::Verified => (Mark::Good, "expected to be verified".to_string()),
             Expectation::Violated { property, steps } => {
                 (Mark::Bad, format!("expected to be violated: {property} in {}", text::steps(steps)))
@@ -92,8 +87,8 @@ pub fn of_property(case: &Case, report: Option<&Report>, place: usize) -> Standi
         (Expectation::Violated { property, steps }, _) if property == name => {
             (Mark::Bad, format!("expected to be violated in {}", text::steps(steps)))
         }
-        (Expectation::Violated { .. }, _) => (Mark::Open, "not known".to_string()),
-        _ if case.endless => (Mark::Open, "not known".to_string()),
+        (Expectation::Violated { .. }, _) => (Mark::Open, "unknown".to_string()),
+        _ if case.endless => (Mark::Open, "unknown".to_string()),
         (Expectation::Verified, Kind::Sometimes) => (Mark::Good, "expected to be reached".to_string()),
         (Expectation::Verified, _) => (Mark::Good, "expected to hold".to_string()),
     };
@@ -105,7 +100,7 @@ pub fn of_property(case: &Case, report: Option<&Report>, place: usize) -> Standi
 fn found(property: &PropertyReport) -> Standing {
     let steps = property.steps.map(text::steps);
     let words = match (property.kind, property.verdict, steps) {
-        (_, Verdict::Incomplete, _) => "not decided".to_string(),
+        (_, Verdict::Incomplete, _) => "undecided".to_string(),
         (Kind::Sometimes, Verdict::Verified, Some(steps)) => format!("reached in {steps}"),
         (_, Verdict::Verified, _) => format!("holds{}", judge::least(property)),
         (_, Verdict::Violated, Some(steps)) => format!("violated in {steps}{}", judge::least(property)),
@@ -160,6 +155,6 @@ mod tests {
     fn what_no_single_run_shows_has_none() {
         assert_eq!(standings("vacuous")[1][1], "✗ never reached");
         assert_eq!(standings("restless")[1][1], "✗ violated: no state is quiescent");
-        assert_eq!(standings("endless")[0][..2], ["○ too large for a complete search", "○ not known"]);
+        assert_eq!(standings("endless")[0][..2], ["○ too large to check exhaustively", "○ unknown"]);
     }
 }

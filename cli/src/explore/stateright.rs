@@ -1,6 +1,6 @@
 //! The JSON of stateright's Explorer: `/.states` and `/.status`.
 
-use super::searches::Known;
+use super::searches::{self, Known};
 use super::walk::{Walk, possible};
 use serde::Serialize;
 use std::any::type_name;
@@ -90,7 +90,7 @@ pub fn status(system: &AnySystem, known: &Known) -> Status {
 }
 
 fn properties(system: &AnySystem, known: &Known) -> Vec<Property> {
-    let names = super::standing::properties(system);
+    let names = searches::properties(system);
     let discovery = |name: &str| {
         let place = names.iter().position(|(known, _)| *known == name)?;
         let places: Vec<String> = known.runs.get(&place)?.as_ref().ok()?.places.iter().map(usize::to_string).collect();

@@ -30,8 +30,8 @@ impl<'a> Value<'a> {
         Value { text, head, parts }
     }
 
-    /// The counterpart in another value of the part at this place: the part with the same label, in a list the part at the same place,
-    /// in a set the same value.
+    /// The counterpart in another value of the part at this place: the part with the same label, in a list the part at
+    /// the same place, in a set the same value.
     pub fn counterpart<'b>(&self, place: usize, before: &'b Value<'a>) -> Option<&'b Value<'a>> {
         let part = &self.parts[place];
         let is_set = self.text[self.head.len()..].starts_with('{');
@@ -104,7 +104,8 @@ fn marks(text: &str) -> Option<Vec<Mark>> {
     open.is_empty().then_some(marks)
 }
 
-/// The length in bytes of the quotation at the start of the text. An apostrophe begins a quotation only before a single character.
+/// The length in bytes of the quotation at the start of the text. An apostrophe begins a quotation only before a single
+/// character.
 fn quoted(text: &str, quote: char) -> Option<usize> {
     let mut escaped = false;
     for (inside, (place, sign)) in text.char_indices().skip(1).enumerate() {

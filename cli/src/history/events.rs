@@ -36,7 +36,8 @@ pub fn events(bytes: &[u8]) -> Result<Vec<Event>, String> {
 fn decode(bytes: &[u8]) -> Result<String, String> {
     let wide = |read: fn([u8; 2]) -> u16| {
         let units: Vec<u16> = bytes[2..].chunks_exact(2).map(|unit| read([unit[0], unit[1]])).collect();
-        String::from_utf16(&units).map_err(|_| "it is no text in UTF-16, though it begins like one".to_string())
+        String::from_utf16(&units)
+            .map_err(|_| "the file has a UTF-16 byte order mark but is not valid UTF-16".to_string())
     };
     match bytes {
         [0xff, 0xfe, ..] => wide(u16::from_le_bytes),
@@ -45,7 +46,7 @@ fn decode(bytes: &[u8]) -> Result<String, String> {
             Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_string()),
             Err(error) => {
                 let line = 1 + bytes[..error.valid_up_to()].iter().filter(|byte| **byte == b'\n').count();
-                Err(format!("line {line} is no text in UTF-8"))
+                Err(format!("line {line} is not valid UTF-8"))
             }
         },
     }
@@ -97,8 +98,8 @@ fn next_json(rest: &mut &str) -> Result<Json, (usize, String)> {
 fn next_edn(rest: &mut &str) -> Result<Json, (usize, String)> {
     let (value, after) = edn::read(rest).map_err(|error| {
         let why = match error.code {
-            Code::UnexpectedEOF => "it is cut off",
-            _ => "it is no EDN, which is how Clojure writes data",
+            Code::UnexpectedEOF => "unexpected end of input",
+            _ => "invalid EDN (Clojure's data notation)",
         };
         (error.line.unwrap_or(1).saturating_sub(1), why.to_string())
     })?;
@@ -143,7 +144,9 @@ fn logged_event(line: usize, logged: &str) -> Result<Option<Event>, String> {
 /// Reads an event; `None` if it is not one of a client.
 fn event(line: usize, fields: &Json) -> Result<Option<Event>, String> {
     let wrong = |what: &str| Err(format!("line {line}: {what}"));
-    let Some(fields) = fields.as_object() else { return wrong("an event is a map with process, type, f and value") };
+    let Some(fields) = fields.as_object() else {
+        return wrong("an event must be a map with process, type, f and value");
+    };
     let field =
         |wanted: &str| fields.iter().find(|(name, _)| name.eq_ignore_ascii_case(wanted)).map(|(_, value)| value);
     let text = |wanted| field(wanted).map(name).unwrap_or_default().to_ascii_lowercase();
@@ -153,14 +156,14 @@ fn event(line: usize, fields: &Json) -> Result<Option<Event>, String> {
         Some(Json::String(_)) => return Ok(None),
         _ => None,
     };
-    let Some(process) = process else { return wrong("the event has no process, which is a number") };
+    let Some(process) = process else { return wrong("the event must have a process, as a non-negative integer") };
     let kind = match text("type").as_str() {
         "invoke" => Kind::Invoke,
         "ok" => Kind::Ok,
         "fail" => Kind::Fail,
         "info" => Kind::Info,
-        "" => return wrong("the event has no type: invoke, ok, fail or info"),
-        other => return wrong(&format!("an event has the type invoke, ok, fail or info, and not {other:?}")),
+        "" => return wrong("the event must have a type: invoke, ok, fail or info"),
+        other => return wrong(&format!("unknown event type {other:?}; expected invoke, ok, fail or info")),
     };
     let has_error = field("error").is_some_and(|error| !error.is_null());
     let value = field("value").cloned().unwrap_or_default();

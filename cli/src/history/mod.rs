@@ -1,4 +1,4 @@
-//! `synod judge`: judges the history that clients of any store have recorded.
+//! `synod check-history`: checks a history of client operations against a consistency model.
 
 mod events;
 mod picture;
@@ -74,13 +74,14 @@ pub fn run(args: &args::Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
     match svg {
         Some(file) if !bars.is_empty() => file.write(&picture::svg(&bars))?,
-        Some(_) => out.remark("there is nothing to draw"),
+        Some(_) => out.remark("no violation was found, so no SVG was written"),
         None => {}
     }
     Ok(exit)
 }
 
-/// Judges each group of keys by itself that operations connect, where the model allows that; all of them together where it does not.
+/// Judges each group of keys by itself that operations connect, where the model allows that; all of them together where
+/// it does not.
 fn judge(history: &History, model: Model, positions: u64) -> Result<Finding, String> {
     let judge = |group: &[usize], positions| {
         let some: Vec<Recorded<Store>> = group.iter().map(|place| history.operations[*place].clone()).collect();
@@ -171,18 +172,21 @@ fn row(model: Model, history: &History, finding: &Finding) -> Row {
 }
 
 fn tell(row: &Row, bars: &[Bar], positions: u64, out: &mut Output<'_>) {
-    let of = format!("{} of {}", counted(row.operations as u64, "operation"), counted(row.clients as u64, "client"));
+    let of = format!("{} by {}", counted(row.operations as u64, "operation"), counted(row.clients as u64, "client"));
     match row.verdict {
         "satisfied" => out.line(format_args!("{}: {of}", row.model)),
         "violated" => {
             let line = row.line.unwrap_or_default();
-            out.line(format_args!("not {}: with the answer in line {line}, these have no explanation\n", row.model));
+            out.line(format_args!(
+                "not {}: no valid order exists for these operations (as of line {line})\n",
+                row.model
+            ));
             out.line(picture::text(bars).trim_end());
         }
         _ => {
-            let positions = counted(positions, "position");
+            let positions = counted(positions, "state");
             out.line(format_args!(
-                "undecided whether {}: {of} have more than {positions}; --positions allows more",
+                "undecided whether {}: the search of {of} exceeds {positions}; raise --max-states",
                 row.model
             ));
         }

@@ -93,7 +93,8 @@ pub fn svg(bars: &[Bar]) -> String {
             let dashes = if bar.to.is_some() { "" } else { " stroke-dasharray=\"4 3\"" };
             let _ = writeln!(
                 svg,
-                "<rect x=\"{left}\" y=\"{top}\" width=\"{long}\" height=\"26\" rx=\"4\" fill=\"#e3f0fb\" stroke=\"#1565c0\"{dashes}/>\n\
+                "<rect x=\"{left}\" y=\"{top}\" width=\"{long}\" height=\"26\" rx=\"4\" fill=\"#e3f0fb\" \
+                 stroke=\"#1565c0\"{dashes}/>\n\
                  <text x=\"{}\" y=\"{}\" fill=\"#1f2933\">{}</text>",
                 left + CELL.0,
                 top + 17,

@@ -1,7 +1,7 @@
 //! Reading histories: as Jepsen and Porcupine write them, and the same in JSON.
 //!
-//! An operation begins with an event of the type `invoke`, and ends with `ok`; with `fail` if it certainly has had no effect; with `info` if nobody
-//! knows.
+//! An operation begins with an event of the type `invoke`, and ends with `ok`; with `fail` if it certainly has had no
+//! effect; with `info` if nobody knows.
 
 use super::events::{Event, Kind, events, name};
 use super::store::{Access, Store, Told, Value};
@@ -27,7 +27,7 @@ pub struct Lines {
 pub fn read(bytes: &[u8]) -> Result<History, String> {
     let events = events(bytes)?;
     if events.is_empty() {
-        return Err("there is no operation in it".to_string());
+        return Err("the history has no operations".to_string());
     }
     Form::of(&events).history(&events)
 }
@@ -63,7 +63,9 @@ impl Form {
             let Event { line, process, .. } = event;
             if event.kind == Kind::Invoke {
                 if let Some((_, other)) = open.insert(*process, (operations.len(), *line)) {
-                    return Err(format!("line {line}: process {process} has not ended what it began in line {other}"));
+                    return Err(format!(
+                        "line {line}: process {process} still has an operation pending from line {other}"
+                    ));
                 }
                 let recorded =
                     Recorded { client: *process, operation: self.operation(event)?, called: moment, answered: None };
@@ -72,7 +74,7 @@ impl Form {
             }
             let begun = open.remove(process).map(|(place, _)| &mut operations[place]);
             let Some(begun @ Some(_)) = begun else {
-                return Err(format!("line {line}: process {process} ends what it has not begun"));
+                return Err(format!("line {line}: process {process} completes an operation that it never invoked"));
             };
             let Some((recorded, lines)) = begun else { continue };
             let answer = match event.kind {
@@ -98,7 +100,7 @@ impl Form {
         let wrong = |why: String| format!("line {}: {why}", event.line);
         if event.function == "txn" {
             let parts =
-                event.value.as_array().ok_or_else(|| wrong("a transaction is a list of its parts".to_string()))?;
+                event.value.as_array().ok_or_else(|| wrong("a txn value must be a list of operations".to_string()))?;
             return parts.iter().map(|part| self.part(part).map_err(wrong)).collect();
         }
         let (key, value) = self.pair(event);
@@ -109,7 +111,7 @@ impl Form {
     fn part(self, part: &Json) -> Result<Access, String> {
         match part.as_array().map(Vec::as_slice) {
             Some([function, key, value]) => self.access(&name(function).to_ascii_lowercase(), self.value(key), value),
-            _ => Err(format!("a part of a transaction has a function, a key and a value, and is not {part}")),
+            _ => Err(format!("an operation in a txn must be [function, key, value], not {part}")),
         }
     }
 
@@ -128,14 +130,12 @@ impl Form {
             "cas" => match value.as_array().map(Vec::as_slice) {
                 Some([expected, new]) => Access::CompareAndSet(key, self.value(expected), self.value(new)),
                 _ => {
-                    return Err(format!(
-                        "a compare-and-set has two values, the expected one and the new one, and not {value}"
-                    ));
+                    return Err(format!("a cas value must be [expected, new], not {value}"));
                 }
             },
-            "" => return Err("the event has no f, which says what is done".to_string()),
+            "" => return Err("the event must have an f, such as read or write".to_string()),
             other => {
-                return Err(format!("{other:?} is unknown: read, write, delete, append, cas and txn can be judged"));
+                return Err(format!("unknown f {other:?}; expected read, write, delete, append, cas or txn"));
             }
         })
     }
@@ -150,7 +150,7 @@ impl Form {
         }
         let parts = event.value.as_array().filter(|parts| parts.len() == operation.len());
         let parts =
-            parts.ok_or_else(|| format!("line {}: the answer has other parts than the transaction", event.line))?;
+            parts.ok_or_else(|| format!("line {}: the txn's result and invocation differ in length", event.line))?;
         Ok(operation.iter().zip(parts).map(|(access, part)| told(access, part.get(2).unwrap_or(&Json::Null))).collect())
     }
 
@@ -276,7 +276,8 @@ INFO  jepsen.util - 1\t:info\t:cas\t:timed-out
 {:process 0, :type :invoke, :f :txn, :value [[:append 1 5] [:r 1 nil]]}
 {:process 0, :type :ok, :f :txn, :value [[:append 1 5] [:r 1 [5]]]}
 ";
-        let wanted = "0 [Append(Number(1), List([Number(5)])), Read(Number(1))] Some([Done, Value(List([Number(5)]))]) Lines { called: 1, answered: Some(2) }";
+        let wanted = "0 [Append(Number(1), List([Number(5)])), Read(Number(1))] Some([Done, Value(List([Number(5)]))]) \
+                      Lines { called: 1, answered: Some(2) }";
         assert_eq!(told(lists.as_bytes()), [wanted]);
     }
 
@@ -284,25 +285,25 @@ INFO  jepsen.util - 1\t:info\t:cas\t:timed-out
     fn what_is_wrong_is_said_with_its_line() {
         let begin = "{:process 0, :type :invoke, :f :write, :value 3}\n";
         let cases = [
-            ("", "there is no operation in it"),
-            ("\n\nhello", "line 3: an event is a map with process, type, f and value"),
-            (&format!("{begin}{begin}"), "line 2: process 0 has not ended what it began in line 1"),
-            ("{:process 0, :type :ok, :f :write, :value 3}", "line 1: process 0 ends what it has not begun"),
-            (&format!("{begin}{{:process 0, :type :ok, :f"), "line 2: it is cut off"),
+            ("", "the history has no operations"),
+            ("\n\nhello", "line 3: an event must be a map with process, type, f and value"),
+            (&format!("{begin}{begin}"), "line 2: process 0 still has an operation pending from line 1"),
+            (
+                "{:process 0, :type :ok, :f :write, :value 3}",
+                "line 1: process 0 completes an operation that it never invoked",
+            ),
+            (&format!("{begin}{{:process 0, :type :ok, :f"), "line 2: unexpected end of input"),
             (
                 "{:process 0, :type :invoke, :f :enqueue}",
-                "line 1: \"enqueue\" is unknown: read, write, delete, append, cas and txn can be judged",
+                "line 1: unknown f \"enqueue\"; expected read, write, delete, append, cas or txn",
             ),
-            ("{:process 0, :type :began}", "line 1: an event has the type invoke, ok, fail or info, and not \"began\""),
-            (
-                "{:process 0, :type :invoke, :f :cas, :value 3}",
-                "line 1: a compare-and-set has two values, the expected one and the new one, and not 3",
-            ),
+            ("{:process 0, :type :began}", "line 1: unknown event type \"began\"; expected invoke, ok, fail or info"),
+            ("{:process 0, :type :invoke, :f :cas, :value 3}", "line 1: a cas value must be [expected, new], not 3"),
             ("{\"process\": 0,\n \"type\": ", "line 2: EOF while parsing a value at line 2 column 9"),
         ];
         for (text, why) in cases {
             assert_eq!(read(text.as_bytes()).err().as_deref(), Some(why), "{text}");
         }
-        assert_eq!(read(b"{:process 0}\n\xe9").err().as_deref(), Some("line 2 is no text in UTF-8"));
+        assert_eq!(read(b"{:process 0}\n\xe9").err().as_deref(), Some("line 2 is not valid UTF-8"));
     }
 }

@@ -1,4 +1,5 @@
-//! A store of values under keys, as the systems are whose clients wrote the histories: registers, key-value stores, lists that grow.
+//! A store of values under keys, as the systems are whose clients wrote the histories: registers, key-value stores,
+//! lists that grow.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};

@@ -1,5 +1,5 @@
-//! Errors that a program has made in algorithms (`synod mutants --generated --json`), a line for each. They are numbered, so that each is
-//! there once can be seen without knowing the shares.
+//! Errors that a program has made in algorithms (`synod mutants --generated --json`), a line for each. They are
+//! numbered, so that each is there once can be seen without knowing the shares.
 
 use super::Line;
 use crate::exit::{Exit, Refusal};
@@ -35,20 +35,20 @@ pub fn tell(lines: &[Line], out: &mut Output<'_>) -> Result<Exit, Refusal> {
         let errors = algorithms.entry(made.name.clone()).or_default();
         if let Some((first, Made { name, number, .. })) = errors.insert(made.number, (line, made)) {
             let places = format!("{} and {}", first.place, line.place);
-            return Err(Refusal(format!("error {number} of {name} is there twice: {places}")));
+            return Err(Refusal(format!("mutant {number} of {name} appears twice: {places}")));
         }
     }
     for (name, errors) in &algorithms {
         let known = errors.values().find_map(|(_, made)| made.of);
         if let Some((line, _)) = errors.values().find(|(_, made)| made.of != known) {
-            return Err(Refusal(format!("{} is of another version of {name} than the others", line.place)));
+            return Err(Refusal(format!("{} is from a different version of {name}", line.place)));
         }
         let last = known.or_else(|| errors.keys().next_back().copied()).unwrap_or(0);
         if let Some(missing) = (1..=last).find(|number| !errors.contains_key(number)) {
-            return Err(Refusal(format!("error {missing} of {name} is missing: are all shares there, and complete?")));
+            return Err(Refusal(format!("mutant {missing} of {name} is missing; pass the full output of every shard")));
         }
         if known.is_none() {
-            out.remark(format_args!("{name}: whether it has more than {last} errors, the lines do not say"));
+            out.remark(format_args!("{name}: the input has no total, so mutants after number {last} may be missing"));
         }
     }
     let errors = || algorithms.values().flat_map(BTreeMap::values);
@@ -81,7 +81,7 @@ mod tests {
         let (one, two, three) = (line(1, "caught", ""), line(2, "missed", ""), line(3, "unviable", ""));
         let (exit, text, remarks) = joined(&[one.clone(), three.clone(), two.clone()]).expect("all are there");
         assert_eq!((exit, text), (Exit::NotSo, format!("{one}\n{two}\n{three}\n")));
-        assert_eq!(remarks, "synod: uniform: whether it has more than 3 errors, the lines do not say\n");
+        assert_eq!(remarks, "synod: uniform: the input has no total, so mutants after number 3 may be missing\n");
         assert_eq!(joined(&[one]).map(|(exit, ..)| exit), Ok(Exit::Fine));
     }
 
@@ -92,12 +92,12 @@ mod tests {
             joined(&[line(2, 2), line(1, 2)]).map(|(exit, _, remarks)| (exit, remarks.len())),
             Ok((Exit::Fine, 0))
         );
-        let missing = "of uniform is missing: are all shares there, and complete?";
-        assert_eq!(joined(&[line(1, 2)]), Err(format!("error 2 {missing}")));
-        assert_eq!(joined(&[line(1, 3), line(3, 3)]), Err(format!("error 2 {missing}")));
-        let twice = "error 1 of uniform is there twice: line 1 and line 2";
+        let missing = "of uniform is missing; pass the full output of every shard";
+        assert_eq!(joined(&[line(1, 2)]), Err(format!("mutant 2 {missing}")));
+        assert_eq!(joined(&[line(1, 3), line(3, 3)]), Err(format!("mutant 2 {missing}")));
+        let twice = "mutant 1 of uniform appears twice: line 1 and line 2";
         assert_eq!(joined(&[line(1, 2), line(1, 2)]), Err(twice.to_string()));
-        let other = "line 2 is of another version of uniform than the others";
+        let other = "line 2 is from a different version of uniform";
         assert_eq!(joined(&[line(1, 2), line(2, 3)]), Err(other.to_string()));
     }
 }

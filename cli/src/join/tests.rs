@@ -88,7 +88,7 @@ fn a_violation_that_nobody_expects_is_not_hidden_behind_another() {
     };
     let text = [line("1/3", "expected", 0, true), line("2/3", "worse", 1, false), line("3/3", "expected", 0, true)];
     let (exit, together, remarks) = joined(&text.join("\n")).expect("they belong together");
-    assert_eq!((exit, remarks.as_str()), (Exit::NotSo, "synod: a/b: not as it should be in share 2/3\n"));
+    assert_eq!((exit, remarks.as_str()), (Exit::NotSo, "synod: a/b: unexpected result in shard 2/3\n"));
     assert!(together.contains(r#""runs":2"#) && together.contains("worse"), "{together}");
 }
 
@@ -98,21 +98,20 @@ fn what_does_not_belong_together_is_refused() {
     let (first, second) = (share("1/2", 4, 1), share("2/2", 4, 1));
     assert!(joined(&format!("{first}{second}")).is_ok());
     let other_seed = refusal(&format!("{first}{}", share("2/2", 4, 2)));
-    assert!(other_seed.contains("line 2 is of \"synod simulate --runs 4 --seed 2\""), "{other_seed}");
-    assert!(refusal(&format!("{first}{}", share("2/3", 4, 1))).contains("is of share 2/3, and"));
+    assert!(other_seed.contains("line 2 is from \"synod simulate --runs 4 --seed 2\""), "{other_seed}");
+    assert!(refusal(&format!("{first}{}", share("2/3", 4, 1))).contains("is from shard 2/3, but"));
     let walks = walked(&["flood/holds"], 4, sharding("2/2")).1;
     assert!(refusal(&format!("{first}{walks}")).contains("\"synod check --walks 4 --steps 10 --seed "));
     let version = second.replace(env!("CARGO_PKG_VERSION"), "9.9");
-    assert!(refusal(&format!("{first}{version}")).contains("line 2 is of synod 9.9, and shares, line 1 of synod "));
-    let twice = "share 1/2 of flood/holds is there twice: shares, line 1 and shares, line 3";
-    assert_eq!(refusal(&format!("{first}{second}{first}")), twice);
-    assert_eq!(refusal(&second), "share 1/2 is missing");
-    assert_eq!(refusal(&share("2/9", 4, 1)), "share 1/9 is missing, and so are 7 others");
-    let interrupted = second.replace("\"exit\":0", "\"exit\":130");
-    assert_eq!(
-        refusal(&format!("{first}{interrupted}")),
-        "shares, line 2: share 2/2 was interrupted, so make it again"
+    assert!(
+        refusal(&format!("{first}{version}")).contains("line 2 is from synod 9.9, but shares, line 1 is from synod ")
     );
+    let twice = "shard 1/2 of flood/holds appears twice: shares, line 1 and shares, line 3";
+    assert_eq!(refusal(&format!("{first}{second}{first}")), twice);
+    assert_eq!(refusal(&second), "shard 1/2 is missing");
+    assert_eq!(refusal(&share("2/9", 4, 1)), "shard 1/9 is missing, and so are 7 others");
+    let interrupted = second.replace("\"exit\":0", "\"exit\":130");
+    assert_eq!(refusal(&format!("{first}{interrupted}")), "shares, line 2: shard 2/2 was interrupted; run it again");
 }
 
 #[test]
@@ -120,8 +119,8 @@ fn a_share_that_says_too_little_is_refused() {
     let share = |names: &[&str], share: &str| simulated(names, 4, 1, sharding(share)).1;
     let (one, both) = (&["flood/holds"][..], &["flood/holds", "flood/fails"][..]);
     for (text, number) in [(share(both, "1/2") + &share(one, "2/2"), 2), (share(one, "1/2") + &share(both, "2/2"), 1)] {
-        let why = "and others do: it has ended too early, so make it again";
-        assert_eq!(refusal(&text), format!("share {number}/2 says nothing of flood/fails, {why}"));
+        let why = "but other shards do; run it again";
+        assert_eq!(refusal(&text), format!("shard {number}/2 has no result for flood/fails, {why}"));
     }
 }
 
@@ -133,7 +132,7 @@ fn shares_without_their_end_are_refused() {
         text.lines().next().expect("two lines").to_string()
     };
     let text = format!("{}\n{}", first_line("1/2"), first_line("2/2"));
-    assert_eq!(refusal(&text), "the last results of share 1/2 are missing, so make it again");
+    assert_eq!(refusal(&text), "the output of shard 1/2 is truncated; run it again");
 }
 
 #[test]
@@ -144,9 +143,9 @@ fn a_file_may_be_as_people_save_it_but_must_be_of_shares() {
     let saved = format!("\u{feff}{first}\n\u{feff}{second}\n \n").replace('\n', "\r\n");
     assert_eq!(joined(&saved), joined(&format!("{first}{second}")));
     let alone = simulated(&["flood/holds"], 4, 1, Sharding::default()).1;
-    let why = "shares, line 1 is of no share: what can be joined was printed with --shard and --json";
+    let why = "shares, line 1 has no shard information; produce the input with --shard and --json";
     assert_eq!(refusal(&alone), why);
-    assert!(refusal(&first[..40]).starts_with("shares, line 1 is no result of a share: EOF while parsing"));
-    assert!(refusal("synod: a remark\n").starts_with("shares, line 1 is no result of a share: "));
-    assert_eq!(refusal("\n"), "there is nothing to join: no line was given");
+    assert!(refusal(&first[..40]).starts_with("shares, line 1 is not a shard result: EOF while parsing"));
+    assert!(refusal("synod: a remark\n").starts_with("shares, line 1 is not a shard result: "));
+    assert_eq!(refusal("\n"), "nothing to join: the input is empty");
 }

@@ -1,7 +1,6 @@
 //! A line of JSON for each system that was simulated, and what the lines of several shares say together.
 
-use crate::join::Shared;
-use crate::shard::Origin;
+use crate::shard::{Origin, Shared};
 use serde::{Deserialize, Serialize};
 use synod_models::{Fallen, Simulated};
 

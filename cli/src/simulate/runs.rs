@@ -1,4 +1,5 @@
-//! Runs that are counted, and not their events: each is the same whatever the others do, so they can be made on several machines.
+//! Runs that are counted, and not their events: each is the same whatever the others do, so they can be made on several
+//! machines.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use synod::runtime::simulation::{End, RUN_EVENTS, Unsimulated};

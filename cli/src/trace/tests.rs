@@ -68,15 +68,16 @@ fn where_there_is_no_run_the_reason_is_remarked() {
         "at rest is violated because no state is quiescent: there is no run to show",
     );
     let falls_before =
-        "no panic was not decided, because another property falls before: delivered at most once in 2 steps";
+        "no panic was not decided, because another was violated first: delivered at most once in 2 steps";
     reason(&with_property("flood/fails", "no panic"), Exit::NotSo, falls_before);
     let mut shallow = with_property("flood/holds", "delivered twice");
     shallow.effort.max_depth = Some(2);
     let (exit, text) = traced(&with_property("flood/unfinished", "delivered twice eventually")).expect("a property");
     assert_eq!(exit, Exit::Incomplete);
-    let why = "synod: flood/unfinished: delivered twice eventually was not decided, because a state constraint truncates runs";
+    let why = "synod: flood/unfinished: delivered twice eventually was not decided, \
+               because a state constraint truncates runs";
     assert!(text.starts_with(why), "{text}");
-    let cut = "delivered twice was not decided: no run was found, and it ended at the limit of depth";
+    let cut = "delivered twice was not decided: no run was found, and the search reached the depth limit";
     reason(&shallow, Exit::Incomplete, cut);
 }
 
@@ -85,11 +86,11 @@ fn wrong_choices_are_refused_in_one_line() {
     let refusal = |args: &args::Trace| traced(args).expect_err("no such choice").0;
     let refused = Output::of(|out| run(&args("flood/refused"), &samples::refused(), &Interrupt::default(), out)).0;
     assert!(refused.is_err_and(|why| why.0.starts_with("flood/refused cannot be checked: the normal form ")));
-    assert!(refusal(&args("flood")).starts_with("\"flood\" has several systems, say which: flood/holds, "));
+    assert!(refusal(&args("flood")).starts_with("\"flood\" is an algorithm; choose one of its systems: flood/holds, "));
     assert!(refusal(&with_property("flood/holds", "delivered twic")).ends_with("did you mean delivered twice?"));
     assert_eq!(
         refusal(&with_mutant("flood/fails", "deaf")),
-        "the mutant deaf alters flood/holds: say 'synod trace flood/holds --mutant deaf'"
+        "mutant deaf applies to flood/holds; use 'synod trace flood/holds --mutant deaf'"
     );
 }
 

@@ -57,7 +57,12 @@ impl Browser {
 
     /// Presses a key.
     pub fn press(&self, key: char) {
-        self.ask("POST", &format!("/element/{}/value", self.find("//body")), &json!({ "text": key }));
+        self.write("//body", &key.to_string());
+    }
+
+    /// Types into the first element that an XPath selects.
+    pub fn write(&self, path: &str, text: &str) {
+        self.ask("POST", &format!("/element/{}/value", self.find(path)), &json!({ "text": text }));
     }
 
     /// The visible text of the first element that an XPath selects.

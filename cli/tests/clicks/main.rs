@@ -1,6 +1,7 @@
 //! The Explorer in a browser, as its users meet it.
 //!
-//! `cargo test --test clicks` needs chromium and chromedriver, which not everybody has, so `cargo test` alone leaves this program out.
+//! `cargo test --test clicks` needs chromium and chromedriver, which not everybody has, so `cargo test` alone leaves
+//! this program out.
 
 mod browser;
 #[path = "../tool/explorer/process.rs"]
@@ -8,6 +9,7 @@ mod process;
 
 use browser::Browser;
 use process::Explorer;
+use serde_json::json;
 
 #[test]
 fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
@@ -53,4 +55,42 @@ fn pages_fit_a_narrow_screen() {
         assert!(!browser.text("//h1").is_empty());
         assert_eq!(browser.evaluate("document.documentElement.scrollWidth"), 360, "/{path}");
     }
+}
+
+#[test]
+fn the_search_box_knows_the_usual_names() {
+    let explorer = Explorer::start("explore --addr 127.0.0.1:0");
+    let browser = Browser::start();
+    browser.open(&format!("http://{}/", explorer.address));
+    let search = |query: &str| {
+        // Ctrl-A selects the previous query, and Backspace deletes it.
+        browser.write("//input[@id='search']", &format!("\u{e009}a\u{e000}\u{e003}{query}"));
+        browser.evaluate("[...document.querySelectorAll('.algorithm')].filter(a => a.offsetHeight).map(a => a.id)")
+    };
+    let all = search("");
+    assert_eq!(all.as_array().map(Vec::len), Some(synod_models::algorithms().len()));
+    assert_eq!(search("RPC"), json!(["call"]));
+    assert_eq!(search("two-phase lock"), json!(["locking"]));
+    assert_eq!(search("no such thing"), json!([]));
+    assert_eq!(browser.text("//*[@id='matches']"), "0 algorithms");
+    assert_eq!(search(""), all);
+    assert_eq!(search("2pc"), json!(["two_phase"]));
+    browser.click("//details[@id='two_phase']/summary");
+    browser.click("//li[@id='two_phase/blocked_for_ever']/a[@class='name']");
+    assert_eq!(browser.text("//h1/a"), "two_phase/blocked_for_ever");
+}
+
+#[test]
+fn a_step_in_stateright_s_explorer_appears_in_its_sequence_diagram() {
+    let explorer = Explorer::start("explore paxos/two_ballots --stateright --addr 127.0.0.1:0");
+    let browser = Browser::start();
+    browser.open(&format!("http://{}/", explorer.address));
+    assert_eq!(browser.text("//h1"), "Stateright Explorer");
+    let choice = |text: &str| format!("//h2[. = 'Next Action Choices']/following::a[contains(., '{text}')]");
+    browser.click(&choice("Init"));
+    browser.click(&choice("p0 is asked to Propose"));
+    // The diagram of the initial state does not mention the request.
+    let diagram = browser.text("//*[name() = 'svg'][contains(., 'Propose')]");
+    assert!(["p0", "p1", "Propose"].iter().all(|label| diagram.contains(label)), "{diagram}");
+    assert!(browser.text("//a[contains(@class, 'is-selected-state')]").contains("p0 is asked to Propose"));
 }

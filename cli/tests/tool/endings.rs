@@ -27,7 +27,10 @@ fn a_search_that_met_a_limit_is_three() {
         assert_eq!(ended.code, Some(3), "{option}: {}", ended.stderr);
         let row = &ended.json()[0];
         assert_eq!((&row["verdict"], &row["limit"]), (&"incomplete".into(), &limit.into()), "{option}");
-        let line = format!("synod: paxos/three_ballots: incomplete: it ended at the limit of {limit}\n");
+        let line = format!(
+            "synod: paxos/three_ballots: incomplete: the search reached the {} limit\n",
+            limit.trim_end_matches('s')
+        );
         assert_eq!(ended.stderr, line);
     }
     let ended = run("mutants paxos/quorum_of_half --max-depth 1 --json");
@@ -52,8 +55,8 @@ fn an_interrupt_is_130_and_what_is_known_is_printed() {
     let ended = ended(child.wait_with_output().expect("it ends"));
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(130), ""), "{text}");
     // Either the second search has begun, or it has not.
-    let during = "1 as it should be, 1 incomplete (paxos/four_ballots), 1 not checked (paxos/partition)";
-    let before = "1 as it should be, 2 not checked (paxos/four_ballots, paxos/partition)";
+    let during = "1 as expected, 1 incomplete (paxos/four_ballots), 1 not checked (paxos/partition)";
+    let before = "1 as expected, 2 not checked (paxos/four_ballots, paxos/partition)";
     assert!(text.contains(during) || text.contains(before), "{text}");
 }
 

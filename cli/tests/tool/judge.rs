@@ -1,4 +1,4 @@
-//! `synod judge`: histories of other stores.
+//! `synod check-history`: histories of other stores.
 
 use super::{Ended, assert_fields, ended, synod};
 use std::io::Write;
@@ -20,7 +20,7 @@ const STALE: &str = "\
 
 /// Judges a history that comes from standard input.
 fn judge(arguments: &str, history: &str) -> Ended {
-    let mut command = synod(&format!("judge - {arguments}"));
+    let mut command = synod(&format!("check-history - {arguments}"));
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -39,7 +39,7 @@ fn what_has_no_explanation_is_shown() {
     let picture = folder.path().join("why.svg");
     let found = judge(&format!("--svg {}", picture.display()), STALE);
     let wanted = "\
-not linearizable: with the answer in line 10, these have no explanation
+not linearizable: no valid order exists for these operations (as of line 10)
 
 client 0  | write 1 | | write 2 |
 client 2                          | read: 1 |
@@ -55,9 +55,10 @@ client 2                          | read: 1 |
 #[test]
 fn a_weaker_model_allows_more_and_a_limit_is_honest() {
     let found = judge("--model sequential", STALE);
-    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "sequential: 5 operations of 4 clients\n"));
-    let found = judge("--positions 1", STALE);
-    let said = "undecided whether linearizable: 5 operations of 4 clients have more than 1 position; --positions allows more\n";
+    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "sequential: 5 operations by 4 clients\n"));
+    let found = judge("--max-states 1", STALE);
+    let said = "undecided whether linearizable: the search of 5 operations by 4 clients exceeds 1 state; \
+                raise --max-states\n";
     assert_eq!((found.code, found.stdout.as_str()), (Some(3), said));
 }
 
@@ -65,5 +66,14 @@ fn a_weaker_model_allows_more_and_a_limit_is_honest() {
 fn a_file_that_is_none_is_refused_in_one_line() {
     let found = judge("", &STALE[..STALE.len() - 2]);
     assert_eq!((found.code, found.stdout.as_str()), (Some(2), ""));
-    assert_eq!(found.stderr, "synod: error: standard input: line 10: it is cut off\n");
+    assert_eq!(found.stderr, "synod: error: standard input: line 10: unexpected end of input\n");
+}
+
+#[test]
+fn the_former_names_still_work() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let file = folder.path().join("history.edn");
+    std::fs::write(&file, STALE).expect("a file");
+    let former = super::run(&format!("judge {} --positions 1", file.display()));
+    assert_eq!((former.code, former.stdout), (Some(3), judge("--max-states 1", STALE).stdout));
 }

@@ -16,12 +16,13 @@ fn refusal(arguments: &str) -> String {
 #[test]
 fn unknown_names_are_answered_with_the_nearest_ones() {
     for (arguments, answer) in [
-        ("check paxso", "there is no algorithm or system \"paxso\"; did you mean paxos?"),
+        ("check paxso", "unknown algorithm or system \"paxso\"; did you mean paxos?"),
         ("check paxos paxos/two_balots", "did you mean paxos/two_ballots?"),
         ("check three_ballots", "did you mean paxos/three_ballots?"),
         ("check one_process", "did you mean paxos/one_process or abd/one_process?"),
         ("mutants paxos/quorum_of_halves", "did you mean paxos/quorum_of_half?"),
-        ("explore Paxos", "did you mean paxos?"),
+        ("explore Paxoss", "did you mean paxos?"),
+        ("list total-ordr", "did you mean total-order"),
         ("trace paxos/one_process --property agrement", "did you mean agreement?"),
         ("trace paxos/two_ballots --mutant promise_not_safed", "did you mean promise_not_saved"),
         ("chekc", "'check'"),
@@ -30,7 +31,7 @@ fn unknown_names_are_answered_with_the_nearest_ones() {
         let line = refusal(arguments);
         assert!(line.contains(answer), "{arguments}: {line}");
     }
-    assert!(refusal("check zzzzzzzz").starts_with("there is no algorithm or system \"zzzzzzzz\"; "));
+    assert!(refusal("check zzzzzzzz").starts_with("unknown algorithm or system \"zzzzzzzz\"; "));
 }
 
 #[test]
@@ -62,10 +63,10 @@ fn zero_and_absurd_numbers_are_refused() {
 #[test]
 fn what_is_missing_or_too_much_is_refused() {
     assert!(refusal("trace").contains("<NAME/SYSTEM>"));
-    assert!(refusal("trace paxos").contains("say which: paxos/"));
+    assert!(refusal("trace paxos").contains("choose one of its systems: paxos/"));
     assert!(refusal("trace paxos/two_ballots --property agreement --mutant vote_not_saved").contains("--mutant"));
-    assert!(refusal("trace paxos/one_process --mutant promise_not_saved").contains("alters paxos/two_ballots"));
-    assert!(refusal("list paxos").contains("'paxos'"));
+    assert!(refusal("trace paxos/one_process --mutant promise_not_saved").contains("applies to paxos/two_ballots"));
+    assert!(refusal("explore --stateright").contains("<NAME[/SYSTEM]>"));
 }
 
 #[test]
@@ -100,8 +101,9 @@ fn an_address_that_cannot_be_listened_on_is_refused() {
     let taken = TcpListener::bind("127.0.0.1:0").expect("some port is free");
     let address = taken.local_addr().expect("it is bound");
     assert!(refusal(&format!("explore paxos --addr {address}")).starts_with(&format!("cannot listen on {address}: ")));
+    assert!(refusal(&format!("explore paxos --stateright --addr {address}")).starts_with("cannot listen on "));
     for address in ["nowhere", "127.0.0.1", "127.0.0.1:99999", "example.org:80"] {
-        assert!(refusal(&format!("explore paxos --addr {address}")).contains("is no address to listen on"));
+        assert!(refusal(&format!("explore paxos --addr {address}")).contains("invalid --addr"));
     }
 }
 

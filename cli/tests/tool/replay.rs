@@ -47,13 +47,18 @@ fn the_records_of_all_nodes_are_judged_by_actor_and_spec() {
     let lines: Vec<_> = ended.stdout.lines().collect();
     assert_eq!(lines.len(), 4, "{}", ended.stdout);
     for (node, line) in lines[..3].iter().enumerate() {
-        assert!(line.starts_with(&format!("node {node}: 1 life, ")) && line.ends_with("the actor does the same"));
+        assert!(line.starts_with(&format!("node {node}: 1 incarnation, ")) && line.ends_with("the replay matches"));
     }
-    assert!(
-        lines[3].starts_with("spec: ") && lines[3].ends_with(" of 3 nodes in one order, no crash among them: allowed")
-    );
+    assert!(lines[3].starts_with("spec: ") && lines[3].ends_with(" merged from 3 nodes, with no crash: allowed"));
     let json = replay(folder.path(), "--json").json();
     assert_eq!((json.len(), &json[3]["spec"]), (4, &"allowed".into()));
+}
+
+#[test]
+fn an_alias_names_the_algorithm() {
+    let folder = recorded();
+    let ended = run(&format!("replay Basic-Paxos {}", folder.path().display()));
+    assert!(ended.stdout.ends_with(": allowed\n"), "{}{}", ended.stdout, ended.stderr);
 }
 
 #[test]
@@ -111,7 +116,7 @@ fn what_cannot_be_replayed_is_refused_in_a_line() {
         ended.stderr
     };
     assert!(refusal(&format!("replay paxso {file}")).contains("did you mean paxos?"));
-    assert!(refusal(&format!("replay eager {file}")).contains("these are records of \"paxos\", not of eager"));
+    assert!(refusal(&format!("replay eager {file}")).contains("these are recordings of \"paxos\", not of eager"));
     assert!(refusal(&format!("replay paxos {file} {file}")).contains("is the same part of the same record"));
     assert!(refusal("replay paxos").contains("<FILE>"));
     assert!(refusal("replay paxos /no/such/file").contains("cannot read /no/such/file"));

@@ -60,10 +60,39 @@ fn list_has_a_line_of_json_for_each_system() {
 
 #[test]
 fn list_names_every_system_to_people_too() {
-    let text = run("list").stdout;
+    let text = run("list --all").stdout;
     for row in run("list --json").json() {
         let system = row["system"].as_str().expect("a system").to_string();
         assert!(text.contains(&format!("\n  {system} ")), "{system} is missing");
+    }
+}
+
+#[test]
+fn plain_list_is_short_and_names_every_algorithm() {
+    let text = run("list").stdout;
+    assert!(text.lines().count() <= 60 && text.lines().all(|line| line.len() <= 100), "{text}");
+    for algorithm in synod_models::algorithms() {
+        assert!(text.contains(&format!(" {}: {}", algorithm.name, algorithm.usual_name())), "{}", algorithm.name);
+    }
+}
+
+#[test]
+fn list_shows_one_algorithm_or_one_family() {
+    let all = run("list --json").json();
+    for (name, key, value) in [("raft", "name", "raft"), ("2PC", "name", "two_phase"), ("mutex", "family", "mutex")] {
+        let wanted: Vec<_> = all.iter().filter(|row| row[key] == value).cloned().collect();
+        assert_eq!(run(&format!("list {name} --json")).json(), wanted);
+        let text = run(&format!("list {name}")).stdout;
+        let listed = |row: &&serde_json::Value| text.contains(&format!("\n  {} ", row["system"].as_str().unwrap()));
+        assert!(!wanted.is_empty() && all.iter().filter(listed).eq(&wanted), "{text}");
+    }
+}
+
+#[test]
+fn commands_accept_usual_names() {
+    for command in ["check --max-steps 1", "simulate --events 100", "trace"] {
+        let ended = run(&format!("{command} 2pc/blocked-for-ever --json"));
+        assert!(ended.stdout.contains("\"two_phase/blocked_for_ever\""), "{command}: {}", ended.stderr);
     }
 }
 
@@ -123,7 +152,7 @@ fn check_prints_a_table() {
     let lines: Vec<&str> = ended.stdout.lines().collect();
     assert!(lines[1].starts_with("paxos/one_process ") && lines[1].ends_with("  verified"), "{}", ended.stdout);
     assert!(lines[2].contains("  violated, as expected: "), "{}", ended.stdout);
-    assert!(lines[4].ends_with(": all as they should be"), "{}", ended.stdout);
+    assert!(lines[4].ends_with(": all as expected"), "{}", ended.stdout);
 }
 
 #[test]
@@ -133,7 +162,7 @@ fn slow_systems_are_named_where_they_are_skipped() {
     // Only the heading and the remarks matter here, so the systems that are not slow may be cut short.
     for json in ["", "--json"] {
         let ended = run(&format!("check {name} --max-depth 1 {json}"));
-        assert!((ended.stdout + &ended.stderr).contains(&format!("skipped, because slow: {system}")));
+        assert!((ended.stdout + &ended.stderr).contains(&format!("skipped as slow: {system}")));
     }
     let ended = run(&format!("check {system} --max-depth 1"));
     assert!(ended.stdout.contains(&format!("\n{system} ")) && !ended.stdout.contains("skipped"), "{}", ended.stdout);

@@ -53,11 +53,8 @@ fn walks_of_all_shares_are_counted_together() {
 fn what_cannot_be_divided_or_joined_is_refused_with_the_reason() {
     let folder = env!("CARGO_TARGET_TMPDIR");
     for (arguments, why) in [
-        (
-            "check paxos/one_process --shard 1/2",
-            "--shard 1/2 means nothing here, because an exhaustive search is one piece",
-        ),
-        ("simulate paxos/one_process --shard 1/2", "--shard 1/2 needs --runs, because "),
+        ("check paxos/one_process --shard 1/2", "--shard 1/2 requires --walks: an exhaustive search cannot be split"),
+        ("simulate paxos/one_process --shard 1/2", "--shard 1/2 requires --runs: "),
         ("simulate paxos/one_process --runs 5 --events 9", "'--events <N>'"),
         ("check paxos/one_process --walks 5 --shard 3/2", "of 2 shares the first is 1/2 and the last 2/2"),
         ("join no/such/file.json", "cannot read no/such/file.json: "),

@@ -150,7 +150,8 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }
     };
-    let report = mapped.check().ok_or(Unmapped::Unknown("the recordings contain no request that the specification models"))?;
+    let report =
+        mapped.check().ok_or(Unmapped::Unknown("the recordings contain no request that the specification models"))?;
     Ok(Checked { report, events: mapped.end.unwrap_or(history.len()) })
 }
 

@@ -87,7 +87,7 @@ fn reads_are_unknown_to_the_spec() {
     let cluster = Cluster::start("raft", server, folder.path());
     cluster.request(0, Request::Read { number: 1, query: String::new() });
     cluster.shut_down();
-    is_not_judged(&judged(&judge(), folder.path()), "an application asks for a read, which the spec does not know");
+    is_not_judged(&judged(&judge(), folder.path()), "the specification does not model requests for a read");
 }
 
 #[test]

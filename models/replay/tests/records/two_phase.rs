@@ -37,7 +37,8 @@ fn make(_: usize) -> TwoPhase {
     TwoPhase::new(Duration::from_secs(20), Duration::from_millis(50))
 }
 
-/// A transaction is committed, the next of the same coordinator refused; another coordinator is killed before it decides.
+/// A transaction is committed, the next of the same coordinator refused; another coordinator is killed before it
+/// decides.
 fn three_transactions(folder: &Path) {
     let [first, second, other] = [transaction(0, 1), transaction(0, 2), transaction(1, 7)];
     let mut cluster = Cluster::start("two_phase", make, folder);
