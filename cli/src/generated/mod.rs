@@ -56,8 +56,7 @@ pub fn run(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     let wanted = chosen(algorithms, &args.names)?;
-    let project = complete::project();
-    let project = project.ok_or_else(|| Refusal("errors are made from the source, which is not there".to_string()))?;
+    let project = complete::checkout("generate mutants")?;
     let mut exit = Exit::Fine;
     for target in wanted {
         if interrupt.has_come() || !out.is_read() {
@@ -86,6 +85,8 @@ fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Targe
         Some(Target { directory, name, algorithm: algorithms.iter().find(|it| it.name == user)? })
     });
     let mut all: Vec<_> = own.chain(shared).collect();
+    let own_name = |name: &String| Algorithm::find(algorithms, name).map_or(name.clone(), |it| it.name.to_string());
+    let names: Vec<String> = names.iter().map(own_name).collect();
     if let Some(name) = names.iter().find(|name| all.iter().all(|it| it.name != *name)) {
         return Err(Refusal(unknown("algorithm", name, all.iter().map(|it| it.name))));
     }
@@ -308,7 +309,7 @@ mod tests {
         let algorithms = samples::algorithms();
         let names = |name: &str| chosen(&algorithms, &[name.to_string()]).map(|chosen| chosen.len());
         assert_eq!(names("flood"), Ok(1));
-        let why = "there is no algorithm \"flood/deaf\"; did you mean flood?";
+        let why = "unknown algorithm \"flood/deaf\"; did you mean flood?";
         assert_eq!(names("flood/deaf"), Err(Refusal(why.to_string())));
     }
 }
