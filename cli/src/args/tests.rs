@@ -93,7 +93,10 @@ fn refusals_are_one_line_that_says_what_is_wrong() {
         "error: invalid value '0' for '--threads <N>': must be between 1 and 512"
     );
     assert_eq!(refusal("synod trace"), "error: the following required arguments were not provided: <NAME/SYSTEM>");
-    assert_eq!(refusal("synod chekc"), "error: unrecognized subcommand 'chekc'; a similar subcommand exists: 'check'");
+    assert_eq!(
+        refusal("synod chekc"),
+        "error: unrecognized subcommand 'chekc'; some similar subcommands exist: 'check-history', 'check'"
+    );
     assert_eq!(
         refusal("synod check --sow"),
         "error: unexpected argument '--sow' found; a similar argument exists: '--slow'"

@@ -93,11 +93,7 @@ fn a_difference_is_named_with_its_line() {
     let ended = replay(folder.path(), "");
     assert_eq!(ended.code, Some(1), "{}{}", ended.stdout, ended.stderr);
     let place = format!("{}, line {line}: ", file.display());
-    assert!(
-        ended.stdout.contains(&place) && ended.stdout.contains("told[0]: recorded \"cheese\""),
-        "{}",
-        ended.stdout
-    );
+    assert!(ended.stdout.contains(&place) && ended.stdout.contains("told[0]: recorded \"cheese\""), "{}", ended.stdout);
 }
 
 #[test]
