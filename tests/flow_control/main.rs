@@ -1,6 +1,7 @@
 //! Flow control of Raft, Multi-Paxos and total order broadcast with default settings, by the bytes on each link.
 
 mod network;
+mod state_transfer;
 
 use network::{Network, SLOW, time_for};
 use serde::Serialize;
