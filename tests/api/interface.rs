@@ -11,8 +11,13 @@ use std::path::Path;
 /// The names of the members of an item that cannot grow, because programs match, construct or implement all of them.
 type Members = BTreeSet<String>;
 
-/// The public items, by their signatures.
-pub struct Interface(BTreeMap<String, Option<Members>>);
+/// The public items of a crate.
+pub struct Interface {
+    /// The items, by their signatures.
+    items: BTreeMap<String, Option<Members>>,
+    /// The path at which each public type or trait is defined, by its public path. Signatures refer to the former.
+    definitions: BTreeMap<String, String>,
+}
 
 impl Interface {
     /// Reads the JSON output of rustdoc.
@@ -28,17 +33,28 @@ impl Interface {
             let members = whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item));
             (with_sorted_bounds(without_details(item.to_string())), members)
         });
-        Ok(Interface(described.filter(|(signature, _)| is_promise(signature)).collect()))
+        let definitions = items.items().filter_map(|item| {
+            Some((declared_type(&item.to_string())?.to_string(), whole.paths.get(&item.id())?.path.join("::")))
+        });
+        Ok(Interface {
+            items: described.filter(|(signature, _)| is_promise(signature)).collect(),
+            definitions: definitions.collect(),
+        })
     }
 
     /// Returns the number of items.
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.items.len()
     }
 
     /// Returns a line for each change that breaks a program written against `before`.
     pub fn breaks_of(&self, before: &Interface) -> Vec<String> {
-        let broken = |(signature, old): (&String, &Option<Members>)| match (old, self.0.get(signature)) {
+        // A type may move, as long as it is re-exported at its old path.
+        let moves = self.definitions.iter().filter_map(|(public, now)| Some((now, before.definitions.get(public)?)));
+        let moves = BTreeMap::from_iter(moves.map(|(now, then)| (now.as_str(), then.as_str())));
+        let unmoved = self.items.iter().map(|(signature, members)| (with_paths(signature, &moves), members));
+        let items = BTreeMap::from_iter(unmoved.map(|(signature, members)| (with_sorted_bounds(signature), members)));
+        let broken = |(signature, old): (&String, &Option<Members>)| match (old, items.get(signature)) {
             (_, None) => Some(format!("removed or changed: {signature}")),
             (Some(_), Some(None)) => Some(format!("has gained a private member: {signature}")),
             (Some(old), Some(Some(new))) if !new.is_subset(old) => {
@@ -46,8 +62,28 @@ impl Interface {
             }
             _ => None,
         };
-        before.0.iter().filter_map(broken).collect()
+        before.items.iter().filter_map(broken).collect()
     }
+}
+
+fn is_in_path(letter: char) -> bool {
+    letter.is_alphanumeric() || "_:".contains(letter)
+}
+
+/// Returns the path of the type or trait that a signature declares.
+fn declared_type(signature: &str) -> Option<&str> {
+    let kinds = ["pub struct ", "pub enum ", "pub trait ", "pub type "];
+    let (_, rest) = kinds.iter().find_map(|kind| signature.split_once(kind))?;
+    Some(rest.split(|letter| !is_in_path(letter)).next()?.trim_end_matches(':'))
+}
+
+/// Replaces the whole paths in a signature that are keys of `replacements`.
+fn with_paths(signature: &str, replacements: &BTreeMap<&str, &str>) -> String {
+    let pieces = signature.split_inclusive(|letter| !is_in_path(letter)).flat_map(|piece| {
+        let path = piece.trim_end_matches(|letter| letter == ':' || !is_in_path(letter));
+        [replacements.get(path).copied().unwrap_or(path), &piece[path.len()..]]
+    });
+    pieces.collect()
 }
 
 /// Returns the methods whose signatures their traits fix.

@@ -62,6 +62,11 @@ fn compatible_changes_pass() {
             "pub struct Reordered<T>(std::sync::Arc<T>, T);",
         ),
         ("added", "", "pub fn added() {}"),
+        (
+            "Moved",
+            "pub struct Moved; pub fn takes(_: Moved) {}",
+            "mod inner { pub struct Moved; } pub use inner::Moved; pub fn takes(_: Moved) {}",
+        ),
     ];
     assert_eq!(breaks(&changes), [""; 0]);
 }
