@@ -128,6 +128,10 @@ fn replication() -> Vec<Algorithm> {
     fn view(load: Load) -> View {
         View::new(1, 0..N - usize::from(load.peer_down))
     }
+    /// A process refuses further requests as busy, so the client holds them back.
+    fn admitted(load: Load) -> Load {
+        Load { in_flight: load.in_flight.min(synod::replication::primary_backup::WINDOW as u64), ..load }
+    }
     vec![
         Algorithm::new("raft", |load| {
             let raft = Raft::new(Configuration::new(ProcessSet::all(N)).expect("there are voters"), Sum(0));
@@ -138,11 +142,11 @@ fn replication() -> Vec<Algorithm> {
         }),
         Algorithm::new("primary_backup", |load| {
             let layer = || PrimaryBackup::new(N, view(load), Sum(0)).expect("the view is valid");
-            run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, load)
+            run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, admitted(load))
         }),
         Algorithm::new("chain", |load| {
             let layer = || Chain::new(N, view(load), Sum(0)).expect("the view is valid");
-            run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, load)
+            run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, admitted(load))
         }),
         Algorithm::new("active", |load| {
             let layer = || Active::new((), |(), command: &Value| command.clone());

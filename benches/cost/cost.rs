@@ -7,7 +7,7 @@ use std::time::Duration;
 use synod_cost::algorithms::{self, Algorithm};
 use synod_cost::{Cost, Load};
 
-const BASE: Load = Load { in_flight: 10, peer_down: false, earlier: 0, measured: 5_000, limit: Duration::from_secs(6) };
+const BASE: Load = Load { in_flight: 10, peer_down: false, earlier: 0, measured: 5_000, limit: Duration::MAX };
 
 const LOADS: [(&str, Load); 5] = [
     ("10 in flight", BASE),
@@ -20,6 +20,9 @@ const LOADS: [(&str, Load); 5] = [
 /// The targets: the largest cost relative to the first load, and under the first load relative to Raft.
 const OF_FIRST_LOAD: f64 = 3.0;
 const OF_RAFT: f64 = 10.0;
+
+/// The cost, relative to the first load, at which a measurement is given up.
+const GIVE_UP: f64 = 10.0;
 
 enum Cell {
     Measured(Cost),
@@ -40,7 +43,8 @@ fn main() {
     let mut rows = Vec::new();
     print_head("CPU µs per operation");
     for algorithm in &algorithms {
-        let cells = LOADS.map(|(_, load)| measure(algorithm, load));
+        let first = (algorithm.run)(BASE).expect("every algorithm finishes the first load").micros;
+        let cells = LOADS.map(|(_, load)| measure(algorithm, Load { limit: limit(first, load), ..load }));
         print_row(algorithm.name, &cells, |column, cost| {
             let target = match &cells[0] {
                 Cell::Measured(first) if column > 0 => OF_FIRST_LOAD * first.micros,
@@ -57,8 +61,13 @@ fn main() {
     println!(
         "\n!           above {OF_FIRST_LOAD} times the first column, or {OF_RAFT} times Raft in it ({raft:.1} µs)"
     );
-    println!("unfinished  the operations stalled, or took more than {:?} of CPU time", BASE.limit);
+    println!("unfinished  the operations stalled, or cost more than {GIVE_UP} times the first column");
     println!("-           the algorithm allows one operation per process, or needs all processes");
+}
+
+fn limit(first_micros: f64, load: Load) -> Duration {
+    let operations = (load.earlier + load.measured) as f64;
+    Duration::from_secs_f64(1.0 + GIVE_UP * first_micros * operations / 1e6)
 }
 
 fn measure(algorithm: &Algorithm, load: Load) -> Cell {
