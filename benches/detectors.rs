@@ -1,6 +1,6 @@
-//! What a failure detector costs, and how good it is: messages per second of 3, 9 and 33 nodes in memory, how long it takes until a stop
-//! is suspected, and how often somebody is suspected who is up, while the processors are busy with something else.
-//! `cargo bench -p synod-benches --bench detectors`.
+//! What a failure detector costs, and how good it is: messages per second of 3, 9 and 33 nodes in memory, how long it
+//! takes until a stop is suspected, and how often somebody is suspected who is up, while the processors are busy with
+//! something else. `cargo bench -p synod-benches --bench detectors`.
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;

@@ -1,7 +1,7 @@
 //! The judge of recorded histories: operations judged per second.
 //!
-//! 100,000 operations of 32 clients on 16 keys, of which one in a hundred is pending; as they were, and with one stale read
-//! near the end, which is explained too.
+//! 100,000 operations of 32 clients on 16 keys, of which one in a hundred is pending; as they were, and with one stale
+//! read near the end, which is explained too.
 #![allow(missing_docs)]
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};

@@ -1,5 +1,5 @@
-//! Processor time and memory of whole explorations, each a process of its own, so that its peak of resident memory is its
-//! own. Figures are read from the kernel (Linux).
+//! Processor time and memory of whole explorations, each a process of its own, so that its peak of resident memory is
+//! its own. Figures are read from the kernel (Linux).
 
 use std::fs;
 use std::process::Command;

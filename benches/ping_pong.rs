@@ -1,8 +1,8 @@
-//! Messages per second between two nodes on loopback, beside `stateright::actor::spawn`: the same actors, the same encoding of
-//! messages, the same number of messages on their way. `cargo bench -p synod-benches --bench ping_pong`.
+//! Messages per second between two nodes on loopback, beside `stateright::actor::spawn`: the same actors, the same
+//! encoding of messages, the same number of messages on their way. `cargo bench -p synod-benches --bench ping_pong`.
 //!
-//! stateright's runs over UDP, each message in a packet and each packet a call of the kernel; ours over TCP, whatever is
-//! waiting in one write. Neither stores anything.
+//! stateright's runs over UDP, each message in a packet and each packet a call of the kernel; ours over TCP, whatever
+//! is waiting in one write. Neither stores anything.
 
 #[path = "volley.rs"]
 mod volley;

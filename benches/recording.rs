@@ -1,6 +1,6 @@
-//! What it costs a node to record what it does: messages per second between two nodes in memory, which do nothing with them
-//! but send them back, with a record and without. No actor that does anything is held up as much.
-//! `cargo bench -p synod-benches --bench recording`.
+//! What it costs a node to record what it does: messages per second between two nodes in memory, which do nothing with
+//! them but send them back, with a record and without. No actor that does anything is held up as much. `cargo bench -p
+//! synod-benches --bench recording`.
 #![allow(missing_docs)]
 
 #[path = "volley.rs"]

@@ -1,4 +1,5 @@
-//! The engine beside stateright's checkers, on two systems of each algorithm: `--bench throughput -- paxos` runs those of one.
+//! The engine beside stateright's checkers, on two systems of each algorithm: `--bench throughput -- paxos` runs those
+//! of one.
 #![allow(missing_docs)]
 
 use criterion::{Criterion, criterion_group, criterion_main};

@@ -1,5 +1,5 @@
-//! How late timers fire, of ten thousand that are armed in one node: each in a step of its own, and each firing arms the timer
-//! anew, in the same step; or all of them in one step, of which the first must not be held up by the others.
+//! How late timers fire, of ten thousand that are armed in one node: each in a step of its own, and each firing arms
+//! the timer anew, in the same step; or all of them in one step, of which the first must not be held up by the others.
 //! `cargo bench -p synod-benches --bench timers`.
 
 use std::borrow::Cow;

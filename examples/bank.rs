@@ -1,4 +1,5 @@
-//! Accounts on three shards. Three tellers move money between them at once, the bank restarts, and none is lost or made.
+//! Accounts on three shards. Three tellers move money between them at once, the bank restarts, and none is lost or
+//! made.
 
 use std::error::Error;
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! The key-value machine on two nodes, as primary and backup. Three others, on Raft, decide who takes over.
 //!
-//! A view is a key that is put if it is absent, so no number is given twice. One flag for all views, as in a textbook's test-and-set, would
-//! allow a single failover.
+//! A view is a key that is put if it is absent, so no number is given twice. One flag for all views, as in a textbook's
+//! test-and-set, would allow a single failover.
 
 use std::error::Error;
 use synod::consensus::raft;

@@ -1,5 +1,6 @@
-//! A lock with fencing, kept by Raft. Whoever holds it may be slow, and believe that it holds the lock when another has it already. So each
-//! holder gets a number that is larger than all before, and whatever the lock protects refuses smaller ones.
+//! A lock with fencing, kept by Raft. Whoever holds it may be slow, and believe that it holds the lock when another has
+//! it already. So each holder gets a number that is larger than all before, and whatever the lock protects refuses
+//! smaller ones.
 
 use serde::{Deserialize, Serialize};
 use synod::consensus::raft::{Configuration, Indication, Raft, Request, StateMachine};

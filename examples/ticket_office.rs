@@ -1,5 +1,5 @@
-//! A ticket office: process 0 hands out numbers, and nobody may be told a number that somebody else was told, also after a crash. The
-//! same actor is checked, and then runs with its store on disk.
+//! A ticket office: process 0 hands out numbers, and nobody may be told a number that somebody else was told, also
+//! after a crash. The same actor is checked, and then runs with its store on disk.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;

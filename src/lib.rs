@@ -1,75 +1,111 @@
-//! Distributed algorithms, each written once: the same actor is checked exhaustively, explored by hand, held against a
-//! TLA+ specification transition by transition, and imported into applications.
+//! Distributed algorithms that are model-checked and can be imported into applications.
 //!
-//! # The algorithms
+//! Each algorithm is written once, as a [`stateright`] actor. That code is model-checked, explored in a browser,
+//! checked for conformance to a TLA+ specification, and run on nodes. Actors do no I/O: they take an event and return
+//! messages, timers and data to save.
 //!
-//! | family | what its algorithms do |
+//! - To replicate a state machine, start with `runtime::Replica` (feature `runtime`).
+//! - To run any other algorithm, start with its family below and `runtime::Node`. The algorithms do not run under
+//!   stateright's `spawn`, which takes IDs for socket addresses.
+//! - To check your own protocol, start with [`system::System`] and [`check::check`].
+//!
+//! This example checks that best-effort broadcast reaches all three processes, in every order of delivery:
+//!
+//! ```
+//! use synod::broadcast::{Broadcast, best_effort::BestEffort};
+//! use synod::check::check;
+//! use synod::system::{Observation, Script, System};
+//!
+//! let system = System::new(vec![BestEffort::new(3); 3])
+//!     .script(0, Script::at_any_time([Broadcast("hello")]))
+//!     .observing(0, |deliveries, event| {
+//!         if let Observation::Indication { .. } = event {
+//!             *deliveries += 1;
+//!         }
+//!     })
+//!     .finally("every process delivers")
+//!     .history(|deliveries| *deliveries == 3);
+//! check(&system).verified();
+//! ```
+//!
+//! # Algorithms
+//!
+//! | family | contents |
 //! | --- | --- |
-//! | [`link`] | carry a message from one process to another |
-//! | [`broadcast`] | carry a message to everyone, in this order or that |
-//! | [`consensus`] | make all decide the same value, or the same sequence of commands |
-//! | [`generals`] | make all obey the same order, though some lie |
-//! | [`register`] | keep one value on several processes |
-//! | [`shared_memory`] | let all use one object, or scan the values of all at one moment |
-//! | [`commit`] | commit the parts of a transaction everywhere, or nowhere |
-//! | [`transaction`] | read and write keys on several processes as if nobody else did |
-//! | [`detector`] | tell each process which others have stopped |
-//! | [`election`] | make all name the same process, which is up |
-//! | [`mutex`] | let one process at a time do what only one may do |
-//! | [`replication`] | keep copies of one machine equal |
-//! | [`crdt`] | let each edit its copy of a map or a text without waiting, and merge the copies |
-//! | [`snapshot`] | record the state of all processes while they go on |
+//! | [`link`] | point-to-point links: reliable, FIFO, authenticated; RPC |
+//! | [`broadcast`] | reliable, FIFO, causal and total order broadcast; gossip |
+//! | [`consensus`] | Paxos, Multi-Paxos, Raft, Ben-Or |
+//! | [`generals`] | Byzantine agreement |
+//! | [`register`] | replicated registers, such as ABD |
+//! | [`shared_memory`] | shared objects, atomic snapshots, distributed shared memory |
+//! | [`commit`] | atomic commit: two-phase, three-phase, Paxos Commit |
+//! | [`transaction`] | concurrency control over shards: two-phase locking, optimistic, commit wait |
+//! | [`detector`] | failure detectors |
+//! | [`election`] | leader election |
+//! | [`mutex`] | mutual exclusion |
+//! | [`replication`] | state machine, primary-backup and chain replication |
+//! | [`crdt`] | CRDTs and operational transformation |
+//! | [`snapshot`] | consistent global snapshots |
+//! | [`time`] | logical, vector and hybrid clocks; clocks with an error bound |
 //!
-//! Some subjects of the field stand inside [`register::abd`] and [`consensus::paxos`]:
+//! Some textbook topics are part of [`register::abd`] and [`consensus::paxos`]:
 //!
-//! | in the textbooks | here |
+//! | topic | where |
 //! | --- | --- |
-//! | the regular register by majority voting | `Abd::regular`; with read repair, `Abd::repairing` |
-//! | the (N,N) atomic register | `Abd::many_writers` |
-//! | quorum configurations | `Abd`, `Paxos` or `MultiPaxos` on any `Quorums` |
-//! | no register survives the crash of half of its processes | smaller quorums lose atomicity, and majorities wait |
-//! | no deterministic consensus always terminates (Fischer, Lynch, Paterson) | two proposers of Paxos overtake one another for ever |
+//! | regular register by majority voting | `Abd::regular`; with read repair, `Abd::repairing` |
+//! | (N,N) atomic register | `Abd::many_writers` |
+//! | quorum systems | `Abd`, `Paxos` or `MultiPaxos` on any `Quorums` |
+//! | no register tolerates the crash of half its processes | smaller quorums lose atomicity, and majorities block |
+//! | FLP impossibility (Fischer, Lynch, Paterson) | two Paxos proposers preempt each other forever |
 //!
-//! The page of a family compares the promises of its algorithms; that of an algorithm says what it guarantees, under
-//! which model, at what cost, where it comes from, and what checks it. An algorithm has one name in all places. For
-//! `broadcast::causal`:
+//! A family's page compares its algorithms. An algorithm's page gives its guarantees, fault model, cost, source and
+//! checks. An algorithm has the same name throughout the repository. For `broadcast::causal`:
 //!
-//! | place | contents |
+//! | path | contents |
 //! | --- | --- |
 //! | `src/broadcast/causal.rs` | the handlers |
-//! | `models/broadcast/causal` | the systems that are checked |
-//! | `models/mutants/causal` | its known-wrong variants |
-//! | `tla/broadcast/Causal.tla` | its specification; without one of its own, that of its family: `Delivery.tla` |
-//! | `proofs/broadcast/causal.rs` | harnesses, where there is a core worth proving |
+//! | `models/broadcast/causal` | the systems that are model-checked |
+//! | `models/mutants/causal` | its mutants |
+//! | `tla/broadcast/Causal.tla` | its specification; most algorithms use their family's, such as `Delivery.tla` |
+//! | `proofs/broadcast/causal.rs` | Kani harnesses, if the algorithm has a core worth proving |
 //!
-//! # The ground they stand on
+//! # Other modules
 //!
 //! | module | contents |
 //! | --- | --- |
-//! | [`event`] | requests, indications and wire messages: what an actor exchanges with the world |
-//! | [`step`] | one step of one process: the only place that calls handlers |
+//! | [`event`] | the actor interface: requests, indications and wire messages |
+//! | [`step`] | one step of one process |
 //! | [`crash_stop`] | the declaration that an algorithm must not be restarted |
-//! | [`stack`] | algorithms on one another: a layer on a module, an actor over lossy links, an actor for each key |
-//! | [`quorum`] | quorum systems: the sets of processes whose answers are enough |
-//! | [`time`] | the order of events: logical and hybrid clocks, what happened before what, and how far a clock is off |
-//! | [`sharding`] | consistent hashing: the servers of a key |
+//! | [`stack`] | composition: a layer on a module, an actor over lossy links, one instance per key |
+//! | [`quorum`] | quorum systems |
+//! | [`sharding`] | consistent hashing |
 //! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
-//! | [`received`] | the received messages of a sender, in bounded memory |
-//! | [`in_order`] | numbered values in order, which keep those that come early |
-//! | [`bytes`], [`shared_map`] | values and maps whose clones cost nothing |
-//! | [`size`] | an estimate of the bytes in a value, to bound messages |
-//! | [`patch`] | the change from one value to the next, to be saved instead of the whole |
-//! | [`random`] | pseudo-random numbers that are the same for the same seed |
-//! | [`rename`](mod@rename) | exchanging the names of processes in data |
-//! | [`service`] | the state machines of services: a key-value store |
-//! | [`system`] | a closed system: actors, network, faults, time, applications, properties |
-//! | [`by_hand`] | processes that a test drives step by step |
-//! | [`check`] | the engine that explores a system |
-//! | [`consistency`] | checkers of histories: whether the answers that applications got are consistent |
-//! | `runtime` | the same actors as nodes, in production and in simulation (feature `runtime`) |
+//! | [`received`] | duplicate detection in bounded memory |
+//! | [`in_order`] | a reordering buffer |
+//! | [`bytes`], [`shared_map`] | byte strings and maps with constant-time clones |
+//! | [`size`] | an estimate of a value's size in bytes, to bound messages |
+//! | [`copies`] | recognition of retransmissions by the transport |
+//! | [`patch`] | the difference between two values, to save instead of the whole |
+//! | [`rename`](mod@rename) | permutation of process IDs, for symmetry reduction |
+//! | [`random`] | a seeded pseudo-random generator |
+//! | [`service`] | the state machines of the key-value store |
+//! | [`by_hand`] | an in-memory cluster that a test drives step by step |
+//! | [`system`] | a closed system: actors, network, faults, time, requests and properties |
+//! | [`check`] | the model checker |
+//! | [`consistency`] | consistency checkers for histories, such as linearizability |
+//! | `runtime` | nodes with TCP and storage, deterministic simulation, record and replay |
 //!
-//! An algorithm uses the modules down to `patch`, and no clock, random generator, file or socket; `system`, `check`,
-//! `consistency` and `runtime` know actors and events, and no algorithm.
+//! # Features
+//!
+//! | feature | adds |
+//! | --- | --- |
+//! | `check` (default) | `system`, `check` and `consistency` |
+//! | `runtime` | `check`, plus nodes, simulation and replay |
+//! | `tls` | `runtime`, plus mutual TLS, HMAC and Ed25519 |
+//!
+//! To leave out the checkers, simulation and replay, set `default-features = false` and select `algorithms`, `nodes`
+//! or `nodes-tls`. A crate that needs the checkers should select `check` or keep the defaults: with no feature at all
+//! it has them only as long as no other crate in the build selects one of those three.
 
 #![warn(missing_docs)]
 

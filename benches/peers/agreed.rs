@@ -1,8 +1,9 @@
 //! Messages that `broadcast::agreed` delivers in a second, beside the puts of the key-value store.
 //! `cargo bench -p synod-peers --bench agreed`.
 //!
-//! Both sides are three nodes in this process, with TCP between them and a store on disk each, and without HTTP. Each node has the same
-//! number of clients, so it does not matter which one leads. A client sends 100 bytes, and waits until its node has delivered or applied them.
+//! Both sides are three nodes in this process, with TCP between them and a store on disk each, and without HTTP. Each
+//! node has the same number of clients, so it does not matter which one leads. A client sends 100 bytes, and waits
+//! until its node has delivered or applied them.
 
 use std::time::{Duration, Instant};
 use synod::broadcast::agreed::{self, Agreed};

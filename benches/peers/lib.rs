@@ -7,8 +7,9 @@
 //!
 //! Replicated logs without input and output: three servers in one thread, storage in memory, commands of 16 bytes.
 //!
-//! Every side does the same: a batch of commands is proposed to the leader, messages are delivered in the order in which they were
-//! sent until there are none, and the batch counts once the leader has said of each of its commands that it is committed.
+//! Every side does the same: a batch of commands is proposed to the leader, messages are delivered in the order in
+//! which they were sent until there are none, and the batch counts once the leader has said of each of its commands
+//! that it is committed.
 
 pub mod omnipaxos;
 pub mod openraft;

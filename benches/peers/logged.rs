@@ -1,8 +1,8 @@
 //! The logged broadcast beside y-sync, the protocol of yrs. `cargo bench -p synod-peers --bench logged`.
 //!
-//! Three servers in one thread type letters into a text of yrs, in turn. Each message is encoded, counted and decoded; nothing is written to a
-//! disk. The broadcast keeps its log and takes snapshots besides, which y-sync leaves to its user. Then the third server misses some updates,
-//! and asks the first.
+//! Three servers in one thread type letters into a text of yrs, in turn. Each message is encoded, counted and decoded;
+//! nothing is written to a disk. The broadcast keeps its log and takes snapshots besides, which y-sync leaves to its
+//! user. Then the third server misses some updates, and asks the first.
 
 use std::collections::VecDeque;
 use std::time::Instant;

@@ -1,5 +1,5 @@
-//! Commits per second of Raft and Multi-Paxos beside omnipaxos, raft-rs and openraft; see [`synod_peers`] for what is measured. Every 1,000th
-//! round the three logs are compared, off the clock.
+//! Commits per second of Raft and Multi-Paxos beside omnipaxos, raft-rs and openraft; see [`synod_peers`] for what is
+//! measured. Every 1,000th round the three logs are compared, off the clock.
 //!
 //! The sides take turns, and the median of five is printed, with its ratio to that of omnipaxos.
 

@@ -1,6 +1,6 @@
-//! How often memory is allocated for a command that Raft commits, at each server, beside omnipaxos, raft-rs and openraft;
-//! see [`synod_peers`] for what is measured. Its allocator counts, which takes time: so this is not the program that measures
-//! time.
+//! How often memory is allocated for a command that Raft commits, at each server, beside omnipaxos, raft-rs and
+//! openraft; see [`synod_peers`] for what is measured. Its allocator counts, which takes time: so this is not the
+//! program that measures time.
 
 use synod_peers::{BATCHES, Cluster, SERVERS, omnipaxos, openraft, raft_rs, synod};
 

@@ -1,5 +1,5 @@
-//! Raft and Multi-Paxos of this library, each server in a [`Core`]. Effects are taken in the order that its contract asks for: what a step saves
-//! replaces what was stored, then its messages leave.
+//! Raft and Multi-Paxos of this library, each server in a [`Core`]. Effects are taken in the order that its contract
+//! asks for: what a step saves replaces what was stored, then its messages leave.
 //!
 //! Entries are never changed, so that logs and messages share them. Here the three servers do too, as they are in one
 //! process; with a network between them each has its own, which it has decoded and does not copy again.

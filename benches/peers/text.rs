@@ -1,7 +1,8 @@
 //! The text of `crdt` beside yrs and cola. `cargo bench -p synod-peers --bench text`.
 //!
-//! Three writers begin with the same 100,000 characters, and make 10,000 edits without hearing of one another: mostly a letter at their
-//! cursor, which jumps now and then. The first merges the encoded updates of the others. Its text is saved, opened again, and read.
+//! Three writers begin with the same 100,000 characters, and make 10,000 edits without hearing of one another: mostly a
+//! letter at their cursor, which jumps now and then. The first merges the encoded updates of the others. Its text is
+//! saved, opened again, and read.
 
 use std::time::Instant;
 use synod::crdt::{Splice, Versioned, text};
@@ -162,7 +163,8 @@ fn timed<T>(work: impl FnOnce() -> T) -> (T, f64) {
     (work(), began.elapsed().as_secs_f64() * 1e3)
 }
 
-/// Returns a row of the table, and the letters of the merged text, sorted: each side orders concurrent ones in its own way.
+/// Returns a row of the table, and the letters of the merged text, sorted: each side orders concurrent ones in its own
+/// way.
 fn measure<S: Side>() -> ([f64; 6], Vec<u8>) {
     let mut random = Random::new(3);
     let first = S::new(&String::from_iter((0..LENGTH).map(|_| letter(&mut random)))).save();

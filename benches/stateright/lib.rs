@@ -3,7 +3,7 @@
 //! ```text
 //! cargo bench -p synod-stateright                 the table: processor time, memory and counts of whole explorations
 //! cargo bench -p synod-stateright -- --quick      what takes seconds
-//! cargo bench -p synod-stateright -- --anew       also measures what takes stateright minutes and is recorded otherwise
+//! cargo bench -p synod-stateright -- --anew       also reruns the slow baselines, which are otherwise recorded
 //! cargo test -p synod-stateright                  the counts: equal to stateright's, and to the recorded ones
 //! ```
 

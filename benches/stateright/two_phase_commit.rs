@@ -1,9 +1,9 @@
 //! Gray and Lamport's two-phase commit (*Consensus on Transaction Commit*, 2006, §3), action by action, as actors.
 //!
 //! What the specification's actions do at any time, timers do here: a manager that works prepares or aborts; the
-//! coordinator commits when all have prepared, or aborts. State and timers follow from one another and messages are a set,
-//! as in the specification, so the states are the specification's. stateright's example is that specification, too. The library's tests of symmetry
-//! have the same actors.
+//! coordinator commits when all have prepared, or aborts. State and timers follow from one another and messages are a
+//! set, as in the specification, so the states are the specification's. stateright's example is that specification,
+//! too. The library's tests of symmetry have the same actors.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -55,8 +55,8 @@ fn a_linearizable_register_on_channels() {
     assert_eq!((found.unique, found.generated), (1_212_979, 4_730_934));
 }
 
-/// The exact counts were found by comparing states whole. stateright finds fewer, and not always as many: its hash of timers, and
-/// the example's of a server, take different states for the same.
+/// The exact counts were found by comparing states whole. stateright finds fewer, and not always as many: its hash of
+/// timers, and the example's of a server, take different states for the same.
 #[test]
 fn raft_has_more_states_than_stateright_tells_apart() {
     for (depth, unique) in [(8, 73_408), (9, 277_096)] {
