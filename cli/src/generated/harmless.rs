@@ -1,4 +1,4 @@
-//! The errors that do no harm, each with the reason: `models/FAMILY/ALGORITHM/harmless.txt`.
+//! The list of harmless mutants, each with its justification: `models/FAMILY/ALGORITHM/harmless.txt`.
 //!
 //! ```text
 //! # A remark.
@@ -6,9 +6,8 @@
 //!     What is delivered is not looked at again.
 //! ```
 //!
-//! The name of an error stands in a line as `synod mutants --generated` prints it, and the reason in the lines below,
-//! which begin with a blank. A reason that begins with `Open:` admits that the error does harm, and says what would
-//! notice it.
+//! Each entry is a mutant's name, as `synod mutants --generated` prints it, followed by the justification on indented
+//! lines. A justification that begins with `Open:` marks a mutant that is harmful, and says what would detect it.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,5 +1,5 @@
-//! `synod mutants --generated`: errors that a program makes in the source of an algorithm, and whether its systems
-//! notice them.
+//! `synod mutants --generated`: mutation testing. Generates mutants from an algorithm's source and reports whether its
+//! systems detect them.
 
 mod harmless;
 mod own_tests;

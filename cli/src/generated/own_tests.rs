@@ -1,4 +1,4 @@
-//! Has the tests of an algorithm run with an error in it. They stand beside its source, and need no system.
+//! Runs an algorithm's unit tests against a mutant. These tests are next to its source and need no system.
 
 use super::program::Program;
 use std::io::{self, Read};

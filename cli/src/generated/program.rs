@@ -1,4 +1,4 @@
-//! The program that can make every error of an algorithm. Another program makes it, which knows how to read Rust.
+//! The runner executable that contains every mutant of an algorithm. A separate program, which parses Rust, builds it.
 
 use crate::complete::{built_in, cargo};
 use serde::Deserialize;

@@ -1,4 +1,4 @@
-//! Has a program make an error, and reads whether a system noticed.
+//! Runs the runner on each mutant, and reads whether a system detected it.
 
 use super::program::{Mutation, Program};
 use serde::Deserialize;

@@ -1,8 +1,8 @@
-//! A server that is asked before a crash and again after it: it numbers what it is asked for anew, and may hear then
-//! what came of the first.
+//! Requests before and after a crash. A restarted server numbers its requests from the start, and may still receive the
+//! result of a request from before the crash.
 //!
-//! It is a learner beside a leader that needs nobody to commit something. So few states are enough for all that its
-//! requests, and the answers to them, may meet on their way.
+//! The server is a learner beside a sole voter, which commits without waiting for anyone. This keeps the state space
+//! small enough to cover every fault that its requests and their responses can meet.
 
 use super::asked::answered_eventually;
 use super::catching_up::{beside_a_learner, with_a_learner};

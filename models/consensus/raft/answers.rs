@@ -1,5 +1,5 @@
-//! What applications are told of their commands, and whether that is true. In all systems a request has the number of
-//! its command.
+//! The responses that applications receive for their commands, and a check that they are correct. In all systems, a
+//! request's number equals its command.
 
 use super::asked::{Asked, Asking, answered_once};
 use super::{Known, Replica};
@@ -9,16 +9,16 @@ use synod::rename::Rename;
 use synod::stateright::actor::Id;
 use synod::system::{Observation, ObservationOf, System, View};
 
-/// What the properties read of what applications are told.
+/// The history of responses that the properties check.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Answers {
-    /// Which command was answered for which index, and at which place the machine has it.
+    /// For each log index, the command reported as applied there and its position in the state machine.
     pub at: BTreeMap<u64, (u64, usize)>,
-    /// Of which commands somebody was told that they are applied, and no more.
+    /// The commands that were reported as applied without a result, each with the process that was notified.
     pub covered: BTreeSet<(Id, u64)>,
-    /// Whether two commands were answered for the same index.
+    /// Whether two different responses were given for the same log index.
     pub contradiction: bool,
-    /// Whether somebody was told that another leads, as it had asked for.
+    /// Whether a requested leadership transfer was reported as complete.
     pub transferred: bool,
     /// What applications wait for.
     asked: Asked,
@@ -47,14 +47,16 @@ impl Answers {
     }
 }
 
-/// Closes servers off, and keeps what applications are told of their commands.
+/// Builds a system from `servers` that records the responses to commands.
 pub fn answered<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
     let system = System::new(servers);
     answered_once(system.observing(Answers::default(), |answers: &mut Answers, seen| answers.observe::<R>(seen)))
 }
 
-/// Whoever knows of as much as was answered has applied what was answered, where the answers say, and in the order of
-/// their places in the log. Who was told no more than that a command is applied has applied it.
+/// Returns `true` if the responses match the servers' state.
+///
+/// Every server that has committed up to the last reported index must have applied each reported command at the
+/// reported position, in log order. A server that reported a command as applied without a result must have applied it.
 pub fn are_true<R: Replica>(view: View<'_, R, Answers>) -> bool {
     let Answers { at, covered, .. } = view.history;
     let is_at = |state: &Known, (command, place): &(u64, usize)| {

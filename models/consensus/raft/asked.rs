@@ -1,4 +1,5 @@
-//! Each request is answered once: what applications wait for, held against what their servers know to wait.
+//! Checks that each request gets exactly one response, by comparing the requests that applications are waiting on with
+//! those that their servers hold as pending.
 
 use super::{Known, Replica};
 use std::collections::BTreeSet;
@@ -8,7 +9,8 @@ use synod::rename::Rename;
 use synod::stateright::actor::Id;
 use synod::system::{Observation, ObservationOf, System, View, history};
 
-/// What applications wait for. Where servers are right, they know as much: so no system has more states for it.
+/// The requests that applications are waiting on. Correct servers track the same information, so this history adds no
+/// states to a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Asked {
     /// The requests that are not answered, each by its process and its number.
@@ -17,14 +19,14 @@ pub struct Asked {
     twice: bool,
 }
 
-/// A history that tells what applications wait for.
+/// A history that tracks pending requests.
 pub trait Asking: Data {
-    /// What they wait for.
+    /// Returns the pending requests.
     fn asked(&self) -> &Asked;
 }
 
 impl Asked {
-    /// Takes note of requests, answers and crashes: nobody waits for what was asked before one.
+    /// Records requests, responses and crashes. A crash discards the pending requests of that process.
     pub fn observe<R: Replica>(&mut self, seen: &ObservationOf<R>) {
         match seen {
             Observation::Request { process, request } => {
@@ -63,7 +65,7 @@ fn known_to_wait(state: &Known) -> usize {
     state.proposals.len() + state.reads.len() + usize::from(change) + usize::from(transfer)
 }
 
-/// Claims that nothing is answered twice, and that no server forgets what it has not answered.
+/// Asserts that no request gets two responses, and that no server forgets a pending request.
 pub fn answered_once<R: Replica, H: Asking>(system: System<R, H>) -> System<R, H> {
     system
         .always("each request is answered once")
@@ -75,7 +77,7 @@ pub fn answered_once<R: Replica, H: Asking>(system: System<R, H>) -> System<R, H
         })
 }
 
-/// Claims that whoever stays up is told eventually what came of its requests.
+/// Asserts that every request to a server that stays up eventually gets a response.
 pub fn answered_eventually<R: Replica, H: Asking>(system: System<R, H>) -> System<R, H> {
     system.leads_to(
         "what is asked is answered",

@@ -1,8 +1,7 @@
-//! A server that lags, or was down, has eventually what the leader has, and is answered.
+//! Catching up: a server that lags or was down eventually has the leader's state, and its requests get responses.
 //!
-//! It is a learner beside a leader that needs nobody to commit something. So it may lag as far as it likes; and no
-//! elections follow one another without end, though links may lose whatever they like but not all of what is sent again
-//! and again.
+//! The server is a learner beside a sole voter, so it can lag arbitrarily far. This also rules out endless elections,
+//! even though the links are fair-loss: they may lose any message, but not every retransmission.
 
 use super::asked::answered_eventually;
 use super::live::{everyone_applies, first_leads, in_step};

@@ -1,4 +1,4 @@
-//! Leaders that look around for a quorum.
+//! CheckQuorum: a leader steps down when it loses contact with a quorum.
 
 use super::{FIRST, Known, Replica, Server, THE_SAME_TWO, contested, live, properties, servers, without_earlier_terms};
 use crate::Case;

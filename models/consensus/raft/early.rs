@@ -1,8 +1,8 @@
-//! Leaders that send entries before they have saved them. A server may crash when such entries are on their way, and
-//! know nothing of them when it recovers.
+//! Leaders that send entries before persisting them. A server may crash while such entries are in flight, and recover
+//! without them.
 //!
-//! `Raft.tla` has no such crash: there a leader's log is as long as what it has sent in its term. So these systems are
-//! not held against it; their properties are those of all the others.
+//! `Raft.tla` does not model this crash: there, a leader's log holds everything that it has sent in its term. These
+//! systems are therefore not checked for conformance to it. They check the same properties as the other systems.
 
 use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};

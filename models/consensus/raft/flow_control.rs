@@ -1,5 +1,5 @@
-//! Flow control where the limits in bytes bind: one command fills a message, and nothing is small enough to be
-//! repeated on a heartbeat. So every loss must be repaired by a probe, or by a follower's backoff.
+//! Flow control at the byte limits: one command fills a message, and no entry is small enough to be repeated on a
+//! heartbeat. Every loss must therefore be repaired by a probe or by a follower's backoff.
 
 use super::asked::answered_eventually;
 use super::catching_up::beside_a_learner;

@@ -1,4 +1,4 @@
-//! What the configuration of a server limits: how much a message has, is on the way, waits, and is kept of the log.
+//! A server's configured limits: batch size, in-flight messages, pending requests and retained log entries.
 
 use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};

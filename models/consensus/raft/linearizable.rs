@@ -1,4 +1,4 @@
-//! What applications see of the machine, before a judge: it must be linearizable.
+//! Checks that the history of operations on the state machine is linearizable.
 
 use super::Replica;
 use super::asked::{Asked, Asking, answered_once};
@@ -8,16 +8,16 @@ use synod::rename::Rename;
 use synod::stateright::actor::Id;
 use synod::system::{Observation, ObservationOf, System};
 
-/// How many commands the machine has, which is all that it says of them.
+/// The sequential specification: the number of applied commands, which is all that the state machine returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Count(usize);
 
-/// What applications do.
+/// An application's operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Operation {
-    /// Propose a command.
+    /// Proposes a command.
     Propose,
-    /// Ask what a command would give.
+    /// Reads the result that a command would return.
     Read,
 }
 
@@ -38,11 +38,11 @@ impl Object for Count {
     }
 }
 
-/// What the judge has heard, and the last answers.
+/// The state of the linearizability checker, and the results of reads.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Judged {
     judge: Linearizable<Count>,
-    /// What each read was answered, by its number.
+    /// The result of each read, by request number.
     pub read: std::collections::BTreeMap<u64, usize>,
     /// What applications wait for.
     asked: Asked,
@@ -81,7 +81,7 @@ impl Judged {
     }
 }
 
-/// Closes servers off, and claims that what applications see is linearizable.
+/// Builds a system from `servers`, and asserts that its history is linearizable.
 pub fn judged<R: Replica>(servers: Vec<R>) -> System<R, Judged> {
     let nothing = Judged { judge: Linearizable::new(Count(0)), read: Default::default(), asked: Asked::default() };
     answered_once(System::new(servers).observing(nothing, |judged: &mut Judged, seen| judged.observe::<R>(seen)))

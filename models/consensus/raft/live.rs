@@ -1,5 +1,5 @@
-//! What is promised of whole runs: once time passes in step, eventually there is a leader, who asks is answered, and
-//! what a leader has is applied everywhere.
+//! Liveness under synchrony: eventually there is a leader, every request gets a response, and the leader's entries are
+//! applied everywhere.
 
 use super::asked::answered_eventually;
 use super::*;

@@ -1,4 +1,4 @@
-//! Changes of the membership by joint consensus.
+//! Membership changes by joint consensus.
 
 use super::asked::answered_eventually;
 use super::check_quorum::careful;

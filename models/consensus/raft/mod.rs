@@ -1,123 +1,143 @@
-//! The systems of [`synod::consensus::raft`]: elections and replication, and each further feature in one of its own.
+//! Model-checked systems for [`synod::consensus::raft`]: leader election, log replication, and each further feature in
+//! its own module.
 //!
-//! Each system is listed with its purpose and, in parentheses, the candidates of terms 1, 2 and 3.
+//! Each entry gives a system's purpose and, in parentheses, the servers that may be candidates in terms 1, 2, 3 and so
+//! on.
 //!
-//! - one_server: a cluster of one elects itself, and keeps over a crash what it has applied (0, 0)
-//! - first_term: three servers, any of which stands in the first term (all)
-//! - votes_with_a_crash: elections alone: the same, where one crashes and recovers (all)
-//! - split_votes: elections alone, again after votes were split (all, all)
-//! - split_votes_in_three_terms: the same in three terms (0 and 1, 1 and 2, 2 and 0)
-//! - three_terms_with_a_crash: elections alone, in each of three terms; one crashes and recovers (0, 1, 0)
-//! - elections: elections and what leaders say (0 and 1, 0 and 1)
-//! - leaders: what one leader leaves to the next (0, 1)
-//! - leaders_with_a_crash: the same, where one crashes and recovers (0, 1)
-//! - leaders_in_three_terms: the same in three terms, without a crash (0, 1, 0)
-//! - figure_8: leaders in turn in four terms, one of which replicates what it had begun long before (0, 1, 0, 1)
-//! - replication: one leader and a command proposed to it (0)
-//! - replication_with_a_crash: the same, where one crashes and recovers (0)
-//! - forwarding: one leader and a command proposed to a follower (0)
-//! - in_order: one leader and two commands proposed to a follower; each timer fires once (0)
-//! - together: one leader and two commands proposed to a follower at once; each timer fires once (0)
-//! - two_commands: one leader, a command proposed to it and one to a follower; each timer fires once (0)
+//! Safety:
+//!
+//! - one_server: a single server elects itself and keeps its applied state across a crash (0, 0)
+//! - first_term: three servers, any of which may campaign in the first term (all)
+//! - votes_with_a_crash: elections only; any of three servers may campaign, and one crashes and recovers (all)
+//! - split_votes: elections only; a second election follows a split vote (all, all)
+//! - split_votes_in_three_terms: elections only; split votes over three terms (0 and 1, 1 and 2, 2 and 0)
+//! - three_terms_with_a_crash: elections only, over three terms; one server crashes and recovers (0, 1, 0)
+//! - elections: contested elections, including the messages that the winners send (0 and 1, 0 and 1)
+//! - leaders: a new leader takes over the log entries of its predecessor (0, 1)
+//! - leaders_with_a_crash: two successive leaders; one server crashes and recovers (0, 1)
+//! - leaders_in_three_terms: successive leaders over three terms, with no crash (0, 1, 0)
+//! - figure_8: two leaders alternate over four terms, and one replicates an entry from an old term (0, 1, 0, 1)
+//! - replication: one command is proposed to the leader (0)
+//! - replication_with_a_crash: one command is proposed to the leader; one server crashes and recovers (0)
+//! - forwarding: one command is proposed to a follower, which forwards it to the leader (0)
+//! - in_order: two commands are proposed to a follower; each timer fires once (0)
+//! - together: two commands are proposed to a follower in one batch; each timer fires once (0)
+//! - two_commands: one command is proposed to the leader and one to a follower; each timer fires once (0)
 //! - succession: a command is proposed to the first of two leaders; each timer fires once (0, 1)
-//! - succession_with_a_crash: the same, where one crashes and recovers (0, 1)
+//! - succession_with_a_crash: `succession`, and one server crashes and recovers (0, 1)
 //! - succession_in_three_terms: a command is proposed to the first of three leaders; each timer fires once (0, 1, 2)
-//! - succession_in_three_terms_with_a_crash: the same, where one crashes and recovers, and each hears as a leader of
-//!   the one before it alone (0, 1, 2)
+//! - succession_in_three_terms_with_a_crash: `succession_in_three_terms`, and one server crashes and recovers; each
+//!   server follows only its predecessor (0, 1, 2)
 //! - succession_of_two_commands: two commands are proposed to the first of two leaders; each timer fires once (0, 1)
-//! - five_servers: five servers, a command, two leaders and two crashes: nobody expects the search to end (0, 1)
-//! - check_quorum: one server stands, and steps down when it finds itself alone (0)
-//! - check_quorum_in_two_terms: two servers stand, in each of two terms, and may step down (0, 1)
-//! - reads: the leader is asked for two reads (0)
-//! - reads_of_a_follower: a follower is asked for a read, while a command is proposed to the leader (0)
-//! - reads_of_a_deposed_leader: a leader is asked for two reads, and hears nothing of the next one, which commits a
-//!   command (0, 1)
-//! - reads_of_the_next_leader: a leader is asked for a read before it knows what the one before it has committed, which
-//!   crashes (0, 1)
-//! - sessions: a client asks two servers for the same command, which is applied once (0)
-//! - sessions_with_a_crash: the same, where one crashes and recovers (0)
-//! - sessions_by_a_snapshot: a client asks two servers, and one of them may hear by a snapshot what came of it (0)
-//! - sessions_in_a_snapshot: a client asks again, perhaps after its server has recovered with a snapshot (0, 0)
-//! - snapshots: the leader forgets what a snapshot stands for, and a follower needs it (0)
-//! - snapshots_with_a_crash: the same, where one crashes and recovers (0)
-//! - snapshots_in_parts: two commands, and the snapshot comes in two parts; each timer fires once (0)
-//! - snapshots_one_after_another: a snapshot of each entry, and an earlier one may come after a later one (0)
-//! - snapshots_ahead: two commands; a snapshot counts when one entry more is applied than it is of; each timer fires
-//!   once (0)
-//! - one_becomes_three, three_become_two, one_of_three_is_replaced: the membership changes; the second removes the
-//!   leader, in the third a server that has nothing takes the place of another (0)
-//! - one_becomes_two_by_a_snapshot: who joins may hear of the members by snapshots alone; one crashes and recovers (0,
-//!   0)
-//! - three_become_two_with_a_crash, one_of_three_is_replaced_with_a_crash: the same, where one crashes and recovers (0)
-//! - three_become_two_in_two_terms, one_of_three_is_replaced_in_two_terms: the same, and another stands meanwhile (0,
+//! - five_servers: five servers, one command, two leaders and two crashes; too large to search exhaustively (0, 1)
+//! - check_quorum: a leader steps down when it loses contact with a quorum (0)
+//! - check_quorum_in_two_terms: two servers campaign in each of two terms, and a leader may step down (0 and 1, 0 and
 //!   1)
-//! - three_become_two_in_two_terms_with_a_crash: the same, where one crashes and recovers (0, 1)
-//! - rivals_in_a_change: a server takes the place of another, and both stand, each as far in the change as it has heard
-//!   of it (0, 2 and 3)
-//! - changes_of_two_leaders: four voters, of which two lead in turn: each begins to remove a server, and the first
-//!   leads again (0, 1, 0)
-//! - transfer: leadership is handed over (0, and whoever is told to)
-//! - transfer_with_a_command: the same, while a command is proposed; each timer fires once (0, and whoever is told to)
-//! - commands_after_a_crash: a learner is asked for two commands, and may crash in between: it hears then of the first
+//! - reads: the leader receives two reads (0)
+//! - reads_of_a_follower: a follower receives a read while a command is proposed to the leader (0)
+//! - reads_of_a_deposed_leader: a leader receives two reads, unaware of a successor that commits a command (0, 1)
+//! - reads_of_the_next_leader: a new leader receives a read before it knows what its crashed predecessor committed (0,
+//!   1)
+//! - sessions: a client sends the same command to two servers, and it is applied once (0)
+//! - sessions_with_a_crash: `sessions`, and one server crashes and recovers (0)
+//! - sessions_by_a_snapshot: a client sends a command to two servers, and one may learn the result from a snapshot (0)
+//! - sessions_in_a_snapshot: a client retries, possibly after its server has recovered from a snapshot (0, 0)
+//! - snapshots: the leader compacts log entries that a follower still needs (0)
+//! - snapshots_with_a_crash: `snapshots`, and one server crashes and recovers (0)
+//! - snapshots_in_parts: a snapshot of two commands is sent in two parts; each timer fires once (0)
+//! - snapshots_one_after_another: the leader takes a snapshot after every entry, and they may arrive out of order (0)
+//! - snapshots_ahead: two commands; a background snapshot takes effect one applied entry later; each timer fires once
 //!   (0)
-//! - commands_after_a_snapshot: the same, and all that it hears may be a snapshot (0)
-//! - reads_after_a_crash: a learner is asked for a read, and again after a crash, while a command is proposed (0)
-//! - limits, limits_of_reads: how much a message has, is on the way, waits, and is kept of the log (0)
-//! - sessions_make_room: a server that keeps two sessions is asked for three (0)
-//! - sent_early: either of two servers leads, may send a command before it has saved it, and crash (0 and 1, 0 and 1)
-//! - sent_early_by_two: two leaders of three servers send early what begins their term, and the first crashes (0, 1)
-//! - sent_early_to_a_learner: a leader that needs nobody sends a command early, crashes, and leads again (0, 0)
-//! - votes_wait: votes_with_a_crash, where messages may leave early, and votes may not (all)
-//! - a_change_is_sent_early: a leader that needs nobody sends both halves of a change at once, and crashes (0, 0)
-//! - a_voter_learns_early: of two voters one is only to learn, and the other leads alone before that one knows (0, 0
+//! - one_becomes_three: a single server adds two voters (0)
+//! - three_become_two: a membership change removes the leader (0)
+//! - one_of_three_is_replaced: a server with an empty log replaces a voter (0)
+//! - one_becomes_two_by_a_snapshot: a joining server may learn the membership only from snapshots; one server crashes
+//!   and recovers (0, 0)
+//! - three_become_two_with_a_crash, one_of_three_is_replaced_with_a_crash: one server crashes and recovers during the
+//!   membership change (0)
+//! - three_become_two_in_two_terms, one_of_three_is_replaced_in_two_terms: another server campaigns during the
+//!   membership change (0, 1)
+//! - three_become_two_in_two_terms_with_a_crash: another server campaigns during the membership change, and one server
+//!   crashes and recovers (0, 1)
+//! - rivals_in_a_change: a voter and its replacement both campaign, each with the latest configuration in its own log
+//!   (0, 2 and 3)
+//! - changes_of_two_leaders: two of four voters lead in turn and each starts to remove a server; then the first leads
+//!   again (0, 1, 0)
+//! - transfer: leadership transfer (0, and the transfer target)
+//! - transfer_with_a_command: a command is proposed during a leadership transfer; each timer fires once (0, and the
+//!   transfer target)
+//! - commands_after_a_crash: a learner receives two commands and may crash between them, then learn the result of the
+//!   first (0)
+//! - commands_after_a_snapshot: `commands_after_a_crash`, where the learner may receive only a snapshot (0)
+//! - reads_after_a_crash: a learner receives a read before a crash and another after it, while a command is proposed
+//!   (0)
+//! - limits, limits_of_reads: limits on batch size, in-flight messages, pending requests and retained log entries (0)
+//! - sessions_make_room: three sessions are opened on a server that keeps at most two (0)
+//! - sent_early: either of two servers leads, and may send a command before persisting it and then crash (0 and 1, 0
 //!   and 1)
-//! - one_server_eventually: a cluster of one: eventually it leads, and applies what it is asked for (0)
-//! - two_eventually: in step with time, nobody stops: eventually there is a leader for good, and what is proposed is
+//! - sent_early_by_two: two successive leaders of three servers send their no-op entries before persisting them, and
+//!   the first crashes (0, 1)
+//! - sent_early_to_a_learner: a sole voter sends a command before persisting it, crashes, and leads again (0, 0)
+//! - votes_wait: `votes_with_a_crash`, where some messages may be sent before state is persisted, but votes may not
+//!   (all)
+//! - a_change_is_sent_early: a sole voter sends the joint and the final configuration together, and crashes (0, 0)
+//! - a_voter_learns_early: one of two voters is demoted to learner, and the other leads alone before the demoted server
+//!   knows it (0, 0 and 1)
+//!
+//! Liveness (*synchronous* means that message delays are bounded and timers follow a shared clock):
+//!
+//! - one_server_eventually: a single server eventually leads and applies the commands that it receives (0)
+//! - two_eventually: synchronous, two servers, no crashes; eventually there is a stable leader and every proposal is
 //!   applied everywhere (any)
-//! - eventually: the same with three servers, of which one may stop (any)
-//! - pre_votes_lost: links that may lose all of what is sent again: expects that there may never be a leader (any)
-//! - heartbeats_stop: leaders that need not give signs of life: expects that not everyone applies what is committed
+//! - eventually: `two_eventually` with three servers, one of which may crash (any)
+//! - pre_votes_lost: links may lose every retransmission; expected violation: a leader may never be elected (any)
+//! - heartbeats_stop: leaders may stop sending heartbeats; expected violation: some servers never apply a committed
+//!   entry (any)
+//! - a_majority_stops: synchronous; two of three servers may crash, and an isolated leader steps down (any)
+//! - a_change_ends: synchronous; the leader is being removed and may crash, and its successor completes the change
 //!   (any)
-//! - a_majority_stops: in step with time, two of three may stop: a leader that is alone steps down (any)
-//! - a_change_ends: in step with time, the leader is to be removed and may stop: the change ends, by whoever leads then
-//!   (any)
-//! - a_removed_leader_is_needed: in step with time, the leader of two is to be removed, and may step down before the
-//!   other has heard of it: eventually one leads again (any)
-//! - a_newcomer_stops: in step with time, who is to be a voter may stop: expects that the change may wait for ever
-//!   (any)
-//! - catching_up: one server leads, and a learner that lags or was down has eventually what it has, by a snapshot too
+//! - a_removed_leader_is_needed: synchronous; the leader of two servers is being removed and may step down before the
+//!   other learns of the change; a leader is eventually elected again (any)
+//! - a_newcomer_stops: synchronous; a joining voter may crash; expected violation: the change may never complete (any)
+//! - catching_up: a learner that lags or was down eventually catches up with the leader, by snapshot if necessary (0)
+//! - asked_again: a learner receives a command or a read, and responds despite message loss (0)
+//! - a_snapshot_is_overtaken: synchronous; the leader takes a new snapshot while sending the previous one in parts to a
+//!   learner (0)
+//! - one_is_cut_off: synchronous; one of three servers may lose any message, and the leader is never deposed (0)
+//! - answered_after_a_crash: synchronous; a learner responds to every request that it has received since its crash (0)
+//! - changes_refused: synchronous; the leader receives membership changes, some of which it must reject (0)
+//! - transfers_refused: synchronous; the leader receives leadership transfers, some of which it must reject (0, 1)
+//! - one_message_is_lost: synchronous; two servers receive reads and a command, and respond although a message is lost
 //!   (0)
-//! - asked_again: the learner is asked for a command or a read, and is answered, whatever is lost on the way (0)
-//! - a_snapshot_is_overtaken: in step with time, a learner is sent a snapshot in parts, while the leader takes the next
-//!   (0)
-//! - one_is_cut_off: in step with time, one of three misses whatever it likes: the leader of the others leads for good
-//!   (0)
-//! - answered_after_a_crash: in step with time, a learner is answered what it has asked for since it crashed (0)
-//! - changes_refused: in step with time, the leader is asked for changes of the membership, of which some cannot be (0)
-//! - transfers_refused: in step with time, the leader is asked for transfers, of which some cannot be (0, 1)
-//! - one_message_is_lost: in step with time, two servers are asked for reads and a command, and answer though a message
-//!   is lost (0)
-//! - asked_before_an_election: in step with time, a server is asked for a command or a read, and answers though the
-//!   leader stops (0, 1 or 2)
-//! - handed_over_or_not: in step with time, who is to lead may stop: the leader says so, and goes on (0, 1 or 2)
-//! - entries_are_probed: in step with time, heartbeats repeat no entry, and three messages are lost (0)
-//! - parts_are_probed: in step with time, a window of snapshot parts is in flight, and two messages are lost (0)
-//! - proposals_are_held_back: in step with time, a learner forwards one command at a time; a message is lost (0)
+//! - asked_before_an_election: synchronous; a server receives a command or a read, and responds although the leader
+//!   crashes (0, 1 or 2)
+//! - handed_over_or_not: synchronous; the transfer target may crash, and the leader then reports the failure and
+//!   continues to lead (0, 1 or 2)
+//! - entries_are_probed: synchronous; heartbeats repeat no entry, and three messages are lost (0)
+//! - parts_are_probed: synchronous; a window of snapshot parts is in flight, and two messages are lost (0)
+//! - proposals_are_held_back: synchronous; a learner forwards one command at a time, and a message is lost (0)
 //!
-//! In all but those from one_server_eventually on, which are of whole runs, a message may be lost, arrive as often as
-//! it likes and in any order; a crash may befall a server in the middle of a step, before it is durable or after. They
-//! are cut where a server stands that does not in that term, *elections alone* where one hears of a leader, and others
-//! where one hears of a leader that it does not hear of there: runs are left unfinished, and only safety is claimed.
+//! In the safety systems, messages may be lost, duplicated any number of times and reordered. A server may crash in the
+//! middle of a step, before or after the step is persisted. The search is pruned when a server campaigns in a term for
+//! which it is not listed. *Elections only* systems are also pruned when a server learns of a leader, and some others
+//! when a server follows a leader that the system excludes for it. Pruning leaves runs unfinished, so these systems
+//! check only safety.
 //!
-//! Most of what is in flight after a while are messages of earlier terms, which their receivers ignore for ever. Some
-//! systems are explored in the normal form without these: fewer states by far, each of which takes longer.
+//! After a while, most in-flight messages belong to earlier terms, and their receivers will always ignore them. Some
+//! systems drop these messages when they normalize a state. That gives far fewer states, each of which takes longer to
+//! process.
 //!
-//! What is too long for any search is met in [`storm`]: runs of thousands of events with everything at once.
+//! [`storm`] covers runs that are too long for any search: it simulates thousands of events with all features at once.
 //!
-//! What did not fit is given up: that two servers stand in the same term where commands are proposed, or one crashes
-//! and what leaders say arrives; the second command where three terms see a command, and where one crashes there, that
-//! everyone hears of every leader; the crash where a server is replaced in two terms. Beside leaders that succeed one
-//! another each timer fires at most once as soon as there is a command. Loss and duplication are given up nowhere.
+//! These combinations are too large and are not checked:
+//!
+//! - two candidates in the same term, together with proposed commands, or with a crash and delivered leader messages;
+//! - a second command when a command spans three terms;
+//! - every server following every leader, when a command spans three terms and a server crashes;
+//! - a crash while a server is replaced over two terms.
+//!
+//! In systems with successive leaders and a command, each timer fires at most once. No safety system omits message loss
+//! or duplication.
 
 mod again;
 mod answers;
@@ -156,10 +176,10 @@ use synod::rename::Rename;
 use synod::stateright::actor::{Actor, Id};
 use synod::system::{Envelope, Limit, Network, Script, System};
 
-/// The command of a [`Journal`] that weighs as much as three others.
+/// The [`Journal`] command with weight 3. All other commands have weight 1.
 pub const HEAVY: u8 = u8::MAX;
 
-/// A machine that keeps the commands that it was given, and answers how many they are.
+/// A state machine that records its commands and returns how many it has applied.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Journal(pub Vec<u8>);
 
@@ -186,13 +206,13 @@ impl StateMachine for Journal {
     }
 }
 
-/// A server of the systems.
+/// The Raft server used in these systems.
 pub type Server = Raft<Journal>;
 
-/// What it knows.
+/// The state of a server.
 pub type Known = StateOf<Journal>;
 
-/// A server of the library, or one with which something is wrong: with the same data in any case.
+/// The library's server or a mutant of it. Both use the same state, storage and message types.
 pub trait Replica:
     Module<Request = Request<u8>, Indication = Indication<usize>, Wire = MessageOf<Journal>>
     + Actor<State = Known, Storage = DurableOf<Journal>, Timer = Timer>
@@ -218,12 +238,12 @@ const EACH_ONCE: Standing = &[&[0], &[1], &[2]];
 const THREE_TURNS: Standing = &[&[0], &[1], &[0]];
 const FOUR_TURNS: Standing = &[&[0], &[1], &[0], &[1]];
 
-/// Raft in all its places.
+/// Returns Raft's catalog entry: its systems, mutants and specification.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "raft",
         family: "consensus",
-        summary: "Raft: a replicated log, kept by an elected leader; membership, snapshots, reads, sessions, transfer",
+        summary: "Raft: leader election, log replication, membership, snapshots, reads, sessions, leadership transfer",
         spec: "Raft.tla",
         systems: systems(),
         mutants: mutants::mutants(),
@@ -231,7 +251,7 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// A feature, a system that has it, and the `sometimes` that sees its effect.
+/// Each Raft feature, a system that exercises it, and the `sometimes` property that observes its effect.
 pub const FEATURES: &[(&str, &str, &str)] = &[
     ("election", "first_term", "a leader"),
     ("split votes", "first_term", "two candidates of a term"),
@@ -328,7 +348,7 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
     ("everything, once time passes in step", "eventually", "everyone has applied both commands"),
 ];
 
-/// All of them.
+/// Returns all Raft systems.
 pub fn systems() -> Vec<Case> {
     let mut systems = vec![
         Case::verified("one_server", ONE_SERVER, one_server(servers(1))),

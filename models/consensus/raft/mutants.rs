@@ -1,6 +1,6 @@
-//! Known-wrong servers: the library's, tampered with. In terms of what is wrong they are the errors that the sources
-//! warn of, have themselves, or that others have made. The first of elections and of replication stand here, all others
-//! in files by what goes wrong.
+//! Raft mutants: the library's server with an injected bug. Each bug is one that the sources warn about or contain, or
+//! that others have made. This file has the basic election and replication mutants. The rest are grouped by topic in
+//! submodules.
 
 mod again;
 mod early;
@@ -39,7 +39,7 @@ fn elections_and_replication() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "vote_not_saved",
-            about: "votes are told but not saved",
+            about: "grants a vote without persisting it",
             alters: "votes_with_a_crash",
             property: "one vote per term",
             steps: 9,
@@ -66,7 +66,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "previous_not_compared",
-            about: "appends entries after one that is not the leader's",
+            about: "appends entries without checking that the previous entry matches the leader's",
             alters: "leaders_in_three_terms",
             property: "log matching",
             steps: 17,
@@ -75,7 +75,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "truncates_always",
-            about: "removes all that follows the previous entry before it appends",
+            about: "always truncates its log after the previous entry before appending, even without a conflict",
             alters: "replication",
             property: "committed entries are on a majority",
             steps: 10,
@@ -84,7 +84,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "entries_not_saved",
-            about: "acknowledges entries that are not saved",
+            about: "acknowledges entries without persisting them",
             alters: "replication",
             property: "committed entries are on a majority",
             steps: 7,
@@ -93,7 +93,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "commits_alone",
-            about: "commits what it has itself, without a quorum",
+            about: "commits every entry in its own log without waiting for a quorum",
             alters: "replication",
             property: "committed entries are on a majority",
             steps: 5,
@@ -102,7 +102,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "takes_proposals_out_of_turn",
-            about: "takes a process's proposals in the order in which they arrive: the literal reading of the slides",
+            about: "accepts a server's proposals in arrival order, as in a literal reading of the slides",
             alters: "in_order",
             property: "in the order of the proposals",
             steps: 12,
@@ -111,7 +111,7 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "commits_by_counting",
-            about: "commits entries of earlier terms because most have them: figure 8 of the paper",
+            about: "commits entries from earlier terms by counting replicas (Figure 8 of the Raft paper)",
             alters: "figure_8",
             property: "leader completeness",
             steps: 26,
@@ -120,7 +120,8 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "waits_for_an_answer",
-            about: "commits nothing before an answer comes, also where nobody else can answer: the literal slides",
+            about: "commits only when a response arrives, even in a single-server cluster, as in a literal reading of \
+                    the slides",
             alters: "one_server_eventually",
             property: "what is asked is answered",
             steps: 3,
@@ -129,7 +130,8 @@ fn elections_and_replication() -> Vec<Mutant> {
         },
         Mutant {
             name: "begins_without_an_entry",
-            about: "commits entries of earlier terms only after a new proposal, as the slides read literally",
+            about: "starts its term without a no-op entry, so entries from earlier terms commit only after a new \
+                    proposal, as in a literal reading of the slides",
             alters: "eventually",
             property: "what a leader has is applied everywhere",
             steps: 19,

@@ -1,4 +1,4 @@
-//! What applications are told of requests that are more than a command: the history of sessions and of changes.
+//! The history of responses to requests other than plain commands, such as sessions and membership changes.
 
 use super::Replica;
 use super::asked::{Asked, Asking, answered_once};
@@ -7,10 +7,10 @@ use synod::consensus::raft::Indication;
 use synod::rename::Rename;
 use synod::system::{Observation, System};
 
-/// What applications are told of their requests.
+/// The responses that applications have received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Outcomes {
-    /// What came of each request, by its number.
+    /// The response to each request, by request number.
     pub told: BTreeMap<u64, Indication<usize>>,
     /// What they wait for.
     asked: Asked,
@@ -23,13 +23,13 @@ impl Asking for Outcomes {
 }
 
 impl Outcomes {
-    /// Whether anybody was told something like that.
+    /// Returns `true` if any response satisfies `is_it`.
     pub fn any(&self, is_it: impl Fn(&Indication<usize>) -> bool) -> bool {
         self.told.values().any(is_it)
     }
 }
 
-/// Closes servers off, and keeps those outcomes that the properties read.
+/// Builds a system from `servers` that records the responses selected by `are_read`.
 pub fn keeping<R: Replica>(servers: Vec<R>, are_read: fn(&Indication<usize>) -> bool) -> System<R, Outcomes> {
     answered_once(System::new(servers).observing(Outcomes::default(), move |outcomes: &mut Outcomes, seen| {
         outcomes.asked.observe::<R>(seen);

@@ -1,7 +1,7 @@
-//! What is claimed of Raft: the properties of the paper, each under its name, and that what they are about does happen.
+//! Raft's safety properties, named as in the paper, and reachability properties that show they do not hold vacuously.
 //!
-//! What a server has said stands in the messages in flight, of which none is lost: so a property of two moments, such
-//! as that nobody votes twice, is one of a state.
+//! Every message that a server has sent stays in the modeled network. A property that relates two points in time, such
+//! as "no server votes twice in a term", can therefore be checked on a single state.
 
 use super::answers::{self, Answers};
 use super::{Journal, Known, Replica};
@@ -12,12 +12,12 @@ use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 use synod::system::{Processes, System, View, processes};
 
-/// What Raft promises always.
+/// Adds all of Raft's safety properties.
 pub fn safe<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     safe_at_all_servers(safe_elections(system))
 }
 
-/// What it promises of elections, and of what leaders say.
+/// Adds the safety properties of elections and of the messages that leaders send.
 pub fn safe_elections<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system
         .always("election safety")
@@ -28,7 +28,7 @@ pub fn safe_elections<R: Replica, H: Data>(system: System<R, H>) -> System<R, H>
         .everything(leaders_append_only)
 }
 
-/// What it promises of entries, as far as servers show it, without the messages that they have sent.
+/// Adds the safety properties of log entries that can be checked from server state alone, without messages.
 pub fn safe_at_all_servers<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     let system = system
         .always("log matching")
@@ -41,7 +41,8 @@ pub fn safe_at_all_servers<R: Replica, H: Data>(system: System<R, H>) -> System<
     })
 }
 
-/// Claims the same of a system in which servers that are right commit nothing, so that wrong ones alone could break it.
+/// Adds the properties of committed entries to a system in which correct servers commit nothing, so that only mutants
+/// can violate them.
 pub fn safe_without_a_commit<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     of_what_is_committed()
         .into_iter()
@@ -174,19 +175,19 @@ fn left_by_entries(state: &Known) -> (&Journal, &Clients<usize>, &Sessions, Conf
     (&state.machine, &state.clients, &state.applied, state.configurations.at(state.commit))
 }
 
-/// A leader is elected.
+/// Asserts that some run elects a leader.
 pub fn elects<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system.sometimes("a leader").processes(|p| p.states().any(|(_, state)| state.is_leader()))
 }
 
-/// A leader of the last term is elected.
+/// Asserts that some run elects a leader in `term`, the system's last term.
 pub fn leader_of<R: Replica, H: Data>(system: System<R, H>, term: u64) -> System<R, H> {
     system
         .sometimes("a leader of the last term")
         .processes(move |p| p.states().any(|(_, state)| state.is_leader() && state.term() == term))
 }
 
-/// Servers that stand at the same time, in the same term.
+/// Asserts that some run has two simultaneous candidates in the same term.
 pub fn rivals<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system.sometimes("two candidates of a term").processes(|p| {
         let candidates = p.states().filter(|(_, state)| matches!(state.role, Role::Candidate { .. }));
@@ -195,7 +196,8 @@ pub fn rivals<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     })
 }
 
-/// A leader that does not know of the next one, and what it had appended comes to nothing, or is committed by that one.
+/// Asserts that some run has a leader that is unaware of its successor, that logs can conflict, and that a successor
+/// can commit its predecessor's entry.
 pub fn succession<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system
         .sometimes("leaders of two terms at the same time")
@@ -218,8 +220,8 @@ pub fn succession<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
         })
 }
 
-/// Figure 8 of the paper: a leader knows that most have an entry of an earlier term, and a later leader does not have
-/// it.
+/// Asserts that Figure 8 of the paper is reachable: a leader knows that a majority has an entry from an earlier term,
+/// and a later leader lacks that entry.
 pub fn figure_8<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system
         .sometimes("an entry of an earlier term is on a majority, and not committed")
@@ -237,7 +239,7 @@ pub fn figure_8<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
         })
 }
 
-/// A server that has voted crashes and recovers, and there is a leader all the same.
+/// Asserts that some run has a leader after a server that had voted crashes and recovers.
 pub fn recoveries<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     system.sometimes("a leader after the recovery of one that had voted").everything(|view: View<'_, R, H>| {
         let recovered = |(_, state): (Id, &Known)| state.durable.incarnation > 1 && state.durable.ballot.vote.is_some();
@@ -245,7 +247,7 @@ pub fn recoveries<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
     })
 }
 
-/// What applications are told of their commands is true, and never of two that they stand at the same place of the log.
+/// Asserts that responses to commands are correct, and that no two commands are reported at the same log index.
 pub fn answers<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     system
         .always("no command is applied twice")
@@ -260,17 +262,17 @@ pub fn answers<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
         .processes(|p| p.states().all(|(_, state)| !state.machine.0.is_empty()))
 }
 
-/// Whether a command was applied twice.
+/// Returns `true` if a command was applied twice.
 pub fn repeats_itself(Journal(commands): &Journal) -> bool {
     commands.iter().collect::<BTreeSet<_>>().len() < commands.len()
 }
 
-/// Somebody applies a command.
+/// Asserts that some run applies a command.
 pub fn applies<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     system.sometimes("a command is applied").processes(|p| p.states().any(|(_, state)| !state.machine.0.is_empty()))
 }
 
-/// A proposal goes by way of a follower, and its answer comes there.
+/// Asserts that in some run a follower forwards a proposal and receives its response.
 pub fn forwarding<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     system.sometimes("a follower's proposal is answered").everything(|view: View<'_, R, Answers>| {
         let waits_no_longer =
@@ -280,7 +282,8 @@ pub fn forwarding<R: Replica>(system: System<R, Answers>) -> System<R, Answers> 
     })
 }
 
-/// What process 1 has proposed before another command is applied before it. It waits for both until it is told.
+/// Asserts that the commands of process 1 are applied in the order proposed. Both stay pending there until it receives
+/// their responses.
 pub fn in_order<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     /// Two commands that wait, one right after the other; the second is applied somewhere, and the first too or not.
     fn any_applied<R: Replica>(p: Processes<'_, R>, is_so: impl Fn(bool) -> bool) -> bool {
@@ -300,14 +303,14 @@ pub fn in_order<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
         .processes(|p| p.states().any(|(_, state)| state.machine.0.len() == 2))
 }
 
-/// Two commands are applied, and by a leader that was not asked for them.
+/// Asserts that in some run a later leader, which did not receive the proposals, applies two commands.
 pub fn two_applied<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     system
         .sometimes("a later leader applies two commands")
         .processes(|p| p.states().any(|(_, state)| state.is_leader() && state.term() > 1 && state.machine.0.len() == 2))
 }
 
-/// Both orders of two commands.
+/// Asserts that two commands can be applied in either order.
 pub fn both_orders<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     let applied = |order: [u8; 2]| move |p: Processes<'_, R>| p.states().any(|(_, state)| state.machine.0 == order);
     system

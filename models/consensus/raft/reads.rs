@@ -1,4 +1,4 @@
-//! Reads without an entry in the log.
+//! ReadIndex: linearizable reads that append no log entry.
 
 use super::linearizable::{Judged, judged};
 use super::{FIRST, IN_TURN, Replica, Server, contested, decided_by_others, following, servers};

@@ -1,4 +1,4 @@
-//! Sessions of clients: a client asks a second server for what it has asked a first, or again after a crash.
+//! Client sessions: a client retries a command on a second server, or after a crash.
 
 use super::catching_up::with_a_learner;
 use super::outcomes::{Outcomes, keeping};

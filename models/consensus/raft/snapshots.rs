@@ -1,5 +1,5 @@
-//! Snapshots: the leader takes them, and keeps nothing that they stand for; the others take none, so that whoever has
-//! one has got it from the leader.
+//! Snapshots: the leader takes them and discards every entry that they cover. Followers take none, so any snapshot on a
+//! follower came from the leader.
 
 use super::{Answers, FIRST, Known, Replica, Server, answered, contested, properties, proposing, servers};
 use crate::Case;

@@ -1,13 +1,14 @@
-//! Raft in the words of `tla/consensus/Raft.tla`.
+//! Conformance of Raft to `tla/consensus/Raft.tla`.
 //!
-//! | instance | what it is of | who stands |
+//! | instance | system | candidates |
 //! | --- | --- | --- |
 //! | `MCRaftElections` | two servers | the first twice, the second once |
-//! | `MCRaft` | the same, and a command | each once |
-//! | `MCRaftSnapshots` | two servers, the first takes snapshots, and a third that only learns | the first once |
-//! | `MCRaftMembership` | of two servers the leader is replaced by a third | the first once, and whom it tells to |
+//! | `MCRaft` | two servers and a command | each server once |
+//! | `MCRaftSnapshots` | two voters and a learner; the first voter takes snapshots | the first once |
+//! | `MCRaftMembership` | two voters; a third server replaces the leader | the first once, and its transfer target |
 //!
-//! In each, one may crash. Larger systems are sampled: elections and replication together, snapshots, and membership.
+//! In each instance, one server may crash. Larger systems are sampled: elections together with replication, snapshots,
+//! and membership changes.
 
 mod between;
 #[cfg(test)]
@@ -21,7 +22,7 @@ use crate::conformance::{Conformance, RefusedMutant, Suite};
 use synod::system::{AnySystem, Processes, SmallMap};
 use tla_eval::Value;
 
-/// Raft, held against its spec.
+/// Returns the suite that checks Raft's conformance to its specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![
@@ -158,7 +159,8 @@ fn compacting<R: Replica>(
         .between(move |transition| between::states(transition, Some(&remembering)))
 }
 
-/// Servers that all vote are asked for this. They lose patience as often as can be counted.
+/// Returns a conformance check for `servers`, all voters, that receive `requests`. Each election timer may fire up to
+/// `u8::MAX` times.
 pub fn replicating<R: Replica>(servers: Vec<R>, requests: &[Vec<Request<u8>>], crashes: u8) -> Conformance {
     let voters = voters(0..servers.len());
     let patience = vec![u8::MAX; servers.len()];

@@ -1,5 +1,5 @@
-//! What servers owe one another and their applications once time passes in step: who leads stays, though one of the
-//! others hears nothing; and whoever is asked answers, though the leader has stopped, or hands over.
+//! Stability under synchrony: the leader stays in place although one follower is cut off, and every request gets a
+//! response although the leader crashes or transfers leadership.
 
 use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};

@@ -1,10 +1,10 @@
-//! Raft in runs of thousands of events, in virtual time, where everything happens at once: commands, reads and
-//! sessions, changes of the membership, transfers of the leadership, snapshots, losses, partitions, crashes in the
-//! middle of a step, also of one whose entries have left already.
+//! Randomized simulation of Raft in virtual time. Runs have thousands of events and combine commands, reads, sessions,
+//! membership changes, leadership transfers, snapshots, message loss, partitions and crashes in the middle of a step,
+//! including a step whose entries have already been sent.
 //!
-//! The checked systems have a few requests each, and all runs of them; here are few runs, and no bound to what is
-//! asked. Servers 0, 1 and 2 vote in the beginning. Command c of the machine is asked for by one process alone; but
-//! those of clients' sessions by every process, and yet applied once.
+//! The model-checked systems cover all runs of a few requests. This simulation covers a few runs with unbounded
+//! requests. Servers 0, 1 and 2 are the initial voters. Each ordinary command is proposed by only one process. Session
+//! commands are proposed by every process, and must still be applied once.
 
 use super::membership::members;
 use super::properties::{self, repeats_itself};
@@ -33,7 +33,7 @@ const OPENING: u64 = 12;
 /// Numbers of requests tell which command they are for: it is the quotient by this.
 const COMMAND: u64 = 1_000_000;
 
-/// What applications were told, as far as it says whether that was right.
+/// The responses that applications have received, reduced to what is needed to check them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Told {
     /// How many commands the machine has, as far as anybody was told.
@@ -142,7 +142,7 @@ fn any_configuration(random: &mut Random) -> Configuration {
         .expect("there are voters, who do not learn")
 }
 
-/// Servers in a storm.
+/// Returns the simulation.
 pub fn storm() -> Simulation<Server, Told> {
     around(servers())
 }

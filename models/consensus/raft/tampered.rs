@@ -1,8 +1,8 @@
-//! Servers with which something is wrong: the library's, of which what comes in, what comes out and what it knows in
-//! between is tampered with. So their data are those of the library, and whatever judges a server judges them.
+//! Raft mutants, built by wrapping the library's server and altering its input, output and state. They use the
+//! library's types, so every check of a server also applies to them.
 //!
-//! The variants of the other algorithms are diffs of their source, each compiled with types of its own. Raft has some
-//! sixty of them, and ten times as many lines: as copies they would take longer to compile than all else together.
+//! The mutants of other algorithms are source diffs, each compiled with its own types. Raft has about sixty mutants and
+//! ten times as many lines, so compiling a copy for each would take longer than all the rest together.
 
 use super::{Journal, Known, Server};
 use std::borrow::Cow;
@@ -10,33 +10,33 @@ use synod::consensus::raft::{DurableOf, Indication, MessageOf, Raft, Request, Ti
 use synod::event::Event;
 use synod::stateright::actor::{Actor, Command, Id, Out};
 
-/// What a step puts out.
+/// An output of a step.
 pub type Effect = Command<Event<Request<u8>, Indication<usize>, MessageOf<Journal>>, Timer, (), DurableOf<Journal>>;
 
-/// What is wrong.
+/// The hooks that inject a bug.
 #[derive(Clone, Copy, Debug)]
 pub struct Tamper {
-    /// A server was started, for the first time or again: what becomes of it.
+    /// Runs after a server starts or restarts, and may alter its state and outputs.
     pub starts: fn(&mut Known, &mut Vec<Effect>),
-    /// A message arrives: what becomes of it, and of the server that it finds.
+    /// Runs before a message is handled, and may alter the message and the receiver's state.
     pub arrives: fn(&mut Known, Id, &mut MessageOf<Journal>),
-    /// A step ends that began in the first of these states: what becomes of the second, and of what the step puts out.
+    /// Runs after a step with the states before and after it, and may alter the new state and the outputs.
     pub ends: fn(Id, &Known, &mut Known, &mut Vec<Effect>),
 }
 
 impl Tamper {
-    /// Nothing is wrong.
+    /// Hooks that change nothing.
     pub const NONE: Tamper = Tamper { starts: |_, _| {}, arrives: |_, _, _| {}, ends: |_, _, _, _| {} };
 }
 
-/// A server with which something is wrong.
+/// A server with an injected bug.
 #[derive(Clone, Debug)]
 pub struct Tampered {
     server: Server,
     tamper: Tamper,
 }
 
-/// Servers with all of which this is wrong.
+/// Applies `tamper` to each of `servers`.
 pub fn tampered(servers: Vec<Server>, tamper: Tamper) -> Vec<Tampered> {
     servers.into_iter().map(|server| Tampered { server, tamper }).collect()
 }

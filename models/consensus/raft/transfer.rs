@@ -1,4 +1,4 @@
-//! Leadership is handed over.
+//! Leadership transfer.
 
 use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};

@@ -1,4 +1,4 @@
-//! Says which algorithm is compiled in: the one whose root `SYNOD_MUTATED` names, or none.
+//! Selects the algorithm to compile in: the one whose root file `SYNOD_MUTATED` names, or none.
 
 fn main() {
     println!("cargo::rerun-if-env-changed=SYNOD_MUTATED");

@@ -1,7 +1,7 @@
-//! Which error is made; and without one, which errors would change something.
+//! Selects the active mutant. When none is active, records which mutants would change the behavior.
 //!
-//! An error whose place no step comes to, or that would answer each question there as it is answered anyway, leaves a
-//! system as it is. So that system need not be searched for it.
+//! A mutant cannot affect a system if no step reaches its location, or if it always evaluates to the same result as the
+//! original code there. That system then need not be searched for that mutant.
 
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
@@ -13,7 +13,7 @@ const UNKNOWN: u32 = u32::MAX;
 static CHOSEN: AtomicU32 = AtomicU32::new(UNKNOWN);
 static MATTERS: [AtomicBool; ERRORS] = [const { AtomicBool::new(false) }; ERRORS];
 
-/// Chooses the error that is made; 0 is none.
+/// Activates mutant `number`. 0 activates none.
 pub fn choose(number: u32) {
     CHOSEN.store(number, Relaxed);
 }
@@ -34,18 +34,18 @@ fn named() -> u32 {
     chosen()
 }
 
-/// Whether no error is made.
+/// Returns `true` if no mutant is active.
 pub fn is_none_made() -> bool {
     chosen() == 0
 }
 
-/// Whether this error is made.
+/// Returns `true` if this mutant is active.
 #[inline]
 pub fn makes(number: u32) -> bool {
     chosen() == number
 }
 
-/// Whether this error is made, which would change something here.
+/// Returns `true` if this mutant is active. Called where the mutant would change the behavior.
 #[inline]
 pub fn comes_to(number: u32) -> bool {
     if is_none_made() {
@@ -54,7 +54,7 @@ pub fn comes_to(number: u32) -> bool {
     makes(number)
 }
 
-/// Finds out whether an error would give another answer.
+/// Determines whether a mutant would evaluate to a different result than the original code.
 #[inline]
 pub fn compare(number: u32, answer: bool, other: impl FnOnce() -> bool) {
     if is_none_made() && !MATTERS[number as usize].load(Relaxed) && other() != answer {
@@ -62,7 +62,7 @@ pub fn compare(number: u32, answer: bool, other: impl FnOnce() -> bool) {
     }
 }
 
-/// The errors that would have changed something since this was asked last.
+/// Returns the mutants that would have changed the behavior since the last call.
 pub fn that_matter() -> Vec<u32> {
     (0..).zip(&MATTERS).filter(|(_, matters)| matters.swap(false, Relaxed)).map(|(number, _)| number).collect()
 }

@@ -1,10 +1,11 @@
-//! An algorithm that makes an error: the one that its first argument names by number.
+//! Model-checks one mutant of an algorithm. The first argument is the mutant's number.
 //!
-//! It goes through the systems of the algorithm that the other arguments name, from the smallest up, until one falls,
-//! and prints a line of JSON for each in which something is not as it should be. The last line is `"end"`: without it
-//! the error has ended the program.
+//! The remaining arguments name systems. The runner searches them from smallest to largest until a property is
+//! violated, and prints a line of JSON for each system with an unexpected result. The last line is `"end"`. If it is
+//! missing, the mutant terminated the program.
 //!
-//! 0 is no error. Then it goes through all of them, and says of each which errors would change something there.
+//! Number 0 selects no mutant. The runner then searches all the systems, and reports for each which mutants would
+//! change its behavior.
 
 #![allow(missing_docs, dead_code, unused, clippy::all)]
 

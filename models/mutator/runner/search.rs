@@ -1,4 +1,4 @@
-//! Searches systems until one falls, with an end to everything: states, time and memory.
+//! Searches systems until a property is violated, with limits on states, time and memory.
 
 use crate::errors;
 use std::num::NonZeroUsize;
@@ -21,7 +21,7 @@ const MEMORY: u64 = 3 << 30;
 /// Until when the present search has to end, and what it is of.
 static END: Mutex<Option<(Instant, &'static str)>> = Mutex::new(None);
 
-/// Searches the systems of these names from the smallest up.
+/// Searches the named systems from smallest to largest.
 pub fn all(mut cases: Vec<Case>, names: &[String]) {
     limit_memory();
     thread::spawn(watch);

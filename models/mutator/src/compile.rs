@@ -1,25 +1,25 @@
-//! Has cargo build, and reads what it says.
+//! Runs a cargo build and parses its output.
 
 use serde::Deserialize;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
-/// What came of a build.
+/// The result of a build.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Built {
-    /// The program.
+    /// The path of the executable.
     Program(PathBuf),
-    /// What the compiler refuses.
+    /// The compiler's errors.
     Refused(Vec<Complaint>),
 }
 
-/// Something that the compiler refuses.
+/// A compiler error.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Complaint {
-    /// As the compiler tells people.
+    /// The error as the compiler renders it.
     pub text: String,
-    /// What it speaks of, the most important first.
+    /// The source spans that it refers to, most important first.
     pub places: Vec<(PathBuf, Range<usize>)>,
 }
 
@@ -45,7 +45,7 @@ struct Span {
     is_primary: bool,
 }
 
-/// Runs cargo with these arguments, a build of one program.
+/// Runs `cargo`, which must build a single executable.
 pub fn build(cargo: &mut Command) -> Result<Built, String> {
     let output = cargo.arg("--message-format=json").stdin(Stdio::null()).output();
     let output = output.map_err(|error| format!("cargo cannot be started: {error}"))?;

@@ -1,4 +1,4 @@
-//! All errors that fit into an algorithm, each with its number and its name, and which of them compile.
+//! All mutants of an algorithm, with their numbers and names, and whether each compiles.
 
 use crate::compile::Complaint;
 use crate::find::{self, Found};
@@ -13,35 +13,35 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-/// The folder that the altered algorithm is written to. Its systems have files of the same names.
+/// The directory for the mutated algorithm, kept separate because its systems use the same file names.
 pub const ALTERED: &str = "altered";
 
-/// An error that a program can make.
+/// A generated mutant.
 #[derive(Debug, Serialize)]
 pub struct Mutation {
-    /// What chooses it.
+    /// The number that selects it.
     pub number: u32,
-    /// What it is called as long as its function stays: "uniform.rs: Uniform::receive: replace a < b with a <= b".
-    /// Where the same change fits into a function more than once, the others are counted: "… (2)".
+    /// Its name, which is stable while its function is unchanged: "uniform.rs: Uniform::receive: replace a < b with a
+    /// <= b". If the same change applies more than once in a function, later occurrences are numbered: "… (2)".
     pub name: String,
-    /// Where it is: "src/broadcast/uniform.rs:101:12".
+    /// Its location: "src/broadcast/uniform.rs:101:12".
     pub place: String,
     /// Whether it compiles.
     pub viable: bool,
 }
 
-/// The errors of an algorithm.
+/// The mutants of an algorithm.
 pub struct Errors<'a> {
     target: &'a Target,
     sources: Vec<Source>,
     /// Each with the source that it is in. The first has the number 1.
     found: Vec<(usize, Found)>,
-    /// Those that do not compile.
+    /// The numbers of the mutants that do not compile.
     pub unviable: BTreeSet<u32>,
 }
 
 impl<'a> Errors<'a> {
-    /// Reads the algorithm.
+    /// Parses the algorithm and finds its mutants.
     pub fn of(project: &Path, target: &'a Target) -> Result<Self, String> {
         let sources = modules::of(project, &target.mutated.parent, &target.mutated.name)?;
         let signatures = Signatures::of(&sources);
@@ -56,7 +56,7 @@ impl<'a> Errors<'a> {
         (1..).zip(&self.found)
     }
 
-    /// The files of the algorithm, with everything in them that compiles as far as is known.
+    /// Returns the algorithm's files with every mutant spliced in, except those known not to compile.
     pub fn splice(&self) -> BTreeMap<PathBuf, Spliced> {
         let translate = |text: &str| transplant::algorithm(text, self.target);
         let spliced = self.sources.iter().enumerate().map(|(place, source)| {
@@ -70,7 +70,7 @@ impl<'a> Errors<'a> {
         spliced.collect()
     }
 
-    /// Excludes what the compiler refuses.
+    /// Excludes the mutants that the compiler rejected.
     pub fn exclude(&mut self, complaints: &[Complaint], files: &BTreeMap<PathBuf, Spliced>) -> Result<(), String> {
         for complaint in complaints {
             let blamed = blamed(complaint, files).filter(|numbers| !numbers.is_empty());
@@ -81,7 +81,7 @@ impl<'a> Errors<'a> {
         Ok(())
     }
 
-    /// All of them.
+    /// Returns all mutants.
     pub fn mutations(&self) -> Vec<Mutation> {
         let mut names: BTreeMap<String, usize> = BTreeMap::new();
         let mutation = |(number, (place, found)): (u32, &(usize, Found))| {
@@ -100,7 +100,7 @@ impl<'a> Errors<'a> {
         self.numbered().map(mutation).collect()
     }
 
-    /// A number that changes with any of them.
+    /// Returns a hash that changes when any mutant changes.
     pub fn fingerprint(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         self.sources.iter().for_each(|source| source.text.hash(&mut hasher));

@@ -1,8 +1,8 @@
-//! Finds where in a file an error fits, and what stands there then.
+//! Finds the mutation sites in a file, and the replacement code for each.
 //!
-//! What a system can never notice is left alone: tests, constants, how things are printed, and the declaration of
-//! crash-stop, which only nodes read. So are conditions of `while` that are always true:
-//! nobody needs a search to see that such a loop does not end.
+//! Code that no system can observe is not mutated: tests, constants, formatting, and the crash-stop declaration, which
+//! only nodes read. A `while` condition is never replaced with `true`, because it takes no search to see that such a
+//! loop never ends.
 
 use crate::modules::{Source, has_tests_alone};
 use crate::signatures::Signatures;
@@ -17,34 +17,34 @@ use syn::{
     Lit, Local, PatGuard, ReturnType, Signature, Stmt, Token, TraitItemFn, Type, Variant,
 };
 
-/// An error that fits into a file.
+/// A mutation of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
-    /// What it takes the place of, in bytes of the file.
+    /// The byte range that it replaces.
     pub range: Range<usize>,
     pub shape: Shape,
-    /// What stands there instead.
+    /// The replacement code.
     pub with: String,
-    /// Whether both say yes or no, and the error can be asked without doing anything: where both say the same, it
-    /// changes nothing.
+    /// Whether the original and the replacement are Boolean, and the replacement has no side effects. The mutation then
+    /// changes nothing wherever the two evaluate to the same value.
     pub is_question: bool,
-    /// The change in words: "replace a < b with a <= b".
+    /// A description of the change: "replace a < b with a <= b".
     pub change: String,
-    /// The function that it is in: "Uniform::receive".
+    /// The enclosing function: "Uniform::receive".
     pub function: String,
-    /// Both counted from 1.
+    /// The line number. Lines and columns start at 1.
     pub line: usize,
     pub column: usize,
 }
 
-/// What an error takes the place of. Of two that begin and end together, the first is the outer one.
+/// The kind of code that a mutation replaces. If two sites have the same range, the earlier variant is the outer one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Shape {
-    /// Something that is done for its effects: it is left out.
+    /// Code that runs for its side effects. The mutation removes it.
     Statement,
-    /// A condition that binds names, and never holds.
+    /// A condition with `let` bindings. The mutation makes it false.
     Chain,
-    /// A value.
+    /// An expression that produces a value.
     Expression,
 }
 
@@ -64,7 +64,7 @@ const ASKING: [&str; 12] = [
     "take_while",
 ];
 
-/// The errors that fit into a file, in the order in which they stand there.
+/// Returns the mutations of a file in source order.
 pub fn errors(source: &Source, signatures: &Signatures) -> Vec<Found> {
     if source.is_for_tests {
         return Vec::new();
@@ -82,7 +82,7 @@ pub fn errors(source: &Source, signatures: &Signatures) -> Vec<Found> {
     finder.found
 }
 
-/// A piece of source as it would read in one line.
+/// Collapses a piece of source onto one line.
 pub fn one_line(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let mut line = words.join(" ").replace("( ", "(").replace(", )", ")").replace(" )", ")").replace(" ?", "?");

@@ -1,14 +1,14 @@
-//! Builds an algorithm with errors that nobody has chosen: a condition that is always true, a comparison that is off by
-//! one, a statement that is forgotten. Used by `synod mutants --generated`, which has no need of a parser of Rust
-//! otherwise.
+//! The mutant generator. Builds an algorithm with mechanical mutations, such as an always-true condition, an off-by-one
+//! comparison or a removed statement. `synod mutants --generated` runs it as a separate program, so that the CLI needs
+//! no Rust parser.
 //!
 //! ```text
 //! synod-mutator PROJECT FAMILY ALGORITHM MODULE FOLDER cargo build …
 //! ```
 //!
-//! Each place in the source of the algorithm where such an error fits gets its alternatives, in a copy in the folder.
-//! The command builds `synod-mutator-runner` from it: one program that can make every one of the errors, in the
-//! algorithm's own systems. Which there are, and where the program is, is printed as JSON.
+//! The generator copies the algorithm's source into `FOLDER` and inserts the alternatives at each mutation site. The
+//! given command builds `synod-mutator-runner` from that copy: one executable that can run any of the mutants in the
+//! algorithm's own systems. The list of mutants and the path of the executable are printed as JSON.
 
 mod compile;
 mod errors;

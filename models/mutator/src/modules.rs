@@ -1,22 +1,22 @@
-//! The files of a module: its own, and those of the modules that it declares.
+//! Finds a module's source files: its own and those of its submodules.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use syn::{Attribute, Item, Meta};
 
-/// A file of a module.
+/// A source file of a module.
 pub struct Source {
-    /// Where it stands in the project: `src/broadcast/uniform.rs`.
+    /// Its path in the project: `src/broadcast/uniform.rs`.
     pub path: PathBuf,
-    /// Where it would stand if each module that has a folder had its file there: `uniform/mod.rs`.
+    /// Its path if every module with a directory kept its file in that directory: `uniform/mod.rs`.
     pub inner: PathBuf,
     pub text: String,
     pub syntax: syn::File,
-    /// Whether it has only tests.
+    /// Whether it contains only tests.
     pub is_for_tests: bool,
 }
 
-/// The files of the module of this name in a folder, in the order in which they are declared.
+/// Returns the files of module `name` in `folder`, in declaration order.
 pub fn of(project: &Path, folder: &Path, name: &str) -> Result<Vec<Source>, String> {
     let mut sources = Vec::new();
     read(project, folder, name, false, &mut sources)?;
@@ -54,7 +54,7 @@ fn read(
     declared.iter().try_for_each(|(name, is_for_tests)| read(project, &inner, name, *is_for_tests, sources))
 }
 
-/// Whether what has these attributes is there for tests alone.
+/// Returns `true` if these attributes mark an item as test-only.
 pub fn has_tests_alone(attributes: &[Attribute]) -> bool {
     attributes.iter().any(|attribute| match &attribute.meta {
         Meta::Path(path) => path.is_ident("test"),

@@ -1,4 +1,4 @@
-//! One program that can make every error of an algorithm.
+//! Builds one executable that contains every mutant of an algorithm.
 
 use crate::compile::{self, Built};
 use crate::errors::{ALTERED, Errors, Mutation};
@@ -17,7 +17,7 @@ const PACKAGE: &str = "synod-mutator-runner";
 /// The variable that tells it where that is.
 const SOURCE: &str = "SYNOD_MUTATED";
 
-/// A program that can make the errors of an algorithm.
+/// An executable that can run any mutant of an algorithm.
 #[derive(Debug, Serialize)]
 pub struct Program {
     path: PathBuf,
@@ -28,8 +28,8 @@ pub struct Program {
     errors: Vec<Mutation>,
 }
 
-/// Builds the program for an algorithm of a project. What is written goes into `folder`; `cargo` is the command that
-/// builds, without saying what: `cargo build`, or with these arguments instead of `build`.
+/// Builds the executable for an algorithm of a project, and writes the generated files to `folder`. `cargo` returns the
+/// build command without a target: `cargo build`, or cargo with the given arguments in place of `build`.
 pub fn build(
     project: &Path,
     target: &Target,

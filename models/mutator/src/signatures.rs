@@ -1,4 +1,4 @@
-//! Which arguments of a function can be mistaken for one another: those of the same type.
+//! Finds the function arguments that can be swapped because they have the same type.
 
 use crate::find::one_line;
 use crate::modules::{Source, has_tests_alone};
@@ -7,7 +7,7 @@ use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 use syn::{FnArg, ImplItemFn, ItemFn, ItemMod, Signature};
 
-/// The types of the arguments of each function that an algorithm declares, `self` left out.
+/// The argument types of each function that an algorithm declares, excluding `self`.
 #[derive(Default)]
 pub struct Signatures {
     /// None where two functions of one name differ: who is called is not known from the name.
@@ -15,7 +15,7 @@ pub struct Signatures {
 }
 
 impl Signatures {
-    /// Of all functions in these files, but for tests.
+    /// Collects the signatures of all functions in `sources`, except tests.
     pub fn of(sources: &[Source]) -> Self {
         let mut signatures = Signatures::default();
         for source in sources.iter().filter(|source| !source.is_for_tests) {
@@ -24,7 +24,7 @@ impl Signatures {
         signatures
     }
 
-    /// The pairs of arguments that have the same type, where a function of this name with so many arguments is known.
+    /// Returns the pairs of arguments with the same type, if a function with this name and argument count is known.
     pub fn exchangeable(&self, function: &str, arguments: usize) -> Vec<(usize, usize)> {
         let Some(Some(types)) = self.types.get(function) else { return Vec::new() };
         if types.len() != arguments {

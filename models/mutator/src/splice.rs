@@ -1,24 +1,24 @@
-//! Writes a file in which each place has its alternatives, and knows of which error the compiler speaks when one does
-//! not fit.
+//! Inserts the alternatives at each mutation site of a file, and maps compiler errors back to the mutants that caused
+//! them.
 
 use crate::find::Shape;
 use std::cmp::Reverse;
 use std::iter::Peekable;
 use std::ops::Range;
 
-/// Something that stands in place of a piece of a file when its error is chosen.
+/// Code that replaces a range of a file when its mutant is active.
 #[derive(Clone, Debug)]
 pub struct Alternative {
-    /// The number of the error.
+    /// The mutant's number.
     pub number: u32,
     pub range: Range<usize>,
     pub shape: Shape,
     pub with: String,
-    /// Whether it can be asked beside what it takes the place of.
+    /// Whether it can be evaluated alongside the code that it replaces.
     pub is_question: bool,
 }
 
-/// A file with its alternatives.
+/// A file with its alternatives inserted.
 pub struct Spliced {
     pub text: String,
     regions: Vec<Region>,
@@ -32,7 +32,7 @@ struct Region {
     is_error: bool,
 }
 
-/// Writes a file with these alternatives. What is taken from it is translated.
+/// Inserts `alternatives` into `source`. Text copied from the source is passed through `translate`.
 pub fn splice(source: &str, mut alternatives: Vec<Alternative>, translate: &dyn Fn(&str) -> String) -> Spliced {
     alternatives.sort_by_key(|a| (a.range.start, Reverse(a.range.end), a.shape, a.number));
     let places: Vec<&[Alternative]> =
@@ -120,12 +120,12 @@ impl<'a> Writer<'a> {
 }
 
 impl Spliced {
-    /// The errors on account of which the compiler complains of this piece: the error that stands there.
+    /// Returns the mutants whose replacement code is at `range`, the span of a compiler error.
     pub fn error_at(&self, range: &Range<usize>) -> Option<&[u32]> {
         self.innermost(range, true)
     }
 
-    /// Those whose place it is.
+    /// Returns the mutants whose mutation site is at `range`.
     pub fn place_at(&self, range: &Range<usize>) -> Option<&[u32]> {
         self.innermost(range, false)
     }

@@ -1,18 +1,18 @@
-//! An algorithm and its systems as they read outside of the library: as modules of the program that makes errors.
+//! Rewrites an algorithm and its systems to compile outside the library, as modules of the runner.
 //!
-//! That program stands in for `synod_models`: all of it is at the root, and in the algorithm's family its systems are
-//! these. The library is as it is, and the algorithm a module `altered` of its own.
+//! The runner takes the place of `synod_models`: it re-exports all of that crate at its root, and replaces the systems
+//! in the algorithm's family with the rewritten ones. The library is unchanged, and the mutated algorithm is a separate
+//! module, `altered`.
 
 use crate::target::Target;
 use std::path::Path;
 
-/// The source of the algorithm: the crate that it is in has a name.
+/// Rewrites the algorithm's source to refer to the library by its crate name.
 pub fn algorithm(text: &str, target: &Target) -> String {
     target.redirect(text, "crate").replace("crate::", "::synod::")
 }
 
-/// The source of its systems: they speak of the altered algorithm, and leave out their tests, its mutants and its
-/// specification.
+/// Rewrites the source of its systems to use the mutated algorithm, and omits their tests, mutants and specification.
 pub fn systems(text: &str, target: &Target) -> String {
     let text = text.replace("#[cfg(test)]", "#[cfg(any())]");
     let text = target.redirect(&text, "synod");

@@ -1,4 +1,4 @@
-//! Servers that take what comes of requests from before a crash for an answer to those after it.
+//! Mutants that mistake the result of a request from before a crash for the response to a later one.
 
 use super::super::again::*;
 use super::super::catching_up::{beside_a_learner, with_a_learner};
@@ -8,7 +8,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "numbers_as_before",
-            about: "does not count its incarnations, so that what it proposes has the numbers of what it had proposed",
+            about: "does not increment its incarnation on restart, so new proposals reuse the IDs of earlier ones",
             alters: "commands_after_a_crash",
             property: "what is answered is applied, in order",
             steps: 10,
@@ -17,7 +17,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "answers_for_an_earlier_command",
-            about: "takes a command that it had proposed before a crash for the one that waits",
+            about: "mistakes a command that it proposed before a crash for the pending one",
             alters: "commands_after_a_crash",
             property: "what is answered is applied, in order",
             steps: 10,
@@ -26,7 +26,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "knows_no_incarnations",
-            about: "takes what a server proposes after a crash for what it had proposed before, and ignores it",
+            about: "ignores proposals from a restarted server as duplicates of its proposals from before the crash",
             alters: "answered_after_a_crash",
             property: "what is asked is answered",
             steps: 35,
@@ -36,7 +36,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "covered_by_an_earlier_command",
-            about: "takes a command that waits for applied when a snapshot has one from before a crash",
+            about: "reports a pending command as applied when a snapshot covers a command from before a crash",
             alters: "commands_after_a_snapshot",
             property: "what is answered is applied, in order",
             steps: 10,
@@ -45,7 +45,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "reads_as_it_might_have",
-            about: "reads as the leader had allowed before a crash",
+            about: "serves a read with a read index that the leader granted before the reader crashed",
             alters: "reads_after_a_crash",
             property: "linearizable reads and writes",
             steps: 11,

@@ -1,4 +1,4 @@
-//! Servers that are right, of which more is said to need no save than does.
+//! Mutants that use correct servers, but allow too many kinds of message to be sent before state is persisted.
 
 use super::super::early::{a_change_is_sent_early, a_voter_learns_early, one_of_three, votes_wait};
 use super::*;
@@ -7,7 +7,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "votes_before_it_saves",
-            about: "lets votes leave before they are saved",
+            about: "sends votes before persisting them",
             alters: "votes_wait",
             property: "one vote per term",
             steps: 8,
@@ -16,7 +16,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "commits_before_it_saves",
-            about: "lets others know that something is committed before it is saved",
+            about: "announces a commit index before persisting the entries that it covers",
             alters: "a_change_is_sent_early",
             property: "committed entries are on a majority",
             steps: 6,
@@ -28,7 +28,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "leads_before_its_vote",
-            about: "lets entries of a term leave before its vote for itself is saved",
+            about: "sends entries of a new term before persisting its vote for itself",
             alters: "a_voter_learns_early",
             property: "election safety",
             steps: 18,

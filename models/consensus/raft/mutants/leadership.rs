@@ -1,4 +1,4 @@
-//! Leaders that are too many, that stay too long, or that others do not leave alone.
+//! Mutants that allow two leaders, keep a leader for too long, or disrupt a working leader.
 
 use super::*;
 use synod::consensus::raft::Tally;
@@ -7,7 +7,8 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "lets_its_timer_run",
-            about: "does not begin to wait anew when it hears of the leader of its term: the literal slides",
+            about: "does not reset its election timer on a message from the current leader, as in a literal reading \
+                    of the slides",
             alters: "two_eventually",
             property: "one leads for good, and all others follow",
             steps: 57,
@@ -16,7 +17,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "never_looks_around",
-            about: "leads on though it hears nothing from a quorum",
+            about: "remains leader after losing contact with a quorum (no CheckQuorum)",
             alters: "a_majority_stops",
             property: "who leads alone steps down",
             steps: 8,
@@ -25,7 +26,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "leads_when_it_is_told_to",
-            about: "leads as soon as the leader hands over to it, in the same term and without an election",
+            about: "becomes leader on receiving TimeoutNow, in the same term and without an election",
             alters: "transfer",
             property: "election safety",
             steps: 9,

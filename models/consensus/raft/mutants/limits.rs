@@ -1,4 +1,4 @@
-//! Servers that know no limits.
+//! Mutants that ignore configured limits.
 
 use super::super::limits::*;
 use super::*;
@@ -7,7 +7,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "sends_whatever_it_weighs",
-            about: "puts as many entries into a message as it may have, whatever they weigh",
+            about: "limits a batch by its number of entries only, and ignores the weight limit",
             alters: "limits",
             property: "messages have as much as they may",
             steps: 3,
@@ -16,7 +16,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "keeps_nothing",
-            about: "forgets all that a snapshot stands for, and keeps nothing for those that are only a little behind",
+            about: "discards every entry that a snapshot covers, and keeps none for followers that lag slightly",
             alters: "limits",
             property: "a snapshot is taken when it is due, and as much of the log is kept as is to be",
             steps: 5,
@@ -25,7 +25,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "lets_every_read_wait",
-            about: "refuses no read, however many wait",
+            about: "never rejects a read, however many are pending",
             alters: "limits_of_reads",
             property: "one read waits",
             steps: 4,
@@ -34,7 +34,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "keeps_every_session",
-            about: "lets no session make room for another",
+            about: "never evicts a client session to make room for a new one",
             alters: "sessions_make_room",
             property: "as many sessions are open as may be",
             steps: 5,

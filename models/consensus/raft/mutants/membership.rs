@@ -1,4 +1,4 @@
-//! Changes of the membership that go wrong.
+//! Mutants of membership changes.
 
 use super::super::membership::*;
 use super::*;
@@ -10,7 +10,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "uses_what_is_committed",
-            about: "uses a configuration only once it is committed",
+            about: "adopts a configuration when it is committed instead of when it is appended",
             alters: "one_of_three_is_replaced",
             property: "committed entries are on a majority",
             steps: 11,
@@ -19,7 +19,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "old_voters_decide",
-            about: "lets the old voters alone decide what is committed in a joint configuration",
+            about: "commits with a majority of the old voters only in a joint configuration",
             alters: "one_of_three_is_replaced",
             property: "committed entries are on a majority",
             steps: 11,
@@ -28,7 +28,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "new_voters_decide",
-            about: "lets the new voters alone decide what is committed in a joint configuration",
+            about: "commits with a majority of the new voters only in a joint configuration",
             alters: "one_of_three_is_replaced",
             property: "committed entries are on a majority",
             steps: 8,
@@ -37,7 +37,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "all_voters_decide",
-            about: "counts old and new voters together, and takes a majority of all for one of each",
+            about: "commits with one majority of old and new voters combined, instead of a majority of each",
             alters: "three_become_two",
             property: "committed entries are on a majority",
             steps: 9,
@@ -46,7 +46,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "new_voters_elect",
-            about: "lets the new voters alone elect a leader in a joint configuration",
+            about: "elects a leader with a majority of the new voters only in a joint configuration",
             alters: "rivals_in_a_change",
             property: "election safety",
             steps: 19,
@@ -55,7 +55,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "old_voters_elect",
-            about: "lets the old voters alone elect a leader in a joint configuration",
+            about: "elects a leader with a majority of the old voters only in a joint configuration",
             alters: "rivals_in_a_change",
             property: "leader completeness",
             steps: 20,
@@ -64,8 +64,8 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "changes_one_at_a_time",
-            about: "adds or removes a single server without a joint configuration, as Raft did until 2015: \
-                    the new majority decides on entries from before the change",
+            about: "adds or removes a single server without a joint configuration, as Raft did until 2015: the new \
+                    majority commits entries from before the change",
             alters: "changes_of_two_leaders",
             property: "committed entries are on a majority",
             steps: 18,
@@ -85,7 +85,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "keeps_the_first_members",
-            about: "says in every snapshot who was in the cluster at the first",
+            about: "copies the configuration of its first snapshot into every later snapshot",
             alters: "one_becomes_two_by_a_snapshot",
             property: "state machine safety",
             steps: 9,
@@ -94,7 +94,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "withdraws_in_silence",
-            about: "does not say that nothing comes of a change when another is asked for",
+            about: "does not report that a pending membership change is withdrawn when another replaces it",
             alters: "changes_refused",
             property: "what is not answered waits",
             steps: 7,
@@ -103,7 +103,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "stays_joint",
-            about: "leaves the new configuration to whoever has begun the change, who may have stopped",
+            about: "leaves the joint configuration only under the leader that began the change, which may have crashed",
             alters: "a_change_ends",
             property: "a change that is asked for ends",
             steps: 27,
@@ -112,8 +112,8 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "stands_only_as_a_voter",
-            about: "does not stand where its last configuration does not name it, committed or not: \
-                    others may need its vote, and do not get it",
+            about: "does not campaign if its latest configuration excludes it, even if that is uncommitted: other \
+                    servers may need its vote and cannot get it",
             alters: "a_removed_leader_is_needed",
             property: "somebody leads again",
             steps: 23,

@@ -1,4 +1,4 @@
-//! Reads that are out of date.
+//! Mutants that serve stale reads.
 
 use super::super::check_quorum::careful;
 use super::super::reads::*;
@@ -9,7 +9,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "reads_alone",
-            about: "answers reads as a leader without asking whether it still leads",
+            about: "serves reads as leader without confirming its leadership with a quorum",
             alters: "reads_of_a_deposed_leader",
             property: "linearizable reads and writes",
             steps: 19,
@@ -18,7 +18,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "reads_by_lease",
-            about: "answers reads while its quorum was there when it last looked around, though clocks may differ",
+            about: "serves reads on a lease from its last quorum check, although clocks may drift",
             alters: "reads_of_a_deposed_leader",
             property: "linearizable reads and writes",
             steps: 19,
@@ -27,7 +27,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "counts_old_confirmations",
-            about: "takes a confirmation of one round for one of the next",
+            about: "counts a leadership confirmation from an earlier ReadIndex round toward the current one",
             alters: "reads_of_a_deposed_leader",
             property: "linearizable reads and writes",
             steps: 23,
@@ -36,7 +36,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "reads_before_its_term",
-            about: "answers reads as a leader before an entry of its own term is committed",
+            about: "serves reads as leader before an entry of its own term is committed",
             alters: "reads_of_the_next_leader",
             property: "linearizable reads and writes",
             steps: 19,

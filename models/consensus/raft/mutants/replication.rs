@@ -1,4 +1,4 @@
-//! Entries that are replaced, committed, applied or answered when they must not be.
+//! Mutants that overwrite, commit, apply or acknowledge entries when they must not.
 
 use super::*;
 
@@ -6,7 +6,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "entries_saved_in_part",
-            about: "acknowledges two entries and has saved the first",
+            about: "acknowledges two entries after persisting only the first",
             alters: "replication",
             property: "committed entries are on a majority",
             steps: 9,
@@ -15,7 +15,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "replaces_its_own_entry",
-            about: "puts a new entry in the place of the last one, as long as that is not committed",
+            about: "overwrites its last entry with a new one if the last entry is not yet committed",
             alters: "replication",
             property: "leader append-only",
             steps: 6,
@@ -24,7 +24,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "commits_the_middle",
-            about: "takes the middle of what all have for what a majority has, without putting it in order",
+            about: "commits the middle match index without sorting the match indexes first",
             alters: "first_term",
             property: "committed entries are on a majority",
             steps: 5,
@@ -33,7 +33,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "applies_what_arrives",
-            about: "applies entries as soon as it has them, committed or not",
+            about: "applies entries as soon as they are appended, before they are committed",
             alters: "replication",
             property: "state machine safety",
             steps: 6,
@@ -42,7 +42,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "takes_proposals_again",
-            about: "appends a proposal as often as it arrives",
+            about: "appends a retransmitted proposal each time it arrives",
             alters: "forwarding",
             property: "no command is applied twice",
             steps: 12,
@@ -51,7 +51,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "answers_before_it_commits",
-            about: "tells its application that a command is applied when it has appended it",
+            about: "reports a command as applied as soon as it is appended",
             alters: "succession",
             property: "what is answered is applied, in order",
             steps: 14,
@@ -60,7 +60,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "answers_twice",
-            about: "tells its application everything twice",
+            about: "sends every indication to its application twice",
             alters: "replication",
             property: "each request is answered once",
             steps: 1,
@@ -69,7 +69,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "answers_for_the_last_entry",
-            about: "tells its application that a command stands at the end of the log, wherever it stands",
+            about: "reports the last log index as the index of every applied command",
             alters: "together",
             property: "one command at an index",
             steps: 12,

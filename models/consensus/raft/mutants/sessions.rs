@@ -1,4 +1,4 @@
-//! Commands of clients that are applied twice, or answered otherwise.
+//! Mutants that apply a client's command twice, or give a retry a different response.
 
 use super::super::catching_up::with_a_learner;
 use super::super::sessions::*;
@@ -11,7 +11,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "serials_not_compared",
-            about: "applies whatever comes in a session, without comparing its number with that of the last command",
+            about: "applies every command in a session without comparing its serial number with the last one",
             alters: "sessions",
             property: "a command of a session is applied once",
             steps: 17,
@@ -20,7 +20,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "answers_not_kept",
-            about: "answers a command that comes again with what is the case by then",
+            about: "answers a retried command from its current state instead of with the cached response",
             alters: "sessions",
             property: "what comes again is answered as before",
             steps: 18,
@@ -29,7 +29,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "snapshot_without_sessions",
-            about: "leaves out of its snapshots what was applied in the sessions of clients",
+            about: "omits each client session's last serial number and response from its snapshots",
             alters: "sessions_in_a_snapshot",
             property: "a command of a session is applied once",
             steps: 6,
@@ -38,7 +38,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "sends_a_snapshot_without_sessions",
-            about: "the same, where another goes on from the snapshot",
+            about: "sends a follower a snapshot without each client session's last serial number and response",
             alters: "sessions_by_a_snapshot",
             property: "state machine safety",
             steps: 13,

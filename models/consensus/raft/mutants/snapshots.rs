@@ -1,4 +1,4 @@
-//! Servers that snapshots take back, or do not reach.
+//! Mutants in which a snapshot rolls a server back or never reaches it.
 
 use super::super::catching_up::*;
 use super::super::snapshots::*;
@@ -8,7 +8,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "installs_any_snapshot",
-            about: "installs a snapshot that is not beyond what it has applied",
+            about: "installs a snapshot that is no newer than its applied state",
             alters: "snapshots_one_after_another",
             property: "snapshots stand for what is applied",
             steps: 15,
@@ -17,7 +17,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "nothing_saved_before_a_snapshot",
-            about: "acknowledges entries that are not saved, which the leader forgets as soon as they are committed",
+            about: "acknowledges entries without persisting them, and the leader compacts them once committed",
             alters: "snapshots_one_after_another",
             property: "committed entries are on a majority",
             steps: 7,
@@ -26,7 +26,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "sends_no_snapshot",
-            about: "sends nothing to a follower that needs what is forgotten",
+            about: "sends no snapshot to a follower that needs compacted entries",
             alters: "catching_up",
             property: "what a leader has is applied everywhere",
             steps: 6,
@@ -35,7 +35,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "holds_on_to_its_snapshot",
-            about: "sends a follower that needs another snapshot the one that it has had already",
+            about: "resends the old snapshot to a follower that has installed it and needs a newer one",
             alters: "a_snapshot_is_overtaken",
             property: "what a leader has is applied everywhere",
             steps: 14,
@@ -44,7 +44,8 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "proposes_once",
-            about: "passes a proposal on to the leader once, over a link that may lose it: the literal slides",
+            about: "forwards a proposal to the leader only once over a lossy link, as in a literal reading of the \
+                    slides",
             alters: "asked_again",
             property: "what is asked is answered",
             steps: 13,

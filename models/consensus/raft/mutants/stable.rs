@@ -1,4 +1,4 @@
-//! Servers that are wrong in stable times: they do not leave a leader alone, or leave their applications waiting.
+//! Mutants that fail under synchrony: they disrupt a working leader or leave requests without a correct response.
 
 use super::super::membership::{members, three_become_two};
 use super::super::stable::*;
@@ -10,7 +10,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
     vec![
         Mutant {
             name: "would_vote_against_a_leader",
-            about: "says that it would vote for another though it hears of a leader",
+            about: "grants a pre-vote while it is still in contact with a leader",
             alters: "one_is_cut_off",
             property: "nobody deposes a leader whom a majority hears",
             steps: 34,
@@ -19,7 +19,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "leads_without_its_reads",
-            about: "begins to lead and does not ask itself what it had asked the leader before it",
+            about: "becomes leader and does not restart the reads that it had forwarded to the previous leader",
             alters: "asked_before_an_election",
             property: "what is asked is answered",
             steps: 24,
@@ -28,7 +28,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "asks_to_read_once",
-            about: "asks the leader once how far a read must wait, over a link that may lose that",
+            about: "requests a read index from the leader only once over a lossy link",
             alters: "one_message_is_lost",
             property: "what is asked is answered",
             steps: 17,
@@ -37,7 +37,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "never_gives_a_transfer_up",
-            about: "waits for the next leader for ever, who may have stopped",
+            about: "never times out a leadership transfer, although the target may have crashed",
             alters: "handed_over_or_not",
             property: "what is asked is answered",
             steps: 15,
@@ -46,7 +46,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "never_hands_over_in_vain",
-            about: "says that another leads when it gives a transfer up",
+            about: "reports a leadership transfer as successful when it times out",
             alters: "handed_over_or_not",
             property: "who is said to lead has stood for election",
             steps: 13,
@@ -55,7 +55,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "refuses_in_silence",
-            about: "does not say that it hands over already when it is asked again",
+            about: "does not respond to a leadership transfer request while another transfer is in progress",
             alters: "transfers_refused",
             property: "what is not answered waits",
             steps: 9,
@@ -64,7 +64,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "hands_over_by_word",
-            about: "says that another leads as soon as it is asked for that",
+            about: "reports a leadership transfer as complete as soon as it is requested",
             alters: "transfer",
             property: "who is said to lead was elected",
             steps: 6,
@@ -73,7 +73,7 @@ pub(super) fn mutants() -> Vec<Mutant> {
         },
         Mutant {
             name: "changes_in_silence",
-            about: "does not say that the change of the members is done",
+            about: "does not report that a membership change is complete",
             alters: "three_become_two",
             property: "what is not answered waits",
             steps: 15,

@@ -1,15 +1,15 @@
-//! One step of a server may be several of the spec: what lies between them.
+//! Intermediate states: one server step may correspond to several steps of the specification.
 //!
-//! A leader that hears that an entry is on a quorum commits it, takes a snapshot, goes on with a change of the
-//! membership, says what is new, and steps down, if it comes to that. Whoever dies in a step once that is durable dies
-//! after all that.
+//! When a leader learns that a quorum has an entry, a single step may commit the entry, take a snapshot, advance a
+//! membership change, send updates and step down. A server that crashes after persisting the step is treated as
+//! crashing after all of these.
 
 use super::*;
 use crate::conformance::Transition;
 use synod::system::AnySystem;
 use tla_eval::State as Spec;
 
-/// The states in between, in order. `remembering` is the same system, of servers that take no snapshots.
+/// Returns the intermediate states in order. `remembering` is the same system with snapshots disabled.
 pub fn states(transition: &Transition<'_>, remembering: Option<&AnySystem>) -> Vec<Spec> {
     let (before, after) = (transition.before(), transition.after());
     if before == after {

@@ -1,8 +1,8 @@
-//! States of the servers as states of the spec.
+//! The refinement mapping from server states to states of the specification.
 //!
-//! What leaders say is taken apart as in the spec: an entry for itself, with the position before it, a snapshot as a
-//! whole, and a commit index. How a leader finds out where a follower's log agrees with its own is no part of the spec,
-//! and so no step of it: refusals, and what is on the way.
+//! Leader messages are split as in the specification: single entries, each with the preceding position, whole
+//! snapshots, and commit indexes. The specification does not model how a leader finds the point where a follower's log
+//! matches its own, so rejections and in-flight tracking map to no step.
 
 use super::*;
 use std::collections::BTreeSet;
@@ -11,8 +11,8 @@ use synod::consensus::raft::{Body, Entry, Operation, Payload, Piece, PieceOf, Po
 use synod::system::{Envelope, Process, View};
 use tla_eval::State as Spec;
 
-/// The state of servers that begin with this configuration. What is durable is mapped from the storage, so that what is
-/// believed and not saved counts as nothing.
+/// Maps the state of servers that start in configuration `initial`. Durable variables are read from storage, so state
+/// that is not persisted does not count.
 pub fn state<R: Replica>(initial: Configuration, view: View<'_, R, ()>) -> Spec {
     let nothing = DurableOf::<Journal>::default();
     let durable = |of: &dyn Fn(&DurableOf<Journal>) -> Value| {
@@ -41,17 +41,17 @@ pub fn state<R: Replica>(initial: Configuration, view: View<'_, R, ()>) -> Spec 
     ])
 }
 
-/// What the applications ask for: each for a command, or for nothing.
+/// Returns the specification's scripts for applications that each propose one command or none.
 pub fn scripts<const N: usize>(commands: [Option<u8>; N]) -> Value {
     let ask = |command| record([("command", word(Some(command))), ("voters", somebody(None))]);
     by_process(commands.map(|command| tuple(command.map(ask))))
 }
 
-/// What the applications ask for: commands, and other voters.
+/// Returns the specification's scripts for these proposals and membership changes.
 ///
 /// # Panics
 ///
-/// When they ask for something else, which the spec does not know.
+/// Panics on any other request, which the specification does not model.
 pub fn requests(requests: &[Vec<Request<u8>>]) -> Value {
     let ask = |request: &Request<u8>| match request {
         Request::Propose { command, .. } => record([("command", word(Some(*command))), ("voters", somebody(None))]),
@@ -63,7 +63,7 @@ pub fn requests(requests: &[Vec<Request<u8>>]) -> Value {
     by_process(requests.iter().map(|requests| tuple(requests.iter().map(ask))))
 }
 
-/// The application of the first of so many servers asks for other voters.
+/// Returns scripts for `servers` servers, of which the first requests a change to the voters of `next`.
 pub fn exchange(next: Configuration, servers: usize) -> Value {
     let ask = record([("command", word(None)), ("voters", voters(next.voters()))]);
     by_process((0..servers).map(|id| tuple((id == 0).then(|| ask.clone()))))
