@@ -1,21 +1,22 @@
 //! Atomic commit by total order broadcast, as a layer on a failure detector and a broadcast. All votes are broadcast,
 //! as is a no on behalf of each suspected participant. Only the first delivered vote of a participant counts.
 //!
-//! **Guarantees** atomicity, validity and stability, whatever the detector says: a false suspicion may abort a
-//! transaction. Everyone decides while the broadcast delivers, whoever stops.
+//! **Guarantees** atomicity, validity and stability, regardless of the detector's accuracy: a false suspicion may abort
+//! a transaction. As long as the broadcast delivers, every live process decides, whichever processes crash.
 //!
-//! **Model**: crash-stop processes; a broadcast in FIFO-total order; a detector that suspects all who have stopped.
+//! **Model**: crash-stop processes; FIFO-total order broadcast; a failure detector that eventually suspects every
+//! crashed process.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, slides 126 and 127.
 //!
-//! **Cost** with k participants: k+1 broadcasts, two of them one after the other. A transaction is forgotten when its
+//! **Cost** with k participants: k+1 broadcasts, with a latency of two broadcasts. A transaction is discarded once its
 //! votes decide it.
 //!
-//! **Deviations.** The source sends the request to prepare over links, and a process ignores votes until it has that
-//! request. Then one may count a later vote than the others, and abort what they commit. Here the request is broadcast,
-//! so it comes before all votes.
+//! **Deviations.** The source sends the prepare request over links, and a process ignores votes until it has received
+//! that request. One process may then count a later vote than the others do, and abort a transaction that they commit.
+//! Here the request is broadcast, so it precedes all votes.
 //!
 //! **Checked by** systems of two and three processes on a sequencer, with crashes and false suspicions; conformance of
 //! the indications to `tla/commit/Commit.tla`; and mutation testing. `docs/runs/first_vote.md` has counterexamples for
@@ -32,32 +33,32 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// The layer of atomic commitment, on `Both::new(detector, broadcast)`.
+/// The atomic commit layer. It runs on `Both::new(detector, broadcast)`.
 #[derive(Clone, Copy, Debug)]
 pub struct FirstVote;
 
 /// A message that is broadcast.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// These participants are to vote.
+    /// Asks the given participants to vote.
     Prepare(Transaction, ProcessSet),
-    /// The vote of this participant, or one in its name.
+    /// The vote of the given participant, or a no on its behalf.
     Vote(Transaction, Id, Vote),
 }
 
-/// A transaction that concerns this process.
+/// A transaction that this process coordinates or participates in.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Open {
-    /// The application's part in it.
+    /// The voting state of the local application.
     pub voter: Voter,
-    /// The participants of which no vote was delivered; none before they are known.
+    /// The participants whose vote has not been delivered. Empty until the participants are known.
     pub missing: ProcessSet,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// The transactions that their votes have not decided yet.
+    /// The transactions that the delivered votes have not yet decided.
     pub open: BTreeMap<Transaction, Open>,
     /// The number of each coordinator's last transaction.
     pub last: BTreeMap<Id, u64>,

@@ -6,19 +6,20 @@
 //! | validity | commit is decided only if every participant has voted yes, so that a no means abort |
 //! | stability | a process that has decided never decides differently, whatever it forgets in a crash |
 //! | non-triviality | if all vote yes, and nothing fails or times out, the decision is commit |
-//! | termination | every process decides that does not crash for good |
+//! | termination | every process that does not crash permanently eventually decides |
 //!
-//! | algorithm | stands on | terminates | a false suspicion | recoveries |
+//! | algorithm | requires | terminates | effect of a false suspicion | crash recovery |
 //! | --- | --- | --- | --- | --- |
 //! | [`two_phase`] | any network | while the coordinator is up | aborts | yes |
 //! | [`paxos_commit`] | consensus | while a majority is up | aborts | yes |
-//! | [`first_vote`] | total order, a detector | while the order goes on | aborts | no |
-//! | [`three_phase`] | perfect links, a perfect detector | whoever stops | breaks atomicity | no |
+//! | [`first_vote`] | total order, a detector | while the broadcast delivers | aborts | no |
+//! | [`three_phase`] | perfect links, a perfect detector | despite any number of crashes | breaks atomicity | no |
 //!
-//! Consensus decides any one of the values that were proposed, and a minority that is down does not hold it up. Here
-//! one no outweighs every yes, and without the vote of a process that is down nothing is committed.
+//! Atomic commit differs from consensus, which may decide any proposed value and makes progress while a minority is
+//! down. Here a single no aborts the transaction, and a commit needs the vote of every participant, even one that is
+//! down.
 //!
-//! Atomicity is not isolation: whether transactions disturb one another while they are under way is another matter.
+//! Atomic commit does not provide isolation: it does not keep concurrent transactions from interfering.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU CS351,
 //! 2025), §2.6.2; Cambridge lecture slides on elections, commit and replication.
@@ -41,13 +42,13 @@ pub use voter::Voter;
 
 crate::patch::written_whole!(two_phase::Log);
 
-/// The name of a transaction, known to all its participants before its commitment begins.
+/// A transaction ID. All participants know it before the commit protocol starts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Transaction {
-    /// The process that is asked to commit the transaction.
+    /// The process that receives the commit request.
     pub coordinator: Id,
-    /// The number that the coordinator's application gives the transaction, larger than those of the transactions it
-    /// committed before.
+    /// The sequence number that the coordinator's application assigns. It must be larger than the numbers of that
+    /// coordinator's earlier transactions.
     pub number: u64,
 }
 
@@ -58,12 +59,12 @@ impl fmt::Debug for Transaction {
     }
 }
 
-/// The answer of a participant that is asked whether it can commit.
+/// A participant's answer to a prepare request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Vote {
-    /// The participant can commit, whatever happens from now on: all that it needs is durable.
+    /// The participant promises that it can commit, even after a crash: all the data it needs is durable.
     Yes,
-    /// The participant cannot commit, or does not want to.
+    /// The participant cannot or will not commit.
     No,
 }
 
@@ -72,38 +73,37 @@ pub enum Vote {
 pub enum Decision {
     /// The transaction takes effect.
     Commit,
-    /// The transaction leaves no trace.
+    /// The transaction has no effect.
     Abort,
 }
 
-/// A request of an application to its process.
+/// A request from the application to its local process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request {
-    /// Commits the transaction of this number, with this process as its coordinator. To ask again does no harm: a
-    /// number that is not larger than an earlier one is ignored.
+    /// Starts the commit of a transaction, with this process as coordinator. The request is idempotent: it is ignored
+    /// unless `number` is larger than all earlier ones.
     Commit {
         /// The transaction's number at this process.
         number: u64,
         /// The processes that take part in the transaction and vote on it. The coordinator may be one of them.
         participants: ProcessSet,
     },
-    /// The vote of this process. The application may vote before it is asked: yes when it is ready, no when it wants
-    /// the transaction aborted. A vote that comes too late is ignored: a second one, or one on a transaction that is
-    /// decided or over.
+    /// Casts this process's vote. The application may vote before the prepare request: yes when it is ready, no to
+    /// abort the transaction. A second vote is ignored, as is a vote on a transaction that is decided or finished.
     Vote {
         /// The transaction that is voted on.
         transaction: Transaction,
         /// The vote.
         vote: Vote,
     },
-    /// The application has carried out the decision, durably, so this process need not remember it any longer.
+    /// Reports that the application has durably applied the decision, so this process may discard it.
     Applied {
         /// The transaction that was decided.
         transaction: Transaction,
     },
 }
 
-/// An indication of a process to its application.
+/// An indication from a process to its application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Indication {
     /// Asks the application for its vote.
@@ -111,9 +111,9 @@ pub enum Indication {
         /// The transaction to vote on.
         transaction: Transaction,
     },
-    /// The transaction is decided. The applications of the coordinator and of each participant are told, and told again
-    /// after each restart until they have [applied](Request::Applied) the decision, since a crash may have kept them
-    /// from hearing of it.
+    /// Reports the decision to the application, at the coordinator and at each participant. Because a crash may lose
+    /// the indication, it is repeated after each restart until the application has [applied](Request::Applied) the
+    /// decision.
     Decided {
         /// The transaction that is decided.
         transaction: Transaction,

@@ -2,24 +2,25 @@
 //! participant is *precommitted*, that is, knows that all voted yes. So the participants can decide without the
 //! coordinator.
 //!
-//! When the leader stops, the least participant that is up takes over. It first brings everyone to its own phase, and
-//! then decides: commit if it is precommitted, else abort.
+//! When the leader crashes, the live participant with the lowest ID takes over. It first brings all participants to its
+//! own phase. Then it commits if it is precommitted, and aborts otherwise.
 //!
-//! **Guarantees** atomicity, validity and stability, and that everyone who is up decides, however many stop.
+//! **Guarantees** atomicity, validity and stability, and that every live process decides, despite any number of
+//! crashes.
 //!
 //! **Model**: fail-stop: crash-stop processes, perfect links, and a perfect detector. One false suspicion, as in a
-//! partition, breaks atomicity; so on real networks take [`paxos_commit`](super::paxos_commit).
+//! partition, can violate atomicity, so on real networks use [`paxos_commit`](super::paxos_commit).
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.3.
 //!
 //! **Cost** with k participants: 5k messages, in five message delays. Nothing is saved, and no transaction is
-//! forgotten.
+//! garbage-collected.
 //!
 //! **Deviations.** In the source the participants commit if they are precommitted themselves, or if all are; a third
-//! rule is to commit if any is. Each of these commits at one process and aborts at another when a participant stops
-//! too. They are kept as mutants.
+//! rule is to commit if any is. Each of these rules can commit at one process and abort at another if a participant
+//! also crashes. They are kept as mutants.
 //!
 //! **Checked by** systems of two to four processes, with crashes and a false suspicion; conformance of its steps to
 //! `tla/commit/ThreePhase.tla`; and mutation testing. `docs/runs/three_phase.md` has counterexamples for the properties
@@ -37,11 +38,12 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::ops::RangeBounds;
 
-/// The layer of atomic commitment, on `Both::new(detector, links)`.
+/// The three-phase commit layer. It runs on `Both::new(detector, links)`.
 #[derive(Clone, Copy, Debug)]
 pub struct ThreePhase;
 
-/// A message about a transaction with these participants. Any of them may be the first that a process hears of it.
+/// A message about a transaction. Every message lists the participants, because it may be the first that the receiver
+/// gets about the transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Message(pub Transaction, pub ProcessSet, pub Body);
 
@@ -50,19 +52,19 @@ pub struct Message(pub Transaction, pub ProcessSet, pub Body);
 pub enum Body {
     /// Phase 1, from the coordinator: asks for a vote.
     CanCommit,
-    /// The answer.
+    /// The reply to `CanCommit`.
     Vote(Vote),
-    /// Phase 2, from a leader: whether the receiver is to be precommitted.
+    /// Phase 2, from a leader: sets whether the receiver is precommitted.
     PreCommit(bool),
-    /// The answer.
+    /// The reply to `PreCommit`.
     Ack,
     /// Phase 3, from a leader: the decision.
     Decided(Decision),
-    /// To a new leader, which may not have heard of the transaction.
+    /// Asks the next leader to take over. It may not know of the transaction yet.
     TakeOver,
 }
 
-/// The answers that a leader waits for.
+/// The replies that a leader is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Awaited {
     /// The votes of these participants.
@@ -71,31 +73,31 @@ pub enum Awaited {
     Acks(ProcessSet),
 }
 
-/// A transaction that concerns this process.
+/// A transaction that this process coordinates or participates in.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Record {
-    /// Its name.
+    /// The transaction ID.
     pub transaction: Transaction,
-    /// Its participants; none before they are known.
+    /// The participants. Empty until they are known.
     pub participants: ProcessSet,
-    /// The application's part in it.
+    /// The voting state of the local application.
     pub voter: Voter,
     /// Whether this process is precommitted.
     pub is_precommitted: bool,
-    /// The process that this one follows.
+    /// The current leader, as seen by this process.
     pub leader: Id,
-    /// The answers that this process waits for, as the leader.
+    /// The replies that this process is waiting for, if it is the leader.
     pub awaited: Option<Awaited>,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// All transactions that it has heard of.
+    /// All transactions known to this process.
     pub records: BTreeMap<Transaction, Record>,
-    /// The number of the last transaction that it has coordinated.
+    /// The number of the last transaction that this process coordinated.
     pub last: Option<u64>,
-    /// The processes that have stopped.
+    /// The processes that are known to have crashed.
     pub stopped: ProcessSet,
 }
 

@@ -3,26 +3,26 @@
 use super::{Decision, Indication, Transaction, Vote};
 use serde::{Deserialize, Serialize};
 
-/// The dealings of a process with its application, which may vote early or twice. A vote is cast once, and only when it
-/// was asked for.
+/// The voting state of the local application in one transaction. The application may vote early or twice, but the
+/// process casts one vote, and only after the prepare request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub enum Voter {
-    /// Nobody has asked for a vote, and the application has given none.
+    /// No prepare request has arrived, and the application has not voted.
     #[default]
     Unasked,
-    /// The application has voted before it was asked. No other process knows of that, so this one may still abort by
-    /// itself.
+    /// The application voted before the prepare request. No other process knows of the vote, so this process may still
+    /// abort unilaterally.
     Early(Vote),
     /// The application was asked, and has not answered.
     Asked,
     /// The vote is cast.
     Voted,
-    /// The application was told this decision.
+    /// The application has been notified of this decision.
     Decided(Decision),
 }
 
 impl Voter {
-    /// Takes a vote of the application. Returns it, if it is to be cast now.
+    /// Records the application's vote. Returns the vote if it must be cast now.
     pub fn vote(&mut self, vote: Vote) -> Option<Vote> {
         let cast;
         (*self, cast) = match *self {
@@ -33,8 +33,8 @@ impl Voter {
         cast
     }
 
-    /// Takes the coordinator's request for a vote, which comes once. Returns the vote to cast; without one, the
-    /// application is to be asked.
+    /// Handles the coordinator's prepare request, and must be called only once. Returns the vote to cast, or `None` if
+    /// the caller must ask the application.
     pub fn prepare(&mut self) -> Option<Vote> {
         let cast;
         (*self, cast) = match *self {
@@ -46,14 +46,13 @@ impl Voter {
         cast
     }
 
-    /// Takes the decision. Returns the indication of it, unless the application has had that.
+    /// Records the decision. Returns its indication, unless the application has already been notified.
     pub fn decide(&mut self, transaction: Transaction, decision: Decision) -> Option<Indication> {
         let before = std::mem::replace(self, Voter::Decided(decision));
         (before != *self).then_some(Indication::Decided { transaction, decision })
     }
 
-    /// Gives up waiting for the coordinator's request. Returns the indication of an abort, if the application has voted
-    /// early.
+    /// Stops waiting for the prepare request. If the application voted early, aborts and returns the indication.
     pub fn withdraw(&mut self, transaction: Transaction) -> Option<Indication> {
         if let Voter::Early(_) = self { self.decide(transaction, Decision::Abort) } else { None }
     }

@@ -9,11 +9,12 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 92 to 95 and 144 to 146.
 //!
-//! **Cost** of an edit: a timestamp, and a logarithm of the number of keys. A removed key keeps a *tombstone* for ever,
-//! or an earlier write that comes late would bring it back.
+//! **Cost** of an edit: a timestamp, and time logarithmic in the number of keys. A removed key keeps a *tombstone*
+//! forever; otherwise a delayed earlier write would restore it.
 //!
-//! **Deviations.** The source takes any unique timestamp. Then a write can lose against one that its author has seen;
-//! here it is given a larger one than its key has. No physical clock is read, so none can go backwards.
+//! **Deviations.** The source allows any unique timestamp, so a write can lose to one that its author has already seen.
+//! Here a write gets a larger timestamp than the key's current one. No physical clock is read, so none can go
+//! backwards.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
 //! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/runs/last_writer.md` has
@@ -30,16 +31,16 @@ use crate::time::vector::VectorClock;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// A map from keys `K` to values `V`. A clone costs nothing.
+/// A last-writer-wins map from keys `K` to values `V`. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct LastWriter<K: Ord + Clone, V: Clone>(SharedMap<K, Write<V>>);
 
 /// The value of a key, or its tombstone.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Write<V> {
-    /// The place of the write among those of its key.
+    /// The timestamp that orders the writes to a key.
     pub timestamp: Timestamp,
-    /// The value.
+    /// The value, or `None` for a tombstone.
     pub value: Option<V>,
 }
 
@@ -55,7 +56,7 @@ impl<K: Data, V: Data> LastWriter<K, V> {
         self.0.get(key)?.value.as_ref()
     }
 
-    /// Returns keys and values, in order.
+    /// Returns an iterator over the entries, in key order.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
         self.0.iter().filter_map(|(key, write)| Some((key, write.value.as_ref()?)))
     }

@@ -1,22 +1,23 @@
 //! State-based CRDT replication: each process periodically sends its whole state to its peers, and merges the states
 //! that it receives. It runs any [`Mergeable`] type, such as [`LastWriter`](super::last_writer::LastWriter).
 //!
-//! **Guarantees** those of the type. An edit that was answered survives crashes, and reaches every process that can be
-//! reached for long enough.
+//! **Guarantees** those of the type. An acknowledged edit survives crashes, and reaches every process that is reachable
+//! for long enough.
 //!
-//! **Model**: asynchronous processes that crash and recover with what they saved; fair-loss links. A process that has
-//! lost its store must not return under its id.
+//! **Model**: asynchronous crash-recovery processes with stable storage; fair-loss links. A process that has lost its
+//! store must not rejoin under the same ID.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 94, 146 and 147.
 //!
-//! **Cost** among n processes: n-1 messages from each in each interval, all with the whole copy, which must fit into
-//! one message of the transport. With [`Merged::probing`] the messages are small, and a copy goes only to a peer that
-//! has answered and lacks an edit. A store of changes writes only what an edit or a merge has changed. For large values
-//! take a [`Replica`](super::Replica).
+//! **Cost** among n processes: each sends n-1 messages per interval. Each message carries the whole state, which must
+//! fit into one transport message. With [`Merged::probing`] the messages are small, and the state goes only to a peer
+//! that has answered and lacks an edit. A store of changes writes only what an edit or a merge has changed. For large
+//! values, use a [`Replica`](super::Replica).
 //!
-//! **Deviations.** The source sends a state once, after its edit. Then the loss of the last one is never repaired.
+//! **Deviations.** The source sends a state once, after its edit. If the last such message is lost, the replicas never
+//! converge.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the indications to `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing.
@@ -34,7 +35,7 @@ use std::borrow::Cow;
 use std::convert::identity;
 use std::time::Duration;
 
-/// A process with a copy of a value `T`.
+/// A process that holds a state-based replica of a value `T`.
 #[derive(Clone, Debug)]
 pub struct Merged<T> {
     processes: usize,
@@ -43,14 +44,15 @@ pub struct Merged<T> {
 }
 
 impl<T> Merged<T> {
-    /// Creates one of so many processes, which all begin with the same value, and send their copy after each interval.
+    /// Creates one process in a cluster of size `processes`. It sends its state to its peers every `interval`. All
+    /// processes must start from the same value, `first`.
     pub fn new(processes: usize, first: T, interval: Duration) -> Self {
         Merged { processes, first, interval }
     }
 
-    /// Returns a process that asks a peer for its version before it sends its copy. Use it for copies above a few kB.
+    /// Returns a variant that asks a peer for its version before sending the state. Use it for states above a few kB.
     ///
-    /// It has the same requests, indications and storage, but other messages: all processes must switch together.
+    /// Requests, indications and storage are unchanged, but the messages differ: all processes must switch together.
     pub fn probing(self) -> Probing<T> {
         Probing(self)
     }
@@ -108,14 +110,14 @@ fn publish<T: Mergeable>(id: Id, copy: &Versioned<T>, changes: Vec<T::Change>, o
     out.indicate(id, copy.changed(changes));
 }
 
-/// A [`Merged`] process that sends its copy only to peers that lack an edit, and one copy at a time.
+/// A [`Merged`] process that sends its state only to peers that lack an edit, with one transfer to each at a time.
 #[derive(Clone, Debug)]
 pub struct Probing<T>(Merged<T>);
 
 /// The state of a [`Probing`] process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProbingState<T> {
-    /// The copy.
+    /// The local value and its version.
     pub copy: Versioned<T>,
     /// For each process, a bit that alternates with each copy sent to it. A probe with the current bit has travelled
     /// behind the last copy, so its reply shows whether that copy was lost.
@@ -126,11 +128,11 @@ pub struct ProbingState<T> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Message<T> {
-    /// Asks for the receiver's version. The bit tells replies to earlier probes apart.
+    /// Asks for the receiver's version. The bit distinguishes the reply from replies to earlier probes.
     Probe(bool),
     /// The bit of a probe, and the sender's version.
     Version(bool, VectorClock),
-    /// The sender's copy.
+    /// The sender's whole state.
     Copy(Versioned<T>),
 }
 

@@ -4,20 +4,20 @@
 //! | property | meaning |
 //! | --- | --- |
 //! | convergence | processes that have seen the same edits have the same value |
-//! | own edits | an edit does to the copy of its author what it says |
-//! | nothing comes back | a copy has nothing that was removed or replaced by an edit that it has seen |
-//! | nothing is lost | it has all else that those edits have added |
-//! | one order | of a text: one order of all characters ever typed explains every copy at every time |
+//! | own edits | an edit has its intended effect on its author's replica |
+//! | nothing comes back | a replica contains nothing that an edit it has seen removed or replaced |
+//! | nothing is lost | a replica contains all that the edits it has seen added, unless one removed or replaced it |
+//! | one order | for text: every replica, at all times, agrees with one total order of all characters ever typed |
 //!
-//! | type | is | needs | nothing is lost | one order |
+//! | type | data | requires | nothing is lost | one order |
 //! | --- | --- | --- | --- | --- |
 //! | [`last_writer`] | a map | reliable broadcast | no | |
 //! | [`multi_value`] | a map that keeps concurrent values | causal order | yes | |
 //! | [`text`] | a text | causal order | yes | yes |
 //! | [`transformation`] | a text | total order | yes | no |
 //!
-//! A type is a pure value, a [`Crdt`]. [`Replica`] sends its updates by a broadcast; [`merged`] sends whole states.
-//! `examples/likes.rs` has a type of its own.
+//! Each type is a plain value that implements [`Crdt`]. [`Replica`] broadcasts its updates (operation-based), and
+//! [`merged`] sends whole states (state-based). `examples/likes.rs` defines a custom type.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 5.1 and 8.1.
 
@@ -44,48 +44,48 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::Range;
 
-/// A request of an application to its replica.
+/// A request from the application to its replica.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Request<E> {
-    /// Edits the copy.
+    /// Edits the local replica.
     Edit {
-        /// The number that names the request in its answer.
+        /// A request ID, which is returned in the response.
         number: u64,
         /// The edit.
         edit: E,
     },
-    /// Reads the whole copy.
+    /// Reads the whole value of the local replica.
     Read {
-        /// The number that names the request in its answer.
+        /// A request ID, which is returned in the response.
         number: u64,
     },
 }
 
-/// An indication of a replica of a value `T`, whose changes are `C`.
+/// An indication from a replica with value type `T` and change type `C`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Indication<T, C> {
-    /// The copy has changed. An application that begins with the first value at each start, and makes all changes, has
-    /// the same.
+    /// The replica has changed. An application can mirror the replica by starting from the initial value at each start
+    /// and applying all changes.
     Changed {
-        /// The number of edits of each process that the copy has now.
+        /// The replica's version vector: the number of edits that it includes from each process.
         version: VectorClock,
         /// The changes, in order.
         changes: Vec<C>,
     },
-    /// The edit with this number is made, and saved if the replica saves.
+    /// The edit with this request ID was applied, and saved if the replica is durable.
     Edited(u64),
-    /// The read with this number has found this value.
+    /// The result of the read with this request ID.
     Value(u64, T),
-    /// The edit with this number has had no effect.
+    /// The edit with this request ID was rejected and had no effect.
     Refused(u64, Refusal),
-    /// The log below [lacks](logged::Indication::Lacking) so many updates.
+    /// The number of updates that the underlying log [lacks](logged::Indication::Lacking).
     Lacking(u64),
-    /// The log below has met another format.
+    /// The underlying log found a peer or a saved log with a different format.
     Error(logged::Error),
 }
 
 impl<E> Request<E> {
-    /// Returns whether an indication of the same process answers this request.
+    /// Returns `true` if `indication`, from the same process, is the response to this request.
     pub fn is_answered_by<T, C>(&self, indication: &Indication<T, C>) -> bool {
         let (Request::Edit { number, .. } | Request::Read { number }) = self;
         matches!(
@@ -95,23 +95,23 @@ impl<E> Request<E> {
     }
 }
 
-/// The reason why an edit has had no effect.
+/// The reason why an edit was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Refusal {
-    /// It reaches beyond the end of a value of this length.
+    /// The edit is out of bounds for a value of this length.
     BeyondTheEnd(usize),
-    /// No larger number is left for it.
+    /// A counter, such as the key's timestamp, would overflow.
     Overflow,
-    /// The log below has refused it.
+    /// The underlying log rejected the update.
     Log(logged::Error),
 }
 
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Refusal::BeyondTheEnd(length) => write!(f, "the edit reaches beyond the end, which is at {length}"),
-            Refusal::Overflow => write!(f, "no larger number is left for the edit"),
+            Refusal::BeyondTheEnd(length) => write!(f, "the edit is out of bounds: the length is {length}"),
+            Refusal::Overflow => write!(f, "the edit would overflow a counter"),
             Refusal::Log(error) => error.fmt(f),
         }
     }
@@ -124,47 +124,47 @@ impl std::error::Error for Refusal {}
 pub struct Put<K, V> {
     /// The key.
     pub key: K,
-    /// Its new value. None removes the key.
+    /// The new value. `None` removes the key.
     pub value: Option<V>,
 }
 
 /// An edit of a text. Characters are counted as by [`str::chars`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Splice {
-    /// The number of characters before the place.
+    /// The character index at which the edit starts.
     pub index: usize,
-    /// The number of characters that are deleted there.
+    /// The number of characters to delete at `index`.
     pub delete: usize,
-    /// The characters that are inserted there.
+    /// The text to insert at `index`.
     pub insert: String,
 }
 
 impl Splice {
-    /// Creates an insertion.
+    /// Creates an insertion of `text` at `index`.
     pub fn insert(index: usize, text: impl Into<String>) -> Self {
         Splice { index, delete: 0, insert: text.into() }
     }
 
-    /// Creates a deletion of so many characters.
+    /// Creates a deletion of `count` characters at `index`.
     pub fn delete(index: usize, count: usize) -> Self {
         Splice { index, delete: count, insert: String::new() }
     }
 
-    /// Returns the indices of the deleted characters, in a text of this length.
+    /// Returns the range of the deleted characters in a text of `length` characters.
     ///
     /// # Errors
     ///
-    /// When the text is too short.
+    /// Returns an error if the range is out of bounds.
     pub fn within(&self, length: usize) -> Result<Range<usize>, Refusal> {
         let end = self.index.checked_add(self.delete).filter(|end| *end <= length);
         Ok(self.index..end.ok_or(Refusal::BeyondTheEnd(length))?)
     }
 
-    /// Makes the edit in a plain text.
+    /// Applies the edit to a plain text.
     ///
     /// # Errors
     ///
-    /// When the text is too short.
+    /// Returns an error if the edit is out of bounds.
     pub fn apply_to(&self, text: &mut Vec<char>) -> Result<(), Refusal> {
         text.splice(self.within(text.len())?, self.insert.chars());
         Ok(())

@@ -9,10 +9,10 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slide 95 and exercise 22.
 //!
-//! **Cost** of an edit: the names of the values that it replaces. A key has at most one value of each process.
+//! **Cost** of an edit: the IDs of the writes that it replaces. A key has at most one value per process.
 //!
-//! **Deviations.** The source gives each value a vector clock. Here a value has the name of its write, and the version
-//! of the whole copy tells what it has replaced. So a removed key leaves no tombstone.
+//! **Deviations.** The source gives each value a vector clock. Here a value carries the ID (dot) of its write, and the
+//! replica's version vector shows which writes were replaced. So a removed key leaves no tombstone.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
 //! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/runs/multi_value.md` has
@@ -29,11 +29,11 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// A map from keys `K` to one or more values `V`. A clone costs nothing.
+/// A multi-value map from keys `K` to one or more values `V`. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct MultiValue<K: Ord + Clone, V: Ord + Clone>(SharedMap<K, Siblings<V>>);
 
-/// The values of a key, each with the name of its write.
+/// The concurrent values of a key, each with the ID of its write.
 pub type Siblings<V> = BTreeSet<(Dot, V)>;
 
 impl<K: Data, V: Data> Default for MultiValue<K, V> {
@@ -43,7 +43,7 @@ impl<K: Data, V: Data> Default for MultiValue<K, V> {
 }
 
 impl<K: Data, V: Data> MultiValue<K, V> {
-    /// Returns the values of a key, in the order of their authors.
+    /// Returns the values of a key, ordered by author.
     pub fn get(&self, key: &K) -> Vec<V> {
         self.siblings(key).into_iter().map(|(_, value)| value).collect()
     }
@@ -87,7 +87,7 @@ impl<K: Data, V: Data> Crdt for MultiValue<K, V> {
 impl<K: Data, V: Data> Mergeable for MultiValue<K, V> {
     type Part = Vec<(K, Siblings<V>)>;
 
-    /// A copy that has had a write, and does not have its value, has replaced it.
+    /// A value counts as replaced if a replica's version includes its write but the replica lacks the value.
     fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Self::Change> {
         let differs = |key: &&K| self.0.get(*key) != other.value.0.get(*key);
         let keys: BTreeSet<K> = self.keys().chain(other.value.keys()).filter(differs).cloned().collect();

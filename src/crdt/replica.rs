@@ -1,6 +1,6 @@
-//! The layer that runs any type whose updates travel: an edit is broadcast, and what is delivered is applied.
+//! Operation-based CRDT replication: each edit is broadcast as an update, and each delivered update is applied.
 //!
-//! **Guarantees** those of the type, on a broadcast with the order that the type needs. On [`logged`] edits survive
+//! **Guarantees** those of the type, on a broadcast with the order that the type requires. On [`logged`], edits survive
 //! crashes.
 
 use super::{Crdt, Dot, Indication, Mergeable, Refusal, Request, Versioned};
@@ -11,31 +11,31 @@ use stateright::actor::Id;
 use std::collections::VecDeque;
 use std::marker::PhantomData;
 
-/// The layer of a value `T`: `Stack::new(Replica::on_log(first), Logged::new(n))`. All processes begin with the same
-/// value.
+/// The layer that replicates a CRDT `T` by broadcasting its updates: `Stack::new(Replica::on_log(first),
+/// Logged::new(n))`. All processes must start from the same value.
 #[derive(Clone, Debug)]
 pub struct Replica<T, Below = OnLog> {
     first: T,
     below: PhantomData<Below>,
 }
 
-/// A replica stands on [`logged`].
+/// Marks a replica that runs on [`logged`].
 #[derive(Clone, Debug)]
 pub struct OnLog;
 
-/// A replica stands on any other broadcast.
+/// Marks a replica that runs on a plain broadcast, without a log.
 #[derive(Clone, Debug)]
 pub struct OnBroadcast;
 
 impl<T> Replica<T, OnLog> {
-    /// Creates the layer of a process that may crash and recover.
+    /// Creates the layer for a crash-recovery process, with the initial value `first`.
     pub fn on_log(first: T) -> Self {
         Replica { first, below: PhantomData }
     }
 }
 
 impl<T> Replica<T, OnBroadcast> {
-    /// Creates the layer of a process that crashes for good, if at all.
+    /// Creates the layer for a crash-stop process, with the initial value `first`.
     pub fn on_broadcast(first: T) -> Self {
         Replica { first, below: PhantomData }
     }
@@ -44,13 +44,13 @@ impl<T> Replica<T, OnBroadcast> {
 /// The state of a replica.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<T, E> {
-    /// The copy.
+    /// The local value and its version.
     pub copy: Versioned<T>,
-    /// The number of the edit that is broadcast, and not yet in the copy.
+    /// The request ID of the edit that has been broadcast but not yet applied locally.
     pub editing: Option<u64>,
-    /// The requests that wait for it, on a broadcast that does not deliver to its sender at once.
+    /// The requests queued behind that edit, if the broadcast delays delivery to the sender.
     pub waiting: VecDeque<Request<E>>,
-    /// The number of own edits that are in the copy, and not yet delivered.
+    /// The number of local edits that have been applied but not yet delivered.
     pub anticipated: u64,
 }
 

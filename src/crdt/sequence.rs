@@ -16,7 +16,8 @@ const CHUNK: usize = 64;
 /// The number of children of a new branch. One that has grown to twice as many is split.
 const FANOUT: usize = 16;
 
-/// A sequence. Finding, inserting and removing an item take logarithmic time, and a clone takes constant time.
+/// A sequence backed by a persistent B-tree. Finding, inserting and removing an item take logarithmic time, and cloning
+/// takes constant time.
 #[derive(Clone)]
 pub struct Sequence<T> {
     len: usize,
@@ -36,12 +37,12 @@ impl<T> Sequence<T> {
         self.len
     }
 
-    /// Returns whether there are none.
+    /// Returns `true` if the sequence has no items.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Returns the items from this index on.
+    /// Returns an iterator over the items from `index` onward.
     pub fn iter_from(&self, mut index: usize) -> impl Iterator<Item = &T> {
         let next_leaf = move || {
             let items = (index < self.len).then(|| self.rest_of_leaf(index))?;
@@ -51,7 +52,8 @@ impl<T> Sequence<T> {
         std::iter::from_fn(next_leaf).flatten()
     }
 
-    /// Returns the number of items before the first one for which a test fails. It has to fail for all later ones too.
+    /// Returns the index of the first item for which `is_before` is `false`, or the length if there is none. The
+    /// predicate must also be `false` for all later items.
     pub fn partition_point(&self, is_before: impl Fn(&T) -> bool) -> usize {
         match &*self.node {
             Node::Leaf(items) => items.partition_point(is_before),
@@ -149,11 +151,11 @@ fn groups<T>(items: impl IntoIterator<Item = T>, size: usize) -> impl Iterator<I
 }
 
 impl<T: Clone> Sequence<T> {
-    /// Inserts items before an index.
+    /// Inserts `items` before `index`.
     ///
     /// # Panics
     ///
-    /// When the index is beyond the end.
+    /// Panics if `index` is greater than the length.
     pub fn insert(&mut self, index: usize, items: impl Iterator<Item = T>) {
         if let Some(pieces) = self.insert_or_split(index, Vec::from_iter(items)) {
             *self = Self::joining(pieces);
@@ -177,7 +179,7 @@ impl<T: Clone> Sequence<T> {
         }
     }
 
-    /// Removes the items with these indices, as far as there are any.
+    /// Removes the items in `range`. Indices past the end are ignored.
     pub fn remove(&mut self, range: Range<usize>) {
         let range = range.start..range.end.min(self.len);
         if range.is_empty() {
@@ -214,7 +216,7 @@ impl<T> Default for Sequence<T> {
     }
 }
 
-/// It has the encoding of a `Vec`.
+/// Serializes like a `Vec`.
 impl<T: Serialize> Serialize for Sequence<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut items = serializer.serialize_seq(Some(self.len))?;

@@ -1,8 +1,8 @@
 //! Operational transformation (OT): an edit refers to indices in the text, which are transformed against the concurrent
 //! edits that its author had not seen.
 //!
-//! **Guarantees** convergence, own edits, and that nothing comes back or is lost. Not one order: when a character is
-//! deleted, those that are typed before and after it meanwhile may change places.
+//! **Guarantees** convergence, own edits, and that nothing comes back or is lost. It does not guarantee one order:
+//! characters inserted on either side of a concurrently deleted character may swap places.
 //!
 //! **Model**: a broadcast in total and FIFO order, such as the [sequencer](crate::broadcast::sequencer); crash-stop
 //! processes.
@@ -11,14 +11,14 @@
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), slides 148 to 150.
 //!
-//! **Cost** of a character: a transformation for each concurrent one. An operation is kept until every other process
-//! has made an edit after seeing it; so for ever, where one only reads.
+//! **Cost** per character: one transformation for each concurrent character. An operation is kept until every other
+//! process has made an edit after seeing it, so it is kept forever if any process only reads.
 //!
-//! **Deviations.** The source leaves out deletions, and insertions at the same index: here the smaller process goes
-//! first. It does not say who transforms. Here each process works out what a server would make of the edits in their
-//! order, so the sequencer knows nothing of texts.
+//! **Deviations.** The source omits deletions, and insertions at the same index: here the process with the lower ID
+//! goes first. It also does not say which process transforms. Here each process computes what a central server would
+//! produce from the ordered edits, so the sequencer needs no knowledge of the text.
 //!
-//! **Bad input**: an edit beyond the end is refused, and such an operation of another process is left out.
+//! **Bad input**: an out-of-bounds edit is rejected, and an out-of-bounds operation from another process is skipped.
 //!
 //! **Checked by** systems of two and three processes; conformance of the indications to `tla/crdt/Convergence.tla`; the
 //! harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/runs/transformation.md` has counterexamples for
@@ -35,16 +35,16 @@ use std::fmt;
 /// An edit of one character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Operation {
-    /// Inserts before an index, for this author, this character.
+    /// Inserts a character. The fields are the index, the author and the character.
     Insert(usize, Id, char),
     /// Deletes the character at an index.
     Delete(usize),
-    /// Does nothing: another has deleted the character.
+    /// Does nothing, because a concurrent operation has already deleted the character.
     Nothing,
 }
 
 impl Operation {
-    /// Makes the operation in a text; returns the change, if there is one.
+    /// Applies the operation to `text`. Returns the change, or `None` if the operation had no effect.
     pub fn apply_to(self, text: &mut Vec<char>) -> Option<Splice> {
         self.splice().filter(|splice| splice.apply_to(text).is_ok())
     }
@@ -58,7 +58,8 @@ impl Operation {
     }
 }
 
-/// Returns what an operation means after one of another author, where both were made in the same text.
+/// Transforms `operation` so that it can be applied after `other`. The two must have different authors and refer to the
+/// same text.
 pub fn transform(operation: Operation, other: Operation) -> Operation {
     use Operation::{Delete, Insert, Nothing};
     match (operation, other) {
@@ -74,13 +75,13 @@ pub fn transform(operation: Operation, other: Operation) -> Operation {
     }
 }
 
-/// An edit.
+/// An edit, as a list of single-character operations.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Update {
-    /// The number of updates that were delivered before it: at its author when it is broadcast, and in the total order
-    /// when it is kept.
+    /// The number of updates delivered before this one. In a broadcast update, it is the count at the author; in a
+    /// retained update, the position in the total order.
     pub after: u64,
-    /// Its operations, in order.
+    /// The operations, in order.
     pub operations: Vec<Operation>,
 }
 
@@ -93,7 +94,7 @@ fn cross(operations: &mut [Operation], concurrent: &mut VecDeque<Update>) {
     }
 }
 
-/// The copy of a text at one process.
+/// One process's replica of a text under operational transformation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transformed {
     me: Id,
@@ -106,7 +107,8 @@ pub struct Transformed {
 }
 
 impl Transformed {
-    /// Creates the copy of one of so many processes, which all begin with the same text.
+    /// Creates the replica of process `me` in a cluster of size `processes`. All replicas must start from the same
+    /// `text`.
     pub fn new(me: Id, processes: usize, text: &str) -> Self {
         let (delivered, pending) = Default::default();
         Transformed { me, text: text.chars().collect(), delivered, pending, unseen: vec![VecDeque::new(); processes] }

@@ -1,4 +1,4 @@
-//! What a type has to offer so that it can be replicated.
+//! The traits that a replicated data type implements.
 
 use super::{Indication, Refusal};
 use crate::broadcast::logged::{BATCH, BYTES};
@@ -10,64 +10,65 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::hash::Hash;
 
-/// The name of an edit.
+/// The unique ID of an edit: its author and a sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Dot {
-    /// The process that has made it.
+    /// The process that made the edit.
     pub author: Id,
-    /// Its number among those of the author, from 1 on. What the first value has is of number 0.
+    /// The author's sequence number for the edit, starting at 1. The content of the initial value has number 0.
     pub number: u64,
 }
 
 impl Dot {
-    /// Returns whether a copy of this version has had the edit.
+    /// Returns `true` if `version` includes this edit.
     pub fn is_in(self, version: &VectorClock) -> bool {
         self.number <= version.get(self.author)
     }
 }
 
-/// A value whose updates travel. Those that the broadcast may deliver in either order have to commute.
+/// An operation-based CRDT. Updates that the broadcast may deliver in either order must commute.
 pub trait Crdt: Data {
-    /// What an application asks for.
+    /// An operation that the application requests.
     type Edit: Data;
-    /// An edit in the form in which every copy can apply it.
+    /// An edit in a form that every replica can apply.
     type Update: Data;
-    /// What an application is told.
+    /// A change of the value, as reported to the application.
     type Change: Data;
 
-    /// Returns the update of an edit, at its author.
+    /// Turns an edit into an update. Runs only at the edit's author.
     ///
     /// # Errors
     ///
-    /// When the edit does not fit the value.
+    /// Returns an error if the edit is invalid for the current value.
     fn prepare(&self, dot: Dot, edit: Self::Edit) -> Result<Self::Update, Refusal>;
 
-    /// Applies an update that is delivered, also at its author.
+    /// Applies a delivered update and returns the changes. Runs at every replica, including the author's.
     fn apply(&mut self, dot: Dot, update: Self::Update) -> Vec<Self::Change>;
 
-    /// Shows an update to its author before it is delivered. Only a type whose broadcast lets the sender wait needs
-    /// that.
+    /// Applies an update at its author before it is delivered, and returns the changes. The default returns `None`,
+    /// which leaves the update until delivery. Only a type whose broadcast delays delivery to the sender needs this.
     fn anticipate(&mut self, _update: &Self::Update) -> Option<Vec<Self::Change>> {
         None
     }
 }
 
-/// A value whose whole state can travel too.
+/// A CRDT that also supports state-based replication: whole states can be sent and merged.
 pub trait Mergeable: Crdt {
-    /// A part of the state, which fits into a message.
+    /// A part of the state that fits into one message.
     type Part: Data;
 
-    /// Turns a value of this version into the one that has had the other's updates too.
+    /// Merges `other` into this value, whose version is `version`, and returns the changes. The result must include the
+    /// updates of both.
     fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Self::Change>;
 
-    /// Returns the state, in parts.
+    /// Splits the state into parts.
     fn parts(&self) -> Vec<Self::Part>;
 
-    /// Returns the value that has these parts.
+    /// Rebuilds a value from its parts.
     fn from_parts(parts: &[Self::Part]) -> Self;
 }
 
-/// Returns items in parts of up to [`BYTES`], as [`size::of`] estimates them. A larger item is a part of its own.
+/// Groups items into parts of up to [`BYTES`] bytes, as estimated by [`size::of`]. A larger item gets its own part.
 pub fn in_bounded_parts<T: Hash>(items: impl Iterator<Item = T>) -> Vec<Vec<T>> {
     let (mut parts, mut bytes) = (Vec::<Vec<T>>::new(), 0);
     for item in items {
@@ -88,13 +89,13 @@ pub fn in_bounded_parts<T: Hash>(items: impl Iterator<Item = T>) -> Vec<Vec<T>> 
 /// number of items that are copied for each update.
 const PART_ITEMS: usize = 4_096;
 
-/// Returns items in parts of [`BATCH`], whatever their size. Prefer [`in_bounded_parts`].
+/// Groups items into parts of up to [`BATCH`] items, regardless of their size. Prefer [`in_bounded_parts`].
 pub fn in_parts<T>(mut items: impl Iterator<Item = T>) -> Vec<Vec<T>> {
     let part = || Vec::from_iter(items.by_ref().take(BATCH as usize));
     std::iter::repeat_with(part).take_while(|part| !part.is_empty()).collect()
 }
 
-/// A copy, which can also be used without any actor.
+/// A replica: a value with its version vector. It can also be used without an actor.
 ///
 /// ```
 /// use synod::crdt::{Splice, Versioned, text::Text};
@@ -108,48 +109,50 @@ pub fn in_parts<T>(mut items: impl Iterator<Item = T>) -> Vec<Vec<T>> {
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Versioned<T> {
-    /// The number of edits of each process that the value has had.
+    /// The version vector: the number of edits that the value includes from each process.
     pub version: VectorClock,
     /// The value.
     pub value: T,
 }
 
 impl<T: Crdt> Versioned<T> {
-    /// Creates a copy that has had no edit. All copies have to begin with the same value.
+    /// Creates a replica with no edits. All replicas must start from the same value.
     pub fn new(value: T) -> Self {
         Versioned { version: VectorClock::default(), value }
     }
 
-    /// Returns the name of the next edit of an author.
+    /// Returns the ID of the next edit by `author`.
     pub fn next_of(&self, author: Id) -> Dot {
         Dot { author, number: self.version.get(author) + 1 }
     }
 
-    /// Makes an edit. Returns its update for the other copies, and the changes of this one.
+    /// Applies a local edit. Returns the update for the other replicas, and the changes to this one.
     ///
     /// # Errors
     ///
-    /// When the edit does not fit the value.
+    /// Returns an error if the edit is invalid for the current value.
     pub fn edit(&mut self, author: Id, edit: T::Edit) -> Result<(T::Update, Vec<T::Change>), Refusal> {
         let update = self.value.prepare(self.next_of(author), edit)?;
         Ok((update.clone(), self.apply(author, update)))
     }
 
-    /// Applies the next update of an author. Each has to come once, and in the order that the type needs.
+    /// Applies the next update by `author` and returns the changes. Each update must be applied exactly once, in the
+    /// order that the type requires.
     pub fn apply(&mut self, author: Id, update: T::Update) -> Vec<T::Change> {
         let dot = self.next_of(author);
         self.version.tick(author);
         self.value.apply(dot, update)
     }
 
-    /// Returns the indication of the changes that have led to this copy.
+    /// Returns the indication that reports `changes` with the current version.
     pub fn changed(&self, changes: Vec<T::Change>) -> Indication<T, T::Change> {
         Indication::Changed { version: self.version.clone(), changes }
     }
 }
 
 impl<T: Mergeable> Versioned<T> {
-    /// Adds the edits of another copy. That is commutative, associative and idempotent.
+    /// Merges another replica into this one and returns the changes. Merging is commutative, associative and
+    /// idempotent.
     pub fn merge(&mut self, other: &Self) -> Vec<T::Change> {
         let changes = self.value.merge(&self.version, other);
         self.version.merge(&other.version);

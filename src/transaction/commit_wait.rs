@@ -2,25 +2,27 @@
 //! that timestamp has certainly passed. So a reader gets a snapshot of all shards at one timestamp, without locks or
 //! atomic commit.
 //!
-//! **Guarantees** strict serializability; and that a transaction which begins after a writing one has ended has the
-//! larger stamp, also where no message connects the two. A transaction that writes has to stay on one shard.
+//! **Guarantees** strict serializability; and that a transaction that starts after a writing transaction has ended gets
+//! a larger timestamp, even if no message connects the two. A transaction that writes must stay on one shard.
 //!
-//! **Model**: crash-stop processes, and perfect links. [Readings](crate::time::clock) contain the true time. The
-//! application gives a new one just before each transaction, and others often: answers wait for them. Nothing is saved.
+//! **Model**: crash-stop processes, and perfect links. [Readings](crate::time::clock) must contain the true time. The
+//! application must supply a new reading just before each transaction, and frequently otherwise, because responses wait
+//! for them. Nothing is saved.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2; Rudder, *Distributed Systems* (BU
 //! CS351, 2025), §2.13.
 //!
-//! **Cost**: a round trip to each shard, all at once. A write, and a read of it, wait for about the width of a reading.
-//! A key drops its old versions when it is written; a removed one stays.
+//! **Cost**: one round trip to each shard, in parallel. A write, and any read of it, waits for about the width of a
+//! reading (the clock uncertainty). A key's old versions are dropped when the key is written; a removed key leaves a
+//! tombstone.
 //!
-//! **Deviations.** The sources wait for the width of the reading, or until the own clock shows the stamp. The first
-//! allows equal stamps, the second smaller ones. Here the earliest possible time has to be beyond the stamp.
+//! **Deviations.** The sources wait for the width of the reading, or until the local clock reaches the timestamp. The
+//! first allows equal timestamps, the second smaller ones. Here the earliest possible time must be past the timestamp.
 //!
-//! **Bad input**: a reading that ends before it begins, or before an earlier one began, is [named](Note::WrongClock).
-//! Until the next one, the process aborts what it is asked.
+//! **Bad input**: a reading that ends before it begins, or before an earlier one began, is
+//! [reported](Note::WrongClock). Until the next valid reading, the process aborts the transactions submitted to it.
 //!
 //! **Checked by** systems of two shards whose clocks differ, and three transactions; conformance of the indications to
 //! `tla/transaction/Transactions.tla`; the harness `proofs/versions.rs`; and mutation testing.
@@ -44,7 +46,7 @@ use std::time::Duration;
 /// The least difference between stamps.
 const MOMENT: Duration = Duration::from_nanos(1);
 
-/// A process with keys `K` and values `V`.
+/// A commit-wait process, both shard and coordinator, with keys `K` and values `V`.
 #[derive(Clone, Debug)]
 pub struct CommitWait<K, V> {
     placement: Placement<K>,
@@ -53,44 +55,46 @@ pub struct CommitWait<K, V> {
 }
 
 impl<K, V> CommitWait<K, V> {
-    /// Creates a process that keeps replaced versions for so long. A read that takes longer to arrive is aborted.
+    /// Creates a process that keeps overwritten versions for `retention`. A read that takes longer than that to arrive
+    /// is aborted.
     pub fn new(placement: Placement<K>, retention: Duration) -> Self {
         CommitWait { placement, retention, values: PhantomData }
     }
 }
 
-/// An indication beside the end of a transaction.
+/// An indication other than the outcome of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Note {
-    /// The transaction with this number, which is committed next, has this stamp.
+    /// The number and commit timestamp of the transaction whose commit is indicated next.
     Stamped(u64, Duration),
-    /// This reading cannot be true, or an earlier one was not.
+    /// This clock reading is invalid, or contradicts an earlier one.
     WrongClock(Reading),
 }
 
-/// A message about the transaction with this number and stamp.
+/// A message between coordinator and shard. Each carries the transaction's number and timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<K: Ord, V> {
-    /// To a shard: its part. One that writes may get a larger stamp there.
+    /// To a shard: its part of the transaction. The shard may raise the timestamp of a part that writes.
     Part(u64, Duration, Transaction<K, V>),
-    /// The answer.
+    /// To the coordinator: the values read, or the reason for an abort.
     Found(u64, Duration, Result<Values<K, V>, Abort>),
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<K: Ord, V> {
-    /// A time that has come for certain.
+    /// A lower bound on the true time.
     pub earliest: Duration,
-    /// The end of the last reading, if that is of use.
+    /// The upper bound of the last clock reading, or `None` if that reading was invalid or unbounded.
     pub latest: Option<Duration>,
-    /// The versions of its keys.
+    /// The versions of this shard's keys.
     pub keys: BTreeMap<K, Versions<Duration, Option<V>>>,
-    /// The largest stamp at which they were read or written. Further writes come after it.
+    /// The largest timestamp of any read or write on this shard. Later writes get a larger one.
     pub closed: Duration,
-    /// The answers, each with the stamp that has to pass and its receiver, in the order of the stamps.
+    /// The delayed replies, in timestamp order, each with the timestamp that must pass and its receiver.
     pub held: Vec<(Option<Duration>, Id, Message<K, V>)>,
-    /// The transactions of the application: the number of missing answers, and what the others have found.
+    /// The local application's pending transactions, each with the number of missing replies and the values read so
+    /// far.
     pub open: BTreeMap<u64, (usize, Values<K, V>)>,
 }
 

@@ -5,15 +5,16 @@
 //! - *Termination*: every transaction ends.
 //! - *Progress*: without faults, a transaction commits if its expectations hold.
 //!
-//! | algorithm | a conflict | writes on | recoveries |
+//! | algorithm | on conflict | writes to | crash recovery |
 //! | --- | --- | --- | --- |
 //! | [`locking`] | waits | any shards | yes |
 //! | [`optimistic`] | aborts | any shards | yes |
-//! | [`commit_wait`] | is ordered by clocks; reads of any shards take no lock | one shard | no |
+//! | [`commit_wait`] | orders by timestamp; reads across shards take no locks | one shard | no |
 //!
-//! A transaction is submitted whole. One whose writes depend on its reads takes two: the first reads, and the second
-//! writes and [expects](Transaction::expect) the same values. `examples/bank.rs` does so. A shard has one copy; for
-//! keys that fit into one replicated group, see the [key-value store](crate::service::key_value).
+//! Transactions are one-shot: all reads and writes are submitted together. A read-modify-write takes two transactions:
+//! the first reads, and the second writes and [expects](Transaction::expect) the same values. `examples/bank.rs` shows
+//! this. Shards are not replicated; for data that fits into one replicated group, see the [key-value
+//! store](crate::service::key_value).
 //!
 //! Source: Rudder, *Distributed Systems* (BU CS351, 2025), §2.6.
 
@@ -36,24 +37,24 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-/// Keys, each with its value if it has one.
+/// A map from keys to values, where `None` means that the key is absent.
 pub type Values<K, V> = BTreeMap<K, Option<V>>;
 
-/// What a read has to find.
+/// A precondition on the value that a read returns.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Expectation<V> {
-    /// Anything.
+    /// Any value is accepted.
     Any,
-    /// This value, or that there is none.
+    /// The key must have this value, or be absent if it is `None`.
     Is(Option<V>),
 }
 
-/// Reads, and then writes.
+/// A one-shot transaction: a set of reads followed by a set of writes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction<K: Ord, V> {
-    /// The keys that are read.
+    /// The keys to read, each with its precondition.
     pub reads: BTreeMap<K, Expectation<V>>,
-    /// The keys that are written or removed.
+    /// The keys to write. A value of `None` removes the key.
     pub writes: Values<K, V>,
 }
 
@@ -70,29 +71,29 @@ impl<K: Ord + Clone, V: PartialEq> Transaction<K, V> {
         self
     }
 
-    /// Adds a read that aborts the transaction unless it finds this.
+    /// Adds a read that aborts the transaction unless `key` has `value`. `None` means that the key must be absent.
     pub fn expect(mut self, key: K, value: Option<V>) -> Self {
         self.reads.insert(key, Expectation::Is(value));
         self
     }
 
-    /// Adds a write. None removes the key.
+    /// Adds a write. A `value` of `None` removes the key.
     pub fn write(mut self, key: K, value: Option<V>) -> Self {
         self.writes.insert(key, value);
         self
     }
 
-    /// Returns whether the order of two transactions can matter: one writes a key that the other uses.
+    /// Returns `true` if one of the two transactions writes a key that the other reads or writes.
     pub fn conflicts_with(&self, other: &Self) -> bool {
         self.writes.keys().any(|key| other.reads.contains_key(key) || other.writes.contains_key(key))
             || self.reads.keys().any(|key| other.writes.contains_key(key))
     }
 
-    /// Makes the reads, in a store that has these values.
+    /// Performs the reads, looking up each key with `value_of`, and returns the values.
     ///
     /// # Errors
     ///
-    /// [`Abort::Unexpected`], when an expectation fails.
+    /// Returns [`Abort::Unexpected`] if an expectation fails.
     pub fn find(&self, value_of: impl Fn(&K) -> Option<V>) -> Result<Values<K, V>, Abort> {
         let read = |(key, expectation): (&K, &Expectation<V>)| match (value_of(key), expectation) {
             (found, Expectation::Is(expected)) if found != *expected => Err(Abort::Unexpected),
@@ -102,66 +103,67 @@ impl<K: Ord + Clone, V: PartialEq> Transaction<K, V> {
     }
 }
 
-/// Request: makes a transaction. The process that is asked coordinates it.
+/// Request: runs a transaction. The process that receives the request coordinates it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Submit<K: Ord, V> {
-    /// The number that names the request in its answer.
+    /// A request ID, which is returned in the response.
     pub number: u64,
     /// The transaction.
     pub transaction: Transaction<K, V>,
 }
 
 impl<K: Ord, V> Submit<K, V> {
-    /// Returns whether an indication of the same process answers this request.
+    /// Returns `true` if `ended`, an indication of the same process, is the response to this request.
     pub fn is_answered_by(&self, ended: &Ended<K, V>) -> bool {
         self.number == ended.number
     }
 }
 
-/// Indication: a transaction has ended. Where its coordinator crashes before that, it may commit or not;
-/// [`Sharded::with_status`](locking::Sharded::with_status) lets the client find out.
+/// Indication: a transaction has committed or aborted. If the coordinator crashes before this indication, the outcome
+/// is unknown; [`Sharded::with_status`](locking::Sharded::with_status) lets the client query it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Ended<K: Ord, V> {
     /// The number of the request.
     pub number: u64,
-    /// What its reads have found, if it is committed.
+    /// The values read if the transaction committed, or the reason why it aborted.
     pub outcome: Result<Values<K, V>, Abort>,
 }
 
-/// The reason why a transaction has had no effect.
+/// The reason why a transaction aborted. An aborted transaction has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Abort {
-    /// A read has not found what it expected.
+    /// A read did not return the expected value.
     Unexpected,
-    /// Another transaction was in its way.
+    /// The transaction conflicted with another one.
     Conflict,
-    /// It has taken too long.
+    /// The transaction timed out.
     TimedOut,
-    /// One of its keys is placed on a process that does not exist.
+    /// A key maps to a process that does not exist.
     NoShard,
-    /// It writes, and has keys on several shards, which [`commit_wait`] cannot do.
+    /// The transaction writes and spans several shards, which [`commit_wait`] does not support.
     SeveralShards,
-    /// Its coordinator has no reading that bounds the time.
+    /// The coordinator has no valid clock reading with an upper bound.
     NoTime,
 }
 
 impl fmt::Display for Abort {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Abort::Unexpected => "a read has not found what it expected",
-            Abort::Conflict => "another transaction was in the way",
-            Abort::TimedOut => "the transaction has taken too long",
-            Abort::NoShard => "a key is placed on a process that does not exist",
-            Abort::SeveralShards => "a transaction that writes has to stay on one shard",
-            Abort::NoTime => "no reading of the clock bounds the time",
+            Abort::Unexpected => "a read did not return the expected value",
+            Abort::Conflict => "the transaction conflicted with another transaction",
+            Abort::TimedOut => "the transaction timed out",
+            Abort::NoShard => "the placement maps a key to a process that does not exist",
+            Abort::SeveralShards => "a transaction that writes must access only one shard",
+            Abort::NoTime => "the coordinator has no valid clock reading with an upper bound",
         })
     }
 }
 
 impl std::error::Error for Abort {}
 
-/// The shard of each key. It has to be the same at all processes, for ever: nothing moves keys.
+/// Maps each key to its shard. The mapping must be the same at all processes and must never change: keys are not
+/// migrated.
 #[derive(Clone)]
 pub struct Placement<K> {
     processes: ProcessSet,
@@ -169,20 +171,20 @@ pub struct Placement<K> {
 }
 
 impl<K: Ord> Placement<K> {
-    /// Creates a placement among so many processes.
+    /// Creates a placement over `processes` shards, in which `shard_of` returns the shard of a key.
     ///
     /// # Panics
     ///
-    /// When there are more than [`ProcessSet::LIMIT`].
+    /// Panics if `processes` exceeds [`ProcessSet::LIMIT`].
     pub fn new(processes: usize, shard_of: impl Fn(&K) -> Id + Send + Sync + 'static) -> Self {
         Placement { processes: ProcessSet::all(processes), shard_of: Arc::new(shard_of) }
     }
 
-    /// Returns the part of a transaction that concerns each shard.
+    /// Splits a transaction into one part for each shard that it accesses.
     ///
     /// # Errors
     ///
-    /// [`Abort::NoShard`].
+    /// Returns [`Abort::NoShard`] if a key maps to a process that does not exist.
     pub fn split<V>(&self, transaction: Transaction<K, V>) -> Result<BTreeMap<Id, Transaction<K, V>>, Abort> {
         let mut parts = BTreeMap::<Id, Transaction<K, V>>::new();
         for (key, expectation) in transaction.reads {

@@ -1,7 +1,8 @@
 //! Optimistic concurrency control (OCC) across shards: no transaction waits. A shard votes yes if the reads return the
 //! expected values and no undecided transaction conflicts.
 //!
-//! **Guarantees** strict serializability, whatever happens. Not progress: two transactions can abort one another.
+//! **Guarantees** strict serializability in every execution. Progress is not guaranteed: two transactions can abort one
+//! another.
 //!
 //! **Model**: that of [locking](super::locking), whose layer [`Sharded`](super::locking::Sharded) it shares.
 //!
@@ -13,9 +14,10 @@
 //! [`Sharded::scalable`](super::locking::Sharded::scalable), which finds conflicts without visiting all undecided
 //! transactions.
 //!
-//! **Deviations.** The source validates batches, and aborts a whole one that has no [serial
-//! order](super::Tables::is_serial_order). Here each transaction is validated when it comes. Its stamps keep shards
-//! from choosing different orders; here the undecided transactions do that already, so stamps only add aborts.
+//! **Deviations.** The source validates batches, and aborts a whole batch if it has no [serial
+//! order](super::Tables::is_serial_order). Here each transaction is validated on arrival. The source uses timestamps to
+//! keep shards from choosing different orders. Here the conflict check against undecided transactions already does
+//! that, so timestamps only add aborts.
 //!
 //! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries and losses; conformance
 //! of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; and mutation testing.
@@ -26,7 +28,7 @@
 use crate::transaction::locking::{Admission, Control, Name};
 use stateright::actor::Id;
 
-/// Optimistic control, for [`Sharded`](crate::transaction::locking::Sharded).
+/// Optimistic concurrency control, for [`Sharded`](crate::transaction::locking::Sharded).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Optimistic {
     /// The stamp of the last transaction that was admitted, where they are ordered by stamps.
@@ -34,13 +36,14 @@ pub struct Optimistic {
 }
 
 impl Optimistic {
-    /// Creates a control that admits transactions in any order.
+    /// Creates a policy that admits transactions in any order.
     pub fn new() -> Self {
         Optimistic { last: None }
     }
 
-    /// Creates one that admits them only in the order of their stamps: their number at their coordinator, and its id.
-    /// It shows the needless aborts of the source, and starves a coordinator that is asked less often than others.
+    /// Creates a policy that admits transactions only in timestamp order. A timestamp is the transaction's number at
+    /// its coordinator, then the coordinator's ID. This demonstrates the source's unnecessary aborts, and starves a
+    /// coordinator that gets fewer requests than the others.
     pub fn by_stamps() -> Self {
         Optimistic { last: Some(Default::default()) }
     }

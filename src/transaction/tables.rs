@@ -6,12 +6,13 @@ use crate::event::Data;
 use crate::transaction::{Abort, Transaction, Values};
 use std::collections::BTreeMap;
 
-/// Keys `K` and their values `V`. `Linearizable<Tables>` judges strict serializability.
+/// The sequential specification of a transactional store with keys `K` and values `V`. `Linearizable<Tables>` checks
+/// strict serializability.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Tables<K, V>(pub BTreeMap<K, V>);
 
 impl<K: Data, V: Data> Tables<K, V> {
-    /// Returns whether these transactions, one after the other, all find what they expect.
+    /// Returns `true` if all expectations hold when the transactions run serially in the given order.
     pub fn is_serial_order<'a>(&self, order: impl IntoIterator<Item = &'a Transaction<K, V>>) -> bool {
         let mut tables = self.clone();
         order.into_iter().all(|transaction| tables.apply(transaction).is_ok())

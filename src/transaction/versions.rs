@@ -15,7 +15,7 @@
 
 use std::collections::BTreeMap;
 
-/// Values `V`, each since a time `T`.
+/// The versions of one key: values `V`, each valid from a timestamp `T` onward.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Versions<T, V>(BTreeMap<T, V>);
 
@@ -26,17 +26,17 @@ impl<T, V> Default for Versions<T, V> {
 }
 
 impl<T: Ord + Copy, V> Versions<T, V> {
-    /// Adds a version, in place of one of the same time.
+    /// Adds a version, replacing any version with the same timestamp.
     pub fn put(&mut self, since: T, value: V) {
         self.0.insert(since, value);
     }
 
-    /// Returns the version that a reader of this time sees: the last that is not later.
+    /// Returns the latest version at or before `time`, with its timestamp.
     pub fn at(&self, time: T) -> Option<(T, &V)> {
         self.0.range(..=time).next_back().map(|(since, value)| (*since, value))
     }
 
-    /// Forgets the versions that only readers before this time would see.
+    /// Discards the versions that are visible only to reads before `time`.
     pub fn forget_before(&mut self, time: T) {
         if let Some((since, _)) = self.at(time) {
             self.0 = self.0.split_off(&since);

@@ -2,29 +2,29 @@
 //! participant proposes its vote, and a process that times out proposes no. The transaction commits if every instance
 //! decides yes.
 //!
-//! **Guarantees** atomicity, validity and stability, whatever happens: a time-out that is too short may abort a
-//! transaction. Whoever has heard of a transaction decides it while consensus terminates, also without the coordinator.
-//! On Paxos that takes a majority.
+//! **Guarantees** atomicity, validity and stability in every execution; a timeout that is too short may abort a
+//! transaction. As long as consensus terminates, every process that knows of a transaction decides it, even without the
+//! coordinator. Paxos needs a majority to terminate.
 //!
-//! **Model**: that of the consensus. On [Paxos](crate::consensus::paxos), processes crash and recover, and the network
-//! may lose, duplicate and reorder. The request to prepare is sent once, so on plain links its loss aborts the
+//! **Model**: that of the consensus module. On [Paxos](crate::consensus::paxos), processes crash and recover, and the
+//! network may lose, duplicate and reorder. The prepare request is sent once, so on plain links its loss aborts the
 //! transaction.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1, which cites Gray and Lamport.
 //!
-//! **Cost** with k participants: k messages, and then k instances of consensus at once. Up to five saves at each
+//! **Cost** with k participants: k messages, then k concurrent consensus instances. Up to five saves at each
 //! participant.
 //!
-//! **Bounds.** A transaction is forgotten when its participants and its coordinator have applied it, and all earlier
-//! ones of that coordinator. That takes a message from each of them, and one to every process. While one of them is
-//! down, that coordinator's later transactions are kept. A store that writes [changes](crate::patch) writes only the
-//! records that a step has changed, however many are kept. Each save of [`PaxosCommit`] copies them all in memory,
-//! though. On nodes, use [`PaxosCommit::scalable`].
+//! **Bounds.** A transaction is garbage-collected once its participants and coordinator have applied it and all earlier
+//! transactions of that coordinator. This takes one message from each of them, and one to every process. While one of
+//! them is down, that coordinator's later transactions are retained. A store that writes [changes](crate::patch) writes
+//! only the records that a step has changed, however many are retained. However, each save of [`PaxosCommit`] copies
+//! all records in memory. On nodes, use [`PaxosCommit::scalable`].
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with crashes, recoveries, losses and
-//! time-outs at any moment; conformance of the indications to `tla/commit/Commit.tla`; and mutation testing.
+//! timeouts at any moment; conformance of the indications to `tla/commit/Commit.tla`; and mutation testing.
 //! `docs/runs/paxos_commit.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("non-blocking atomic commit"))]
@@ -45,7 +45,7 @@ use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
-/// The layer of atomic commitment, on `Both::new(links, Many::new(consensus).forgetting())`.
+/// The Paxos Commit layer. It runs on `Both::new(links, Many::new(consensus).forgetting())`.
 #[derive(Clone, Debug)]
 pub struct PaxosCommit {
     processes: usize,
@@ -53,37 +53,37 @@ pub struct PaxosCommit {
 }
 
 impl PaxosCommit {
-    /// Creates the layer of one of so many processes. It waits so long for the votes of a transaction, and as long
-    /// again before it repeats a message.
+    /// Creates the layer for one process in a cluster of size `processes`. `patience` is both the timeout for a
+    /// transaction's votes and the retransmission interval.
     pub fn new(processes: usize, patience: Range<Duration>) -> Self {
         PaxosCommit { processes, patience }
     }
 }
 
-/// A message beside those of consensus.
+/// A Paxos Commit message. The consensus instances have their own messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// From the coordinator: these participants are to vote.
+    /// From the coordinator: asks the given participants to vote.
     Prepare(Transaction, ProcessSet),
-    /// To the coordinator: the sender's application has carried out the decision.
+    /// To the coordinator: the sender's application has applied the decision.
     Applied(Transaction),
-    /// From the coordinator: nobody needs this transaction any more, or an earlier one.
+    /// From the coordinator: this transaction and all its earlier ones may be discarded.
     Over(Transaction),
 }
 
-/// The key of a consensus: a transaction, and the participant whose vote is decided.
+/// The key of a consensus instance: a transaction, and the participant whose vote the instance decides.
 pub type Seat = (Transaction, Id);
 
-/// The durable part of a transaction that concerns this process.
+/// The durable state of a transaction that this process coordinates or participates in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Record {
-    /// The application's part in it.
+    /// The voting state of the local application.
     pub voter: Voter,
     /// The participants, once they are known.
     pub participants: Option<ProcessSet>,
-    /// Whether the application has carried out the decision.
+    /// Whether the application has applied the decision.
     pub is_applied: bool,
-    /// At the coordinator: the participants that have said the same.
+    /// At the coordinator: the participants that have reported applying the decision.
     pub applied_by: ProcessSet,
 }
 
@@ -97,9 +97,9 @@ impl Record {
 /// The durable state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Log {
-    /// The transactions that concern it, and are not forgotten.
+    /// The transactions that involve this process and have not been garbage-collected.
     pub records: BTreeMap<Transaction, Record>,
-    /// The number of the last transaction of each coordinator that is over.
+    /// For each coordinator, the number of its last finished transaction.
     pub over: BTreeMap<Id, u64>,
 }
 

@@ -10,15 +10,15 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The layer of Paxos commit whose steps take time logarithmic in the transactions that it keeps.
+/// A Paxos Commit layer whose steps take time logarithmic in the number of retained transactions.
 #[derive(Clone, Debug)]
 pub struct Scalable(PaxosCommit);
 
 impl PaxosCommit {
-    /// Returns the same layer with a state that scales: a step and its save take time logarithmic in the transactions
-    /// that are kept. While a participant is absent, a coordinator repeats only its oldest transaction.
+    /// Returns a variant of this layer in which a step and its save take time logarithmic in the number of retained
+    /// transactions. While a participant is unreachable, a coordinator retransmits only its oldest transaction.
     ///
-    /// Requests, indications, messages and the bytes on disk are the same. A node can switch at any restart.
+    /// Requests, indications, messages and the storage format are unchanged, so a node can switch at any restart.
     pub fn scalable(self) -> Scalable {
         Scalable(self)
     }

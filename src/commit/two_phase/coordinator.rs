@@ -13,10 +13,10 @@ use std::collections::BTreeMap;
 pub enum Round {
     /// Phase 1: votes are collected.
     Voting {
-        /// The vote of each participant, once it has come.
+        /// The vote of each participant, or `None` until it arrives.
         votes: BTreeMap<Id, Option<Vote>>,
     },
-    /// Phase 2: the decision is told.
+    /// Phase 2: the decision is sent to the participants.
     Telling {
         /// The processes that have not acknowledged the decision.
         waiting: ProcessSet,
@@ -33,8 +33,8 @@ impl Round {
     }
 }
 
-/// Returns the decision that follows from the participants' votes, if there is one yet: to commit takes a yes of every
-/// participant, to abort a single no. Cost: one pass.
+/// Returns the decision that follows from the participants' votes: abort if any is no, commit if all are yes, and
+/// `None` otherwise. It makes one pass over `votes`.
 pub fn outcome(votes: impl IntoIterator<Item = Option<Vote>>) -> Option<Decision> {
     let mut missing = false;
     for vote in votes {
@@ -103,7 +103,7 @@ impl TwoPhase {
         decision: Decision,
         out: &mut Out<Self>,
     ) {
-        let begun = state.log.begun.get_mut(&transaction).expect("what is concluded has begun");
+        let begun = state.log.begun.get_mut(&transaction).expect("a transaction is logged before its decision");
         begun.decision = Some(decision);
         out.save(state.log.clone());
         out.cancel_timer(Timer::Votes(transaction));

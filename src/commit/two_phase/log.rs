@@ -11,20 +11,20 @@ use std::collections::BTreeMap;
 /// The log of a process, as coordinator of some transactions and participant of others.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
 pub struct Log {
-    /// The transactions that the process coordinates, from their beginning until everyone has acknowledged.
+    /// The transactions that the process coordinates, from their start until all acknowledgements have arrived.
     pub begun: BTreeMap<Transaction, Begun>,
-    /// The last transaction that the process has begun as coordinator. It may be over.
+    /// The last transaction that the process started as coordinator. It may have finished.
     pub last: Option<Transaction>,
     /// The transactions that the process takes part in, from its vote until its application has applied the decision.
     pub joined: BTreeMap<Transaction, Joined>,
-    /// The numbers of the transactions that are over for this process, by coordinator.
+    /// For each coordinator, the numbers of the transactions that have finished at this process.
     pub over: BTreeMap<Id, Received>,
 }
 
 /// A transaction in its coordinator's log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Begun {
-    /// The processes that have a vote.
+    /// The processes that vote on the transaction.
     pub participants: ProcessSet,
     /// The decision, once there is one.
     pub decision: Option<Decision>,

@@ -1,46 +1,47 @@
 //! Two-phase commit (2PC): the coordinator collects votes, decides, and retransmits the decision until every
 //! participant has acknowledged it.
 //!
-//! **Guarantees** atomicity, validity and stability, whatever happens; non-triviality; and a decision at every process
-//! once the coordinator and all others that have crashed are up again for long enough. Not termination while the
-//! coordinator is down: a participant that has voted yes is *in doubt*. It may neither commit nor abort, asks, and
-//! waits.
+//! **Guarantees** atomicity, validity and stability in every execution; non-triviality; and that every process decides
+//! once the coordinator and all other crashed processes have been up again for long enough. The protocol blocks while
+//! the coordinator is down: a participant that has voted yes is *in doubt*. It can neither commit nor abort, so it
+//! keeps asking for the decision.
 //!
-//! **Model**: asynchronous processes that crash and recover with what they saved; a network that loses, duplicates and
-//! reorders messages, but does not forge them. Any number of processes may be down. Nothing depends on time but the
-//! decision: where votes come too late it is abort.
+//! **Model**: asynchronous crash-recovery processes with stable storage; a network that loses, duplicates and reorders
+//! messages, but does not forge them. Any number of processes may be down. Timing affects only the outcome: late votes
+//! cause an abort.
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.1; Rudder, *Distributed Systems* (BU
-//! CS351, 2025), §2.6.2, with its table of time-outs; Cambridge lecture slides on elections, commit and replication.
+//! CS351, 2025), §2.6.2, with its table of timeouts; Cambridge lecture slides on elections, commit and replication.
 //!
-//! | a process that waits | after the time-out |
+//! | waiting process | on timeout |
 //! | --- | --- |
-//! | the coordinator for votes | it decides to abort |
-//! | a participant, for the prepare request or for its application's vote | it votes no |
+//! | the coordinator, for votes | aborts |
+//! | a participant, for the prepare request or for its application's vote | votes no |
 //! | a participant that has voted no | does not wait: it has aborted |
-//! | a participant that has voted yes, for the decision | it asks the coordinator, and waits on |
-//! | the coordinator for acknowledgements | it tells the decision again |
+//! | a participant that has voted yes, for the decision | asks the coordinator and keeps waiting |
+//! | the coordinator, for acknowledgements | retransmits the decision |
 //!
-//! **Cost** of a transaction with n participants besides the coordinator, where nothing fails: 4n messages (prepare,
-//! vote, decision, acknowledgement); two message delays until the coordinator decides, one more until everybody has,
-//! one more until the coordinator may forget. The coordinator writes three times (start, decision, end), a participant
-//! twice (vote, decision), and everyone once more when its application has applied the decision.
+//! **Cost** of a transaction with n participants besides the coordinator, without failures: 4n messages (prepare, vote,
+//! decision, acknowledgement); two message delays until the coordinator decides, one more until all participants have
+//! decided, and one more until the coordinator may discard the transaction. The coordinator writes three times (start,
+//! decision, end), a participant twice (vote, decision), and each process once more when its application has applied
+//! the decision.
 //!
 //! Each save of [`TwoPhase`] copies and writes its whole [`Log`], so a step takes time linear in the open transactions,
-//! and so does each transaction that is recovered undecided. On nodes, use [`TwoPhase::scalable`], which has neither
-//! cost.
+//! as does the recovery of each undecided transaction. On nodes, use [`TwoPhase::scalable`], which has neither cost.
 //!
-//! **Memory**: transactions that are open, or whose decision is not applied yet; and at each participant, of each
-//! coordinator, the numbers that are over, from the oldest that this participant has not acknowledged, so that a late
-//! message starts nothing anew. A transaction that waits for an absent participant costs the others nothing.
+//! **Memory**: a process keeps the transactions that are open or whose decision is not yet applied. For each
+//! coordinator, a participant also keeps the numbers of finished transactions, from the oldest one it has not
+//! acknowledged onward, so that a late message cannot restart one. A transaction that waits for an unreachable
+//! participant adds no cost at the other participants.
 //!
-//! **Deviations.** Rudder and the slides have the coordinator save the votes and ask again, after a crash, where
-//! answers are missing; here it saves that the transaction has begun, and aborts what it finds undecided, as Kleppmann
-//! has it, so that votes need not be durable at the coordinator. A no is saved as the decision that it is for the
-//! participant. Acknowledgements are the slides'; that an application reports what it has applied is added, because
-//! decisions that no process may forget would pile up.
+//! **Deviations.** In Rudder and the slides, the coordinator saves the votes and, after a crash, asks again for the
+//! missing ones. Here, as in Kleppmann, it saves only that the transaction has begun, and aborts undecided transactions
+//! on recovery, so votes need not be durable at the coordinator. A participant saves a no vote as an abort decision.
+//! Acknowledgements come from the slides. In addition, the application reports each decision that it has applied;
+//! otherwise no process could ever discard one.
 //!
 //! **Checked by** systems of one to eight processes, with crashes, recoveries, losses, duplicates and partitions;
 //! conformance of its steps to `tla/commit/TwoPhase.tla`; the harness `proofs/commit/two_phase.rs`; and mutation
@@ -69,7 +70,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// A process that coordinates the transactions that it is asked to commit, and takes part in those of others.
+/// A two-phase commit process. It coordinates the transactions that its application asks to commit, and participates in
+/// those of other processes.
 #[derive(Clone, Debug)]
 pub struct TwoPhase {
     patience: Duration,
@@ -77,11 +79,10 @@ pub struct TwoPhase {
 }
 
 impl TwoPhase {
-    /// Creates a process that waits for votes as long as `patience`, and repeats an unanswered message after
-    /// `interval`.
+    /// Creates a process with the vote timeout `patience` and the retransmission interval `interval`.
     ///
-    /// `patience` should be a good deal longer than two messages and a vote take: to give up early is safe, but aborts
-    /// the transaction.
+    /// `patience` should be well above one round trip plus the time that an application takes to vote. A premature
+    /// timeout is safe, but aborts the transaction.
     pub fn new(patience: Duration, interval: Duration) -> Self {
         TwoPhase { patience, interval }
     }
@@ -95,7 +96,7 @@ pub enum Message {
         /// The transaction to vote on.
         transaction: Transaction,
     },
-    /// Phase 1, the answer: the sender's vote.
+    /// Phase 1, to the coordinator: the sender's vote.
     Vote {
         /// The transaction that is voted on.
         transaction: Transaction,
@@ -108,10 +109,11 @@ pub enum Message {
         transaction: Transaction,
         /// The decision.
         decision: Decision,
-        /// The receiver has acknowledged every earlier transaction of this coordinator in which it takes part.
+        /// A low-water mark: the receiver has acknowledged all of this coordinator's transactions with a smaller number
+        /// in which it participates.
         oldest: u64,
     },
-    /// Phase 2, the answer: the sender has saved the decision.
+    /// Phase 2, to the coordinator: the sender has saved the decision.
     Acknowledge {
         /// The transaction whose decision is acknowledged.
         transaction: Transaction,
@@ -126,13 +128,13 @@ pub enum Message {
 /// The timers, which bound how long a process waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Timer {
-    /// Of a coordinator: votes are missing.
+    /// The coordinator is waiting for votes.
     Votes(Transaction),
-    /// Of a coordinator: acknowledgements are missing.
+    /// The coordinator is waiting for acknowledgements.
     Acknowledgements(Transaction),
-    /// Of a participant: it has not voted, because the coordinator has not asked or its application has not answered.
+    /// A participant is waiting for the prepare request or for its application's vote.
     Unvoted(Transaction),
-    /// Of a participant: it is in doubt.
+    /// A participant is in doubt, and is waiting for the decision.
     Doubt(Transaction),
 }
 

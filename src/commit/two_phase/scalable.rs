@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 /// The default of [`Scalable::window`].
 pub const WINDOW: usize = 64;
 
-/// A process of two-phase commit whose steps take time logarithmic in the open transactions.
+/// A two-phase commit process whose steps take time logarithmic in the number of open transactions.
 #[derive(Clone, Debug)]
 pub struct Scalable {
     process: TwoPhase,
@@ -28,23 +28,24 @@ pub struct Scalable {
 }
 
 impl TwoPhase {
-    /// Returns the same process with a state that scales: a step and its save take time logarithmic in the open
-    /// transactions, and retransmission to an absent participant is bounded by a [window](Scalable::window).
+    /// Returns a variant of this process in which a step and its save take time logarithmic in the number of open
+    /// transactions, and retransmission to an unreachable participant is bounded by a [window](Scalable::window).
     ///
-    /// Requests, indications and messages are the same, and it opens the stores of [`TwoPhase`]: a node can switch to
-    /// it at any restart. It saves [changes](crate::patch) where the store supports them; `TwoPhase` cannot read those.
+    /// Requests, indications and messages are unchanged, and it opens the stores of [`TwoPhase`], so a node can switch
+    /// to it at any restart. It saves [changes](crate::patch) where the store supports them; `TwoPhase` cannot read
+    /// those.
     pub fn scalable(self) -> Scalable {
         Scalable { process: self, window: WINDOW }
     }
 }
 
 impl Scalable {
-    /// Sets the number of unacknowledged decisions that are retransmitted to one participant: its oldest ones. Each
-    /// acknowledgement releases another, so an absent participant costs the same however long its backlog is.
+    /// Sets how many of a participant's oldest unacknowledged decisions are retransmitted. Each acknowledgement
+    /// releases one more, so the cost of an unreachable participant does not grow with its backlog.
     ///
     /// # Panics
     ///
-    /// When `decisions` is 0.
+    /// Panics if `decisions` is 0.
     pub fn window(self, decisions: usize) -> Self {
         assert!(decisions > 0, "the retransmission window must be at least 1");
         Scalable { window: decisions, ..self }

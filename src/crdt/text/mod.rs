@@ -4,8 +4,9 @@
 //! **Guarantees** convergence, own edits, that nothing comes back or is lost, and one order. The characters of one edit
 //! stay together. Words that are typed letter by letter at the same place may be interleaved: "ab" and "x" give "axb".
 //!
-//! **Model**: a broadcast in causal order, or [whole states](super::merged). An index means the copy as it is when the
-//! edit gets there. So an editor keeps a [`Versioned`] text in its own thread, and gives the updates to the broadcast.
+//! **Model**: a broadcast in causal order, or [whole states](super::merged). An index refers to the replica's text at
+//! the moment it handles the edit. An editor should therefore keep a [`Versioned`] text in its own thread, and pass the
+//! updates to the broadcast.
 //!
 //! **Faults**: crash, restart; others as the module below.
 //!
@@ -13,14 +14,15 @@
 //!
 //! **Cost**: 56 bytes for each character. A position grows by a step where an edit goes into the middle of another, and
 //! when a gap has been halved 24 times. From 32 steps on, it is written relative to an earlier edit, and a tombstone of
-//! its edit is kept; other deleted characters cost nothing. So a text is linear in its edits wherever they are made, an
-//! update does not grow with the history, and an edit takes polylogarithmic time. `docs/data.md` compares it with other
-//! libraries, and says what earlier releases can read.
+//! its edit is kept; other deleted characters cost nothing. So the size of a text is linear in the number of edits,
+//! wherever they are made; an update does not grow with the history; and an edit takes polylogarithmic time.
+//! `docs/data.md` compares it with other libraries, and says what earlier releases can read.
 //!
-//! **Deviations.** The source's positions are a fraction and a process. Such a position is used again after a deletion,
-//! and there is none between two equal fractions. Here they are paths, whose steps name their edit.
+//! **Deviations.** The source's positions are a fraction and a process. Such a position can be reused after a deletion,
+//! and no position lies between two equal fractions. Here positions are paths, and each step carries the ID of its
+//! edit.
 //!
-//! **Bad input**: an edit beyond the end is refused.
+//! **Bad input**: an out-of-bounds edit is rejected.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
 //! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/runs/text.md` has
@@ -51,7 +53,7 @@ const RUN: usize = 1024;
 
 type Character = (Position, char);
 
-/// A text. Clones share its characters.
+/// A replicated plain text. Clones share their characters.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 #[serde(from = "Vec<Run>", into = "Vec<Run>")]
 pub struct Text {
@@ -59,10 +61,10 @@ pub struct Text {
     anchors: Anchors,
 }
 
-/// Successive characters of one edit. In the state of a text, a run without characters is the tombstone of an edit.
+/// Consecutive characters inserted by one edit. In the state of a text, an empty run is the tombstone of an edit.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Run {
-    /// The position of the first.
+    /// The position of the first character.
     pub first: Position,
     /// The characters.
     pub text: String,
@@ -86,12 +88,12 @@ fn runs<'a>(characters: impl Iterator<Item = &'a Character>) -> Vec<Run> {
     runs
 }
 
-/// An edit, by positions.
+/// An edit expressed in positions rather than indices.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Update {
-    /// The characters that go.
+    /// The deleted characters.
     pub deleted: Vec<Run>,
-    /// The characters that come.
+    /// The inserted characters.
     pub inserted: Option<Run>,
 }
 
@@ -101,7 +103,7 @@ impl Text {
         self.characters.len()
     }
 
-    /// Returns whether there are none.
+    /// Returns `true` if the text has no characters.
     pub fn is_empty(&self) -> bool {
         self.characters.is_empty()
     }
@@ -176,7 +178,7 @@ impl Crdt for Text {
 impl Mergeable for Text {
     type Part = Vec<Run>;
 
-    /// A copy that has had an edit, and does not have one of its characters, has deleted it.
+    /// A character counts as deleted if a replica's version includes its edit but the replica lacks the character.
     fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Splice> {
         let new_edits = Vec::from_iter(other.value.anchors.beyond(&self.anchors));
         self.anchors.extend(new_edits.iter());
@@ -205,7 +207,7 @@ impl Mergeable for Text {
     }
 }
 
-/// A save writes the characters that have come and gone.
+/// A save writes only the inserted and deleted characters.
 impl Patch for Text {
     /// The deleted runs, and the inserted ones.
     type Change = (Vec<Run>, Vec<Run>);
@@ -250,7 +252,7 @@ impl From<Text> for Vec<Run> {
     }
 }
 
-/// The text with which all copies begin.
+/// Creates the initial text, which must be the same at all replicas.
 impl From<&str> for Text {
     fn from(text: &str) -> Self {
         vec![Run { first: between(None, None, Dot::default(), u64::MAX, STRIDE), text: text.to_string() }].into()

@@ -1,28 +1,28 @@
-//! The positions of characters: paths in the order of a dictionary, between any two of which there is room for another.
+//! Character positions: lexicographically ordered paths, with room for a new one between any two.
 
 use crate::crdt::Dot;
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// A step of a path. The least one, with the digit 0, ends no path.
+/// A step of a path. No path ends with the smallest step, whose digit is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Step {
-    /// The number that was chosen between those of the neighbours.
+    /// A number chosen between the digits of the neighbors.
     pub digit: u64,
-    /// The edit that chose it.
+    /// The edit that chose the digit.
     pub dot: Dot,
-    /// The place of a character among those of that edit.
+    /// The index of the character within that edit.
     pub offset: u64,
 }
 
-/// The position of a character. No other character ever has the same.
+/// The position of a character. It is unique and never reused.
 ///
 /// A [`Text`](super::Text) abbreviates long paths. The first step of such a stem has the digit 0 and a positive offset.
 /// [`Ord`] and [`between`] apply to paths that are not abbreviated.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Position {
-    /// All steps but the last, which the characters of an edit share.
+    /// All steps but the last. The characters of one edit share them.
     pub stem: Arc<[Step]>,
     /// The last step.
     pub last: Step,
@@ -33,7 +33,7 @@ impl Position {
         self.stem.iter().chain([&self.last])
     }
 
-    /// Returns the position of a later character of the same edit.
+    /// Returns the position that is `characters` characters later in the same edit.
     #[inline]
     pub fn after(&self, characters: u64) -> Self {
         Position {
@@ -55,12 +55,12 @@ impl Ord for Position {
     }
 }
 
-/// Returns a position between two neighbours, with room [after](Position::after) it for any number of characters.
-/// Without a neighbour, the text ends on that side.
+/// Returns a position between `left` and `right`, with room [after](Position::after) it for any number of characters.
+/// `None` stands for the start or the end of the text.
 ///
-/// Digits are less than `base`, which is at least 2. The new one halves the gap, but leaves no more than `stride`
-/// behind it, because people type forwards. Before the first step of a level it leaves the room in front instead, for
-/// those who type backwards.
+/// Digits are less than `base`, which must be at least 2. The new digit halves the gap, but is at most `stride` above
+/// the left neighbor's, because people usually type forward. Before the first step of a level, it is at most `stride`
+/// below the right neighbor's instead, which leaves room for typing backward.
 pub fn between(left: Option<&Position>, right: Option<&Position>, dot: Dot, base: u64, stride: u64) -> Position {
     let (mut left, mut right) = (left.into_iter().flat_map(Position::steps), right.map(Position::steps));
     let mut stem = Vec::new();

@@ -15,11 +15,11 @@ use std::collections::BTreeMap;
 pub struct Coordinated<K: Ord, V> {
     /// The number of the request.
     pub number: u64,
-    /// The parts of the shards that have not answered.
+    /// The parts for the shards that have not replied.
     pub parts: BTreeMap<Id, Transaction<K, V>>,
-    /// The shards that have asked for their part, and were not sent it.
+    /// The shards that have requested their part and have not been sent it yet.
     pub ready: ProcessSet,
-    /// What the others have found, or why one has refused.
+    /// The values read so far, or the reason why a shard refused its part.
     pub found: Result<Values<K, V>, Abort>,
 }
 

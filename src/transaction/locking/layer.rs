@@ -15,8 +15,8 @@ use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::marker::PhantomData;
 
-/// The layer of keys `K` and values `V` under the control `C`, on `Both::new(links, TwoPhase::new(patience,
-/// interval))`.
+/// A sharded transactional store with keys `K`, values `V` and concurrency control `C`. This layer runs on
+/// `Both::new(links, TwoPhase::new(patience, interval))`.
 #[derive(Clone, Debug)]
 pub struct Sharded<K, V, C> {
     placement: Placement<K>,
@@ -25,20 +25,20 @@ pub struct Sharded<K, V, C> {
 }
 
 impl<K, V, C> Sharded<K, V, C> {
-    /// Creates the layer of one process. No key has a value at first.
+    /// Creates the layer for one process. The store is initially empty.
     pub fn new(placement: Placement<K>, control: C) -> Self {
         Sharded { placement, control, values: PhantomData }
     }
 }
 
-/// A message beside those of the commit.
+/// A message between coordinator and shard. Two-phase commit has its own messages.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<K: Ord, V> {
-    /// From a shard: asks for its part.
+    /// From a shard: requests its part of the transaction.
     Fetch(Name),
-    /// From the coordinator: the part.
+    /// From the coordinator: the shard's part of the transaction.
     Part(Name, Transaction<K, V>),
-    /// From a shard: the part has its keys, and has found this; or why not.
+    /// From a shard: the values read once the part acquired its keys, or the reason for an abort.
     Found(Name, Result<Values<K, V>, Abort>),
 }
 
@@ -53,7 +53,7 @@ pub struct State<K: Ord + Clone, V: Clone, C> {
     pub fetching: BTreeSet<Name>,
     /// The parts that wait for their keys, in the order of arrival.
     pub waiting: Vec<(Name, Transaction<K, V>)>,
-    /// The transactions of the application.
+    /// The transactions that this process coordinates.
     pub coordinated: BTreeMap<Name, Coordinated<K, V>>,
 }
 

@@ -1,13 +1,13 @@
 //! Strict two-phase locking (2PL) across shards, as a layer on links and two-phase commit: a transaction locks its keys
 //! shard by shard, and holds the locks until it is decided. Read locks are shared.
 //!
-//! **Guarantees** strict serializability, whatever happens; no deadlock; and that conflicting transactions get a
-//! shard's locks in the order of their asking. While a coordinator is down, the keys of its undecided transactions stay
-//! locked. After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
+//! **Guarantees** strict serializability in every execution; no deadlock; and that conflicting transactions get a
+//! shard's locks in the order in which they requested them. While a coordinator is down, the keys of its undecided
+//! transactions stay locked. After its restart, a client can ask for their outcome: see [`Sharded::with_status`].
 //!
 //! **Model**: that of [two-phase commit](crate::commit::two_phase): processes crash and recover, and the network may
-//! lose, duplicate and reorder. On plain links a loss aborts the transaction; so does waiting for locks beyond the
-//! patience of the commit.
+//! lose, duplicate and reorder. On plain links a loss aborts the transaction; so does waiting for locks longer than the
+//! commit's vote timeout (`patience`).
 //!
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
@@ -17,10 +17,10 @@
 //! the writes of the commit. A step of [`Sharded`] compares each waiting transaction with all undecided ones of its
 //! shard. On nodes, use [`Sharded::scalable`], which keeps a lock table.
 //!
-//! **Deviations.** The source does not speak of deadlock. Here a shard grants all keys of a transaction at once, and
-//! shards are visited in the order of their ids.
+//! **Deviations.** The source does not address deadlock. Here a shard grants all keys of a transaction at once, and
+//! shards are visited in ID order.
 //!
-//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries, losses and time-outs;
+//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries, losses and timeouts;
 //! conformance of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; random
 //! runs; and mutation testing. `docs/runs/locking.md` has counterexamples for the properties that it does not
 //! guarantee.
@@ -44,29 +44,30 @@ pub use shard::Shard;
 use crate::commit;
 use crate::event::Data;
 
-/// The name of a transaction.
+/// A transaction ID.
 pub type Name = commit::Transaction;
 
-/// A concurrency control: the rule by which a shard lets a transaction have its keys.
+/// A concurrency control policy: decides when a shard grants a transaction access to its keys.
 pub trait Control: Data {
-    /// The name for people.
+    /// The display name of the policy.
     const NAME: &str;
 
-    /// Returns whether a coordinator waits for one shard before it turns to the next.
+    /// Returns `true` if a coordinator waits for each shard's reply before it sends the next shard its part.
     fn visits_in_order(&self) -> bool;
 
-    /// Judges a transaction, which may conflict with one that came before it and is undecided.
+    /// Decides whether to admit transaction `name`. `conflicts` is `true` if it conflicts with an earlier, undecided
+    /// transaction.
     fn admit(&mut self, name: Name, conflicts: bool) -> Admission;
 }
 
-/// What a shard does with a transaction.
+/// A shard's response to a transaction that requests its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission {
-    /// The transaction has its keys, until it is decided.
+    /// The transaction holds its keys until it is decided.
     Grant,
-    /// It is judged again later.
+    /// The transaction is queued and reconsidered later.
     Wait,
-    /// It is aborted.
+    /// The transaction is aborted.
     Refuse,
 }
 
@@ -75,7 +76,7 @@ pub enum Admission {
 pub enum Locking {
     /// Shards are locked one after the other.
     InOrder,
-    /// All are locked in one round trip. Transactions can deadlock then, until one of them times out.
+    /// All shards are locked in parallel, in one round trip. Transactions can then deadlock until one times out.
     AtOnce,
 }
 

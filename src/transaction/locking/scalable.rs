@@ -10,16 +10,16 @@ use crate::transaction::{Ended, Submit, Transaction};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The layer of a shard with a lock table, on `Both::new(links, TwoPhase::new(patience, interval).scalable())`.
+/// A shard layer with a lock table. It runs on `Both::new(links, TwoPhase::new(patience, interval).scalable())`.
 #[derive(Clone, Debug)]
 pub struct Scalable<K, V, C>(Sharded<K, V, C>);
 
 impl<K, V, C> Sharded<K, V, C> {
-    /// Returns the same layer with a lock table: a step visits only the transactions that are next in line for its
-    /// keys. Put it on a [scalable](crate::commit::two_phase::TwoPhase::scalable) commit.
+    /// Returns a variant of this layer with a lock table, so that a step visits only the transactions that are next in
+    /// line for its keys. Run it on a [scalable](crate::commit::two_phase::TwoPhase::scalable) commit.
     ///
-    /// Requests, indications, messages and storage are the same. A node can switch at any restart. A [`Control`] is
-    /// asked again about a waiting transaction only when that has no conflict.
+    /// Requests, indications, messages and storage are unchanged, so a node can switch at any restart. The [`Control`]
+    /// is consulted again about a waiting transaction only once that transaction has no conflict.
     pub fn scalable(self) -> Scalable<K, V, C> {
         Scalable(self)
     }

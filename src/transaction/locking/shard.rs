@@ -16,11 +16,11 @@ use stateright::actor::Id;
 /// The durable state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Shard<K: Ord + Clone, V: Clone> {
-    /// The number of transactions that it has begun.
+    /// The number of transactions that this process has started as coordinator.
     pub begun: u64,
-    /// The committed values of its keys.
+    /// The committed values of this shard's keys.
     pub values: SharedMap<K, V>,
-    /// The parts that have their keys, and are not decided.
+    /// The undecided parts that hold their keys.
     pub prepared: SharedMap<Name, Transaction<K, V>>,
 }
 

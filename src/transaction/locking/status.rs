@@ -118,7 +118,7 @@ pub enum Indication<K: Ord, V> {
     },
 }
 
-/// What a coordinator knows of a transaction.
+/// The status of a transaction, as known to its coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Status {
@@ -134,8 +134,8 @@ pub enum Status {
 
 /// The layer that records outcomes.
 ///
-/// It is correct only on two-phase commit. There the coordinator decides and answers in one step, so the outcome is
-/// saved atomically with the decision; and a restart aborts whatever was undecided.
+/// It is correct only on two-phase commit, where the coordinator decides and responds in one step, so the outcome is
+/// saved atomically with the decision, and where a restart aborts all undecided transactions.
 #[derive(Clone, Debug)]
 pub struct Recorder<K, V> {
     retention: usize,
