@@ -1,21 +1,23 @@
 //! The Byzantine generals problem: process 0, the commander, gives an order, and all loyal generals obey the same
 //! order, whatever the traitors send.
 //!
+//! Loyal generals are correct processes, and traitors are Byzantine processes.
+//!
 //! | property | meaning |
 //! | --- | --- |
-//! | agreement | all loyal generals obey the same order, once |
-//! | validity | if the commander is loyal, that is its order |
+//! | agreement | all loyal generals obey the same order, and each obeys only once |
+//! | validity | if the commander is loyal, all loyal generals obey the commander's order |
 //! | termination | with f traitors, every loyal general obeys after f+1 rounds of messages |
 //!
-//! [`oral_messages`] needs more than 3f generals; with [`signed_messages`] any number will do.
+//! [`oral_messages`] needs more than 3f generals; [`signed_messages`] works with any number of generals.
 //!
-//! **Model**: synchronous rounds. All processes start at the same moment, a message takes less than a round, and links
-//! tell the true sender. The commander takes one [`Order`], in round 0, before the rounds of messages; other requests
-//! are ignored. Where no order is given, or a traitor gives several, the default value of the type stands in:
-//! "retreat".
+//! **Model**: synchronous rounds and authenticated links. All processes start at the same time, and every message is
+//! delivered in less than one round. The commander accepts one [`Order`] in round 0, before the message rounds; other
+//! requests are ignored. If no order is given, or a traitor gives conflicting orders, the generals fall back to the
+//! default value of the order type ("retreat").
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2, for the problem and its bound. The
-//! algorithms are due to Lamport, Shostak and Pease.
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2, for the problem and its resilience bound.
+//! The algorithms are due to Lamport, Shostak and Pease.
 
 #![doc(alias("Byzantine agreement", "Byzantine generals"))]
 
@@ -26,11 +28,11 @@ use stateright::actor::Id;
 pub mod oral_messages;
 pub mod signed_messages;
 
-/// Request to the commander: gives this order.
+/// Request to the commander: issue this order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Order<V>(pub V);
 
-/// Indication: the general obeys this order.
+/// Indication: the general obeys (decides on) this order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Obey<V>(pub V);
 
@@ -38,13 +40,15 @@ pub struct Obey<V>(pub V);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct EndOfRound;
 
-/// Returns the id of the commander.
+/// Returns the ID of the commander.
 pub fn commander() -> Id {
     Id::from(0)
 }
 
-/// Returns the generals through whom an order has not passed yet; `None` unless its path begins with the commander, and
-/// has only some of the `generals`, each once.
+/// Returns the generals that are not on an order's relay `path`.
+///
+/// Returns `None` if the path is invalid. A valid path starts with the commander and consists of distinct IDs below
+/// `generals`.
 ///
 /// ```
 /// use synod::generals::beyond;

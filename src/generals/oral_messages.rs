@@ -2,24 +2,25 @@
 //! and from whom. It then takes the majority of the reports about each general, from the longest paths back to the
 //! commander.
 //!
-//! **Guarantees** agreement, validity and termination among more than 3f generals, in the [model of the family](super).
+//! **Guarantees** agreement, validity and termination with f traitors among more than 3f generals, in the [synchronous
+//! model](super) of the parent module.
 //!
 //! **Faults**: crash, Byzantine, reordering.
 //!
 //! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section
 //! 2.2.
 //!
-//! **Cost** among n generals: (n-1) + (n-1)(n-2) + … messages, with f+1 terms: 9 for four generals, 156 for seven.
+//! **Cost** with n generals: (n-1) + (n-1)(n-2) + … messages, with f+1 terms: 9 for four generals, 156 for seven.
 //!
-//! **Deviations.** A report is passed on when it arrives, and not at the end of its round. Silence stands for the
-//! default order.
+//! **Deviations.** A report is relayed as soon as it arrives, not at the end of its round. A missing report counts as
+//! the default order.
 //!
-//! **Bad input**: too many traitors for the number of generals are refused when the actor is built. A report is ignored
-//! that is late, is repeated, or has an impossible path.
+//! **Bad input**: the constructor returns an error if there are too many traitors for the number of generals. A report
+//! is ignored if it is late, is a duplicate, or has an invalid path.
 //!
-//! **Checked by** systems of three and four generals with a traitor, and seven with two that lie at random; conformance
-//! of the indications to `tla/generals/Generals.tla`; and mutation testing. `docs/runs/oral_messages.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of three and four generals with one traitor, and of seven generals with two traitors that
+//! send random orders; conformance of the indications to `tla/generals/Generals.tla`; and mutation testing.
+//! `docs/runs/oral_messages.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("OM", "exponential information gathering"))]
 
@@ -34,7 +35,7 @@ use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::time::Duration;
 
-/// A general whose orders are values `V`.
+/// A general that runs OM(f) with orders of type `V`.
 #[derive(Clone, Debug)]
 pub struct OralMessages<V> {
     generals: usize,
@@ -44,21 +45,21 @@ pub struct OralMessages<V> {
 }
 
 impl<V> OralMessages<V> {
-    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message
-    /// takes.
+    /// Creates one general in a group of `generals`, of which up to `traitors` may be Byzantine. `round` is the
+    /// duration of a round, and must exceed the maximum message delay.
     ///
     /// # Errors
     ///
-    /// Unless there are more than three generals for each traitor.
+    /// Returns an error unless `generals > 3 * traitors`.
     pub fn new(generals: usize, traitors: usize, round: Duration) -> Result<Self, QuorumError> {
         Byzantine::new(generals, traitors).map(|_| OralMessages { generals, traitors, round, orders: PhantomData })
     }
 }
 
-/// A message: the sender has heard this order.
+/// A message that relays an order which the sender has received.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Report<V> {
-    /// The generals through whom the order has come to the sender, from the commander on.
+    /// The generals that relayed the order to the sender, starting with the commander.
     pub path: Vec<Id>,
     /// The order.
     pub order: V,
@@ -69,7 +70,7 @@ pub struct Report<V> {
 pub struct State<V> {
     /// The current round.
     pub round: usize,
-    /// The order that has come by each path.
+    /// The order received along each relay path.
     pub heard: BTreeMap<Vec<Id>, V>,
 }
 

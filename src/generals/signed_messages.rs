@@ -2,21 +2,21 @@
 //! it. In round r an order needs r signatures, so an order that arrives in the last round was relayed by a loyal
 //! general. A general that knows exactly one order obeys it.
 //!
-//! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [model of
-//! the family](super).
+//! **Guarantees** agreement, validity and termination with f traitors among any number of generals, in the [synchronous
+//! model](super) of the parent module.
 //!
 //! **Faults**: crash, Byzantine, reordering.
 //!
 //! **Source**: Lamport, Shostak and Pease, as cited in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section
 //! 2.2.
 //!
-//! **Cost** among n generals: (n-1)² messages under a loyal commander; a loyal general never passes on more than two
+//! **Cost** with n generals: (n-1)² messages if the commander is loyal. A loyal general never relays more than two
 //! orders.
 //!
-//! **Deviations.** Two orders prove the commander a traitor, so further ones are ignored. Each general signs the order
-//! alone, and not the signatures before its own.
+//! **Deviations.** Two different orders prove that the commander is a traitor, so further orders are ignored. Each
+//! general signs only the order, not the preceding signatures.
 //!
-//! **Bad input**: a message is ignored that is late, forged, or has an impossible path.
+//! **Bad input**: a message is ignored if it is late, is forged, or has an invalid path.
 //!
 //! **Checked by** systems of three generals with a traitor, and four with two; conformance of the indications to
 //! `tla/generals/Generals.tla`; and mutation testing. `docs/runs/signed_messages.md` has counterexamples for the
@@ -36,7 +36,7 @@ use std::collections::BTreeSet;
 use std::marker::PhantomData;
 use std::time::Duration;
 
-/// A general whose orders are values `V`, with the keys `K`.
+/// A general that runs SM(f) with orders of type `V` and signing keys `K`.
 #[derive(Clone, Debug)]
 pub struct SignedMessages<V, K> {
     generals: usize,
@@ -47,27 +47,27 @@ pub struct SignedMessages<V, K> {
 }
 
 impl<V, K> SignedMessages<V, K> {
-    /// Creates one of so many generals, among whom there may be so many traitors. A `round` is longer than any message
-    /// takes.
+    /// Creates one general in a group of `generals`, of which up to `traitors` may be Byzantine. `round` is the
+    /// duration of a round, and must exceed the maximum message delay.
     ///
     /// # Panics
     ///
-    /// When no general is loyal, or there are more than [`ProcessSet::LIMIT`].
+    /// Panics if `traitors` is not less than `generals`, or if `generals` exceeds [`ProcessSet::LIMIT`].
     pub fn new(generals: usize, traitors: usize, round: Duration, keys: K) -> Self {
         assert!(
             traitors < ProcessSet::all(generals).len(),
-            "{traitors} traitors leave none of {generals} generals loyal"
+            "the number of traitors ({traitors}) must be less than the number of generals ({generals})"
         );
         SignedMessages { generals, traitors, round, keys, orders: PhantomData }
     }
 }
 
-/// A message: an order, and who vouches for it.
+/// A message that carries an order and its chain of signatures.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Chain<V, S> {
     /// The order.
     pub order: V,
-    /// The generals through whom it has passed, from the commander on, each with its signature.
+    /// The generals that relayed the order, starting with the commander, each with its signature.
     pub signatures: Vec<(Id, S)>,
 }
 
@@ -76,7 +76,7 @@ pub struct Chain<V, S> {
 pub struct State<V> {
     /// The current round.
     pub round: usize,
-    /// The orders that the commander has signed, two at most.
+    /// The distinct orders received with the commander's signature; at most two.
     pub orders: BTreeSet<V>,
 }
 

@@ -1,16 +1,16 @@
 //! [ABD](super::abd) with fast reads: a process announces each version that has reached a write quorum, and a read that
 //! finds an announced version skips the write-back.
 //!
-//! **Guarantees** and **model**: those of the atomic ABD. An announcement that is lost, or forgotten in a crash, costs
-//! a round trip.
+//! **Guarantees** and **model**: as for atomic ABD. If an announcement is lost in the network or in a crash, a read may
+//! take an extra round trip.
 //!
 //! **Faults**: crash, restart, duplication, reordering.
 //!
-//! **Source**: Lynch, MIT 6.852 (2009), class 23, the optimisation of ABD's reads.
+//! **Source**: Lynch, MIT 6.852 (2009), class 23, the optimization of ABD's reads.
 //!
-//! **Cost** among n processes: n-1 more messages for each write and each write-back. A read of an announced version
-//! takes one round trip, however few of the answers have it. That pays from four replicas on: of three, the reader and
-//! one holder are a majority.
+//! **Cost** with n processes: n-1 extra messages for each write and each write-back. A read of an announced version
+//! takes one round trip, however few replies contain that version. This helps only with four or more replicas: with
+//! three, the reader and one replica that holds the version already form a majority.
 //!
 //! **Checked by** systems of two to four processes, with crashes and recoveries; conformance of the indications to
 //! `tla/register/Histories.tla`; and mutation testing. `docs/runs/announcing.md` has counterexamples for the properties
@@ -29,7 +29,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::convert::identity;
 
-/// A process that keeps an atomic register for values `V` over the quorum system `Q`, and announces its writes.
+/// A process of an atomic register with values `V` and quorum system `Q` that announces its completed writes.
 #[derive(Clone, Debug)]
 pub struct Announcing<V, Q> {
     processes: usize,
@@ -37,16 +37,16 @@ pub struct Announcing<V, Q> {
 }
 
 impl<V, Q: Quorums> Announcing<V, Q> {
-    /// Creates a process of a register that `writer` alone may write.
+    /// Creates a process of a single-writer register. Only `writer` may write.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among the processes of `quorums`.
+    /// Panics if `writer` is not one of the processes of `quorums`.
     pub fn one_writer(quorums: Q, writer: Id) -> Self {
         Announcing { processes: quorums.processes(), register: Abd::one_writer(quorums, writer) }
     }
 
-    /// Creates a process of a register that every process may write.
+    /// Creates a process of a multi-writer register. Every process may write.
     pub fn many_writers(quorums: Q) -> Self {
         Announcing { processes: quorums.processes(), register: Abd::many_writers(quorums) }
     }
@@ -55,16 +55,16 @@ impl<V, Q: Quorums> Announcing<V, Q> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename, Serialize, Deserialize)]
 pub enum Message<V> {
-    /// A message of ABD.
+    /// A message of the underlying ABD register.
     Register(abd::Message<V>),
-    /// To all: a write quorum holds the version of this timestamp, or later ones.
+    /// An announcement to all processes: a write quorum holds the version with this timestamp, or later versions.
     Complete(Timestamp),
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct State<V> {
-    /// The state of ABD.
+    /// The state of the underlying ABD register.
     pub register: abd::State<V>,
     /// The latest timestamp that was announced to this process.
     pub complete: Option<Timestamp>,

@@ -1,19 +1,20 @@
 //! Write-invalidate caching: a primary holds the register's value, readers cache it, and a write first invalidates all
 //! cached copies.
 //!
-//! **Guarantees** an atomic register that everyone may write. Operations end while nobody stops.
+//! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes.
 //!
-//! **Model**: asynchronous crash-stop processes; FIFO links. All name the same primary, for ever.
+//! **Model**: asynchronous crash-stop processes; FIFO links. All processes must use the same primary, which never
+//! changes.
 //!
 //! **Faults**: crash.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication.
 //!
-//! **Cost**: a read takes no message with a copy, and two without. A write takes two, and two for each copy. Nothing is
-//! saved.
+//! **Cost**: a read takes no messages on a cache hit, and two on a miss. A write takes two messages, plus two for each
+//! cached copy. Nothing is persisted.
 //!
-//! **Deviations.** The source does not say that a write waits until the copies are gone. Without that, a read can miss
-//! a write that has ended.
+//! **Deviations.** The source does not say that a write must wait until all invalidations are acknowledged. Without
+//! that, a read can miss a completed write.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
 //! `tla/register/Histories.tla`; and mutation testing. `docs/runs/invalidation.md` has counterexamples for the
@@ -30,7 +31,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeSet, VecDeque};
 use std::marker::PhantomData;
 
-/// A process of a register of values `V`. It may have several requests under way.
+/// A process of a write-invalidate register with values `V`. It may have several pending requests.
 #[derive(Clone, Debug)]
 pub struct Invalidation<V> {
     primary: Id,
@@ -38,7 +39,7 @@ pub struct Invalidation<V> {
 }
 
 impl<V> Invalidation<V> {
-    /// Creates a process.
+    /// Creates a process. All processes must use the same `primary`.
     pub fn new(primary: Id) -> Self {
         Invalidation { primary, values: PhantomData }
     }
@@ -47,28 +48,28 @@ impl<V> Invalidation<V> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<V> {
-    /// To the primary: a write, or the read of a process without a copy.
+    /// To the primary: a write, or a read that missed the cache.
     Ask(Request<V>),
-    /// The answer. That of a read may be kept.
+    /// From the primary: the response. The result of a read may be cached.
     Answer(Indication<V>),
-    /// From the primary: the copy is not to be read any more.
+    /// From the primary: discard the cached copy.
     Invalidate,
-    /// The answer: it is gone.
+    /// To the primary: the cached copy has been discarded.
     Invalidated,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<V> {
-    /// Its copy of the value, if it has one.
+    /// The cached copy of the value, if any.
     pub copy: Option<Option<V>>,
-    /// At the primary: the value.
+    /// At the primary: the register's value.
     pub value: Option<V>,
-    /// At the primary: the processes that have a copy.
+    /// At the primary: the processes that have a cached copy.
     pub holders: BTreeSet<Id>,
-    /// At the primary: those that were told to drop it, and have not answered.
+    /// At the primary: the processes that have not yet acknowledged an invalidation.
     pub invalidating: BTreeSet<Id>,
-    /// At the primary: the requests that wait for them.
+    /// At the primary: the requests that are waiting for those acknowledgments.
     pub waiting: VecDeque<(Id, Request<V>)>,
 }
 

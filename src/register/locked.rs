@@ -1,20 +1,21 @@
 //! Quorum register with two-phase locking, on any quorum system: an operation locks the replicas of a quorum, reads or
 //! writes, and releases them.
 //!
-//! **Guarantees** an atomic register that everyone may write. Operations end while no process stops: all take their
-//! locks in the order of the ids, so none waits for another in a circle.
+//! **Guarantees** an atomic register that every process may write. Operations complete as long as no process crashes:
+//! locks are always acquired in order of process ID, so there is no deadlock.
 //!
-//! **Model**: asynchronous crash-stop processes; perfect links. A process that stops with a lock blocks the others.
+//! **Model**: asynchronous crash-stop processes; perfect links. A process that crashes while holding a lock blocks the
+//! others.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23: the multi-copy schemes, read-one write-all and majority voting.
 //!
-//! **Cost**: three messages and a round trip for each other replica that is locked. A read locks a read quorum; a write
-//! a set that is both a read and a write quorum. Nothing is saved.
+//! **Cost**: three messages and one round trip for each remote replica that is locked. A read locks a read quorum; a
+//! write locks a set that is both a read quorum and a write quorum. Nothing is persisted.
 //!
-//! **Deviations.** The source leaves open which quorum is locked: here the process itself and as many of the next ones
-//! as it takes. All locks are exclusive.
+//! **Deviations.** The source does not specify which quorum to lock. Here a process picks itself and its successors in
+//! cyclic ID order until they form a quorum. All locks are exclusive.
 //!
 //! **Checked by** systems of two and three processes over two quorum systems, with crashes; conformance of the
 //! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/locked.md` has counterexamples for the
@@ -33,7 +34,7 @@ use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::marker::PhantomData;
 
-/// A process that keeps a register for values `V` over the quorum system `Q`.
+/// A replica and client of a lock-based register with values `V` and quorum system `Q`.
 #[derive(Clone, Debug)]
 pub struct Locked<V, Q> {
     quorums: Q,
@@ -41,7 +42,7 @@ pub struct Locked<V, Q> {
 }
 
 impl<V, Q: Quorums> Locked<V, Q> {
-    /// Creates a process. All have to use the same quorum system.
+    /// Creates a process. All processes must use the same quorum system.
     pub fn new(quorums: Q) -> Self {
         Locked { quorums, values: PhantomData }
     }
@@ -50,33 +51,33 @@ impl<V, Q: Quorums> Locked<V, Q> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<V> {
-    /// Asks for the lock of a replica.
+    /// Requests a replica's lock.
     Lock,
-    /// The receiver has the lock, and this is the replica's version.
+    /// Grants the lock, and carries the replica's current version.
     Granted(Option<Version<V>>),
-    /// Gives the lock back, with the version that the replica is to have.
+    /// Releases the lock, and carries the version that the replica must store.
     Release(Option<Version<V>>),
 }
 
-/// An operation that collects its locks.
+/// A pending operation that is acquiring its locks.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Operation<V> {
-    /// The request of the application.
+    /// The application's request.
     pub request: Request<V>,
-    /// The replicas whose locks it holds.
+    /// The replicas locked so far.
     pub locked: ProcessSet,
-    /// The latest version among them.
+    /// The latest version among the locked replicas.
     pub latest: Option<Version<V>>,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<V> {
-    /// The version of the replica.
+    /// The replica's current version.
     pub version: Option<Version<V>>,
-    /// The holder of the replica's lock, and behind it those that wait.
+    /// The lock queue of the replica: the current holder, followed by the waiting processes.
     pub queue: VecDeque<Id>,
-    /// The operation that the process conducts for its application.
+    /// The pending operation of this process's application, if any.
     pub operation: Option<Operation<V>>,
 }
 

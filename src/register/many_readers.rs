@@ -1,20 +1,21 @@
 //! Multi-reader atomic register from single-reader registers (*cells*): the transformation from (1,1) to (1,N).
 //!
-//! There is a cell from each process to each other one. A read takes the latest version in the cells to its process.
-//! Before an operation ends, it writes its version into the cells from its process, so that no later read finds an
-//! earlier one.
+//! There is one cell from each process to every other process. A read takes the latest version among the reader's
+//! incoming cells. Before an operation completes, it writes its version to all outgoing cells, so that no later read
+//! returns an older one.
 //!
-//! **Guarantees** that reads and writes are atomic, and end as long as the cells answer.
+//! **Guarantees** that reads and writes are atomic, and that they complete as long as the cells respond.
 //!
-//! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), whose key is their writer and their reader.
+//! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by the pair of writer and reader.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.5.
 //!
-//! **Cost** among n processes: n-1 writes for a write; n-1 reads and then as many writes for a read.
+//! **Cost** with n processes: a write takes n-1 cell writes; a read takes n-1 cell reads followed by n-1 cell writes.
 //!
-//! **Deviations.** The cell from a process to itself is a variable, and a read that finds nothing writes nothing.
+//! **Deviations.** The cell from a process to itself is a local variable, and a read that finds no value writes
+//! nothing.
 //!
 //! **Checked by** systems of three processes on a single copy, with crashes; conformance of the indications to
 //! `tla/register/Histories.tla`; and mutation testing. `docs/runs/many_readers.md` has counterexamples for the
@@ -30,7 +31,7 @@ use crate::stack::{Keyed, Layer, Outputs};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The layer of a register of values `V`, which one process writes and all read.
+/// A layer that implements a single-writer, multi-reader register with values `V`.
 #[derive(Clone, Debug)]
 pub struct ManyReaders<V> {
     processes: usize,
@@ -39,14 +40,14 @@ pub struct ManyReaders<V> {
 }
 
 impl<V> ManyReaders<V> {
-    /// Creates the layer of one of so many processes.
+    /// Creates the layer for one process in a group of `processes`.
     ///
     /// # Panics
     ///
-    /// When there are fewer than two, or `writer` is not among them.
+    /// Panics if `processes` is less than 2, or if `writer` is not one of the processes.
     pub fn new(processes: usize, writer: Id) -> Self {
-        assert!(processes > 1, "cells between processes need two processes");
-        assert!(usize::from(writer) < processes, "the writer is not among the {processes} processes of the register");
+        assert!(processes > 1, "the number of processes ({processes}) must be at least 2");
+        assert!(usize::from(writer) < processes, "writer {writer:?} must be one of the {processes} processes");
         ManyReaders { processes, writer, values: PhantomData }
     }
 }
@@ -56,9 +57,9 @@ impl<V> ManyReaders<V> {
 pub struct State<V> {
     /// The latest version that the process knows.
     pub latest: Option<Version<V>>,
-    /// The request that is under way.
+    /// The pending request, if any.
     pub request: Option<Request<V>>,
-    /// The number of accesses to cells that have ended. Each phase has one for each other process.
+    /// The number of completed cell accesses. Each phase makes one access for every other process.
     pub accesses: u64,
 }
 

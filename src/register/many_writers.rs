@@ -1,17 +1,17 @@
 //! Multi-writer atomic register from single-writer registers (*cells*): the transformation from (1,N) to (N,N).
 //!
-//! Every operation reads the cells of all writers. A read returns the latest version; a write puts a later one into the
-//! cell of its process.
+//! Every operation reads the cells of all writers. A read returns the latest version; a write stores a newer version in
+//! the writer's own cell.
 //!
-//! **Guarantees** that reads and writes are atomic, and end as long as the cells answer.
+//! **Guarantees** that reads and writes are atomic, and that they complete as long as the cells respond.
 //!
-//! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), whose key is their writer.
+//! **Model**: crash-stop processes; atomic [cells](crate::shared_memory), keyed by their writer.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.6.
 //!
-//! **Cost** with w writers: w reads at once for each operation, and then one write for a write.
+//! **Cost** with w writers: every operation takes w parallel cell reads; a write then takes one cell write.
 //!
 //! **Checked by** systems of two writers and a reader on a single copy, with crashes; conformance of the indications to
 //! `tla/register/Histories.tla`; and mutation testing. `docs/runs/many_writers.md` has counterexamples for the
@@ -27,7 +27,7 @@ use crate::stack::{Keyed, Layer, Outputs};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The layer of a register of values `V`, which several processes write.
+/// A layer that implements a multi-writer register with values `V`.
 #[derive(Clone, Debug)]
 pub struct ManyWriters<V> {
     writers: usize,
@@ -35,34 +35,34 @@ pub struct ManyWriters<V> {
 }
 
 impl<V> ManyWriters<V> {
-    /// Creates the layer of one process. The first `writers` processes may write, and all may read.
+    /// Creates the layer for one process. The first `writers` processes may write, and all processes may read.
     ///
     /// # Panics
     ///
-    /// When there is no writer.
+    /// Panics if `writers` is 0.
     pub fn new(writers: usize) -> Self {
-        assert!(writers > 0, "a register needs a writer");
+        assert!(writers > 0, "the number of writers must be at least 1");
         ManyWriters { writers, values: PhantomData }
     }
 }
 
-/// An operation under way.
+/// A pending read or write.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Operation<V> {
-    /// The request of the application.
+    /// The application's request.
     pub request: Request<V>,
-    /// The number of accesses that had ended before it began.
+    /// The number of cell accesses that had completed when the operation began.
     pub began: u64,
-    /// The latest version that it has found.
+    /// The latest version read so far.
     pub latest: Option<Version<V>>,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<V> {
-    /// The operation that is under way.
+    /// The pending operation, if any.
     pub operation: Option<Operation<V>>,
-    /// The number of accesses to cells that have ended, which names the next ones.
+    /// The number of completed cell accesses, also used as the request number of the next accesses.
     pub accesses: u64,
 }
 

@@ -1,22 +1,22 @@
 //! Byzantine safe register with masking quorums, without signatures: [ABD](super::abd) runs on masking quorums, and a
 //! read accepts a version only if more than f replicas report it.
 //!
-//! **Guarantees** that a read of a correct process which overlaps no write returns the value that was written last.
-//! Another read returns some value that was written, or nothing. Operations end.
+//! **Guarantees** that a read by a correct process returns the last written value if it overlaps no write. A read that
+//! overlaps a write returns some value that was written, or no value. All operations of correct processes complete.
 //!
-//! **Model**: that of ABD, on links that tell the true sender. Of n > 4f processes, f may be Byzantine, but not the
-//! writer.
+//! **Model**: as for ABD, with authenticated links. Up to f of n > 4f processes may be Byzantine, but the writer must
+//! not be.
 //!
 //! **Faults**: crash, restart, Byzantine, duplication, reordering.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1.2.
 //!
-//! **Cost**: that of the regular ABD, with quorums of more than (n + 2f) / 2.
+//! **Cost**: as for regular ABD, with quorums of more than (n + 2f) / 2 processes.
 //!
-//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A version that
-//! anybody but the writer sends to be stored is ignored, and so is a second answer to a query.
+//! **Bad input**: the constructor returns an error if there are too many Byzantine processes for the group size. A
+//! store request from any process other than the writer is ignored, and so is a replica's second reply to a query.
 //!
-//! **Checked by** systems of four and five processes, of which one lies; conformance of the indications to
+//! **Checked by** systems of four and five processes, one of them Byzantine; conformance of the indications to
 //! `tla/register/Histories.tla`; the harness `proofs/register/masking.rs`; and mutation testing. `docs/runs/masking.md`
 //! has counterexamples for the properties that it does not guarantee.
 
@@ -31,7 +31,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::convert::identity;
 
-/// A process that keeps a register for values `V`.
+/// A process of a Byzantine safe register with values `V`.
 #[derive(Clone, Debug)]
 pub struct Masking<V> {
     register: Abd<V, Byzantine>,
@@ -40,21 +40,22 @@ pub struct Masking<V> {
 }
 
 impl<V> Masking<V> {
-    /// Creates one of so many processes, of which `liars` may be Byzantine.
+    /// Creates one process in a group of `processes`, of which up to `liars` may be Byzantine.
     ///
     /// # Errors
     ///
-    /// Unless there are more than four processes for each liar.
+    /// Returns an error unless `processes > 4 * liars`.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among the processes.
+    /// Panics if `writer` is not one of the processes.
     pub fn new(processes: usize, liars: usize, writer: Id) -> Result<Self, QuorumError> {
         Ok(Masking { register: Abd::regular(Byzantine::masking(processes, liars)?, writer), writer, liars })
     }
 }
 
-/// Returns the largest of the answers that more processes have given than can lie.
+/// Returns the greatest element that occurs more than `liars` times in `answers`, if any. With at most `liars`
+/// Byzantine processes, at least one correct process reported it.
 pub fn vouched<T: Ord>(answers: &[T], liars: usize) -> Option<&T> {
     answers.iter().filter(|answer| answers.iter().filter(|other| other == answer).count() > liars).max()
 }
@@ -62,9 +63,9 @@ pub fn vouched<T: Ord>(answers: &[T], liars: usize) -> Option<&T> {
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<V> {
-    /// The state of ABD.
+    /// The state of the underlying ABD register.
     pub register: abd::State<V>,
-    /// The versions in the answers to the read that is under way, in order.
+    /// The versions reported so far in the replies to the pending read, sorted.
     pub told: Vec<Version<V>>,
 }
 

@@ -1,29 +1,32 @@
 //! Read/write registers: a single value that is replicated over several processes.
 //!
-//! A read that overlaps no write returns the value that was written last. Registers differ in what a read may return
-//! while a write is under way.
+//! A read that overlaps no write returns the last written value. Registers differ in what a read may return while a
+//! write is in progress.
 //!
 //! - A *safe* register returns the last written value if no write is concurrent, and otherwise any value.
 //! - A *regular* register returns the last value written before the read began, or that of a concurrent write.
-//! - An *atomic* register is regular, and a read never returns an older value than a read that ended before it began.
-//!   Each operation appears to take effect at one instant between its request and its response (linearizability).
+//! - An *atomic* register is regular, and a read never returns an older value than a read that completed before it
+//!   began. Each operation appears to take effect at one instant between its request and its response
+//!   (linearizability).
+//!
+//! In the table, (1,N) means one writer and many readers, and (N,N) means many writers and many readers.
 //!
 //! | register | constructor | writers |
 //! | --- | --- | --- |
 //! | (1,N) regular | [`abd::Abd::regular`] | one |
 //! | (1,N) atomic | [`abd::Abd::one_writer`] | one |
-//! | (N,N) atomic | [`abd::Abd::many_writers`] | everyone |
+//! | (N,N) atomic | [`abd::Abd::many_writers`] | all |
 //! | (1,N) regular, with read repair | [`abd::Abd::repairing`] | one |
-//! | atomic, with cheaper reads | [`announcing::Announcing`] | one, or everyone |
-//! | (1,N) atomic, from (1,1) cells | [`many_readers::ManyReaders`] | one |
-//! | (N,N) atomic, from (1,N) cells | [`many_writers::ManyWriters`] | several |
-//! | (1,N) regular, on a perfect detector | [`read_one::ReadOne`] | one |
-//! | (N,N) atomic, with caches | [`invalidation::Invalidation`] | everyone |
-//! | (N,N) atomic, by locks | [`locked::Locked`] | everyone |
-//! | (1,N) regular, where less than a third lie | [`signed::Signed`] | one |
-//! | (1,N) safe, where less than a quarter lie | [`masking::Masking`] | one |
+//! | atomic, with fast reads | [`announcing::Announcing`] | one or all |
+//! | (1,N) atomic, from (1,1) registers | [`many_readers::ManyReaders`] | one |
+//! | (N,N) atomic, from (1,N) registers | [`many_writers::ManyWriters`] | several |
+//! | (1,N) regular, with a perfect failure detector | [`read_one::ReadOne`] | one |
+//! | (N,N) atomic, with write-invalidate caching | [`invalidation::Invalidation`] | all |
+//! | (N,N) atomic, with two-phase locking | [`locked::Locked`] | all |
+//! | (1,N) regular, with f Byzantine processes of n > 3f | [`signed::Signed`] | one |
+//! | (1,N) safe, with f Byzantine processes of n > 4f | [`masking::Masking`] | one |
 //!
-//! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three.
+//! Every regular register is safe. [`consistency`](crate::consistency) has a checker for each of the three semantics.
 //!
 //! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Kleppmann, *Distributed Systems*
 //! (Cambridge 2021/22), section 7.2, for linearizability.
@@ -43,27 +46,27 @@ pub mod masking;
 pub mod read_one;
 pub mod signed;
 
-/// A request of an application to a register.
+/// A request from the application to a register.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request<V> {
     /// Reads the register's value.
     Read {
-        /// The number that names the request in its answer, unique among the requests to this process since it last
-        /// started.
+        /// The request ID, which the response repeats. It must be unique among the requests to this process since it
+        /// last started.
         number: u64,
     },
     /// Replaces the register's value.
     Write {
-        /// The number that names the request in its answer, unique among the requests to this process since it last
-        /// started.
+        /// The request ID, which the response repeats. It must be unique among the requests to this process since it
+        /// last started.
         number: u64,
         /// The new value.
         value: V,
     },
 }
 
-/// An indication of a register to its application. Each request is answered once, by its number, unless the process
-/// crashes.
+/// A register's response to the application. Each request gets exactly one response, which carries the request's
+/// number, unless the process crashes.
 ///
 /// ```
 /// use synod::register::{Indication, Request};
@@ -74,33 +77,33 @@ pub enum Request<V> {
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Indication<V> {
-    /// A read has ended.
+    /// A read completed.
     Value {
         /// The number of the request.
         number: u64,
         /// The register's value; `None` before the first write.
         value: Option<V>,
     },
-    /// A write has ended.
+    /// A write completed.
     Written {
         /// The number of the request.
         number: u64,
     },
-    /// The request has had no effect, and will have none.
+    /// The request was rejected. It has had no effect and will have none.
     Refused {
         /// The number of the request.
         number: u64,
-        /// The reason of the refusal.
+        /// Why the request was rejected.
         reason: Refusal,
     },
 }
 
-/// The reason why a register refuses a request.
+/// The reason why a register rejects a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Refusal {
-    /// The process has not answered an earlier request yet. It handles one at a time.
+    /// An earlier request is still pending. A process handles one request at a time.
     Busy,
-    /// Only another process may write.
+    /// The request is a write, and this process is not a writer.
     NotTheWriter,
 }
 
@@ -112,7 +115,8 @@ impl<V> Request<V> {
         }
     }
 
-    /// Returns the answer of a process that cannot take the request: because it is busy, or because it may not write.
+    /// Returns the rejection of this request if the process is busy, or if it is a write and the process may not write.
+    /// Returns `None` if the process can accept the request.
     pub fn refusal<W>(&self, is_busy: bool, may_write: bool) -> Option<Indication<W>> {
         let reason = match self {
             _ if is_busy => Refusal::Busy,
@@ -122,7 +126,7 @@ impl<V> Request<V> {
         Some(Indication::Refused { number: self.number(), reason })
     }
 
-    /// Returns the answer to the request, when the register has this value.
+    /// Returns the response to this request, given the register's current `value`.
     pub fn answer(&self, value: Option<V>) -> Indication<V> {
         match *self {
             Request::Read { number } => Indication::Value { number, value },
@@ -130,14 +134,14 @@ impl<V> Request<V> {
         }
     }
 
-    /// Returns whether an indication of the same process answers this request.
+    /// Returns `true` if `indication`, which must come from the same process, is the response to this request.
     pub fn is_answered_by(&self, indication: &Indication<V>) -> bool {
         self.number() == indication.number()
     }
 }
 
 impl<V> Indication<V> {
-    /// Returns the number of the request that the indication answers.
+    /// Returns the number of the request that this indication responds to.
     pub fn number(&self) -> u64 {
         match self {
             Indication::Value { number, .. } | Indication::Written { number } | Indication::Refused { number, .. } => {

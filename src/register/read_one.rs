@@ -1,16 +1,16 @@
 //! Read-one write-all (ROWA) register, as a layer on a failure detector and links: a write waits for every live
 //! process, so a read is local.
 //!
-//! **Guarantees** a regular register with one writer, whose operations end however many processes stop.
+//! **Guarantees** a single-writer regular register whose operations complete regardless of how many processes crash.
 //!
-//! **Model**: fail-stop: crash-stop processes, perfect links, and a perfect detector. No write waits again for a
-//! process that was suspected once, so after a false suspicion its reads may be out of date.
+//! **Model**: fail-stop, that is, crash-stop processes, perfect links and a perfect failure detector. Once a process
+//! has been suspected, writes never wait for it again, so after a false suspicion its reads may be stale.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §5.1.
 //!
-//! **Cost** among n processes: 2(n-1) messages in one round trip for a write, and none for a read. Nothing is saved.
+//! **Cost** with n processes: a write takes 2(n-1) messages in one round trip; a read takes none. Nothing is persisted.
 //!
 //! **Checked by** systems of two and three processes, with crashes and a false suspicion; conformance of the
 //! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/read_one.md` has counterexamples for
@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The layer of a register of values `V`, on `Both::new(detector, links)`.
+/// A layer that implements a read-one write-all register with values `V`. It runs on `Both::new(detector, links)`.
 #[derive(Clone, Debug)]
 pub struct ReadOne<V> {
     processes: usize,
@@ -37,15 +37,15 @@ pub struct ReadOne<V> {
 }
 
 impl<V> ReadOne<V> {
-    /// Creates the layer of one of so many processes.
+    /// Creates the layer for one process in a group of `processes`.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among them, or there are more than [`ProcessSet::LIMIT`].
+    /// Panics if `writer` is not one of the processes, or if `processes` exceeds [`ProcessSet::LIMIT`].
     pub fn new(processes: usize, writer: Id) -> Self {
         assert!(
             ProcessSet::all(processes).contains(writer),
-            "the writer is not among the {processes} processes of the register"
+            "writer {writer:?} must be one of the register's {processes} processes"
         );
         ReadOne { processes, writer, values: PhantomData }
     }
@@ -54,9 +54,9 @@ impl<V> ReadOne<V> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<V> {
-    /// To all: the new value.
+    /// From the writer to all processes: the new value.
     Store(V),
-    /// The answer: the sender has it.
+    /// To the writer: the sender has stored the value.
     Stored,
 }
 
@@ -65,9 +65,9 @@ pub enum Message<V> {
 pub struct State<V> {
     /// The value of the register.
     pub value: Option<V>,
-    /// The processes that were never suspected.
+    /// The processes that have never been suspected.
     pub correct: ProcessSet,
-    /// The number of the write that is under way, and the processes that have its value.
+    /// The request number of the pending write, and the processes that have acknowledged it.
     pub writing: Option<(u64, ProcessSet)>,
 }
 

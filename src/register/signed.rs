@@ -1,28 +1,28 @@
 //! Byzantine regular register with signatures: the writer signs each version, and [ABD](super::abd) runs on Byzantine
 //! quorums and ignores versions without a valid signature.
 //!
-//! A liar can only hide a version, or tell an old one. Any two quorums have a correct process in common, which tells
-//! the latest.
+//! A Byzantine process can only withhold a version or report a stale one. Any two quorums share a correct process,
+//! which reports the latest version.
 //!
-//! **Guarantees** that the reads and writes of correct processes are regular, and end.
+//! **Guarantees** that the reads and writes of correct processes are regular, and that they complete.
 //!
-//! **Model**: that of ABD, on links that tell the true sender. Of n > 3f processes, f may be Byzantine, but not the
-//! writer.
+//! **Model**: as for ABD, with authenticated links. Up to f of n > 3f processes may be Byzantine, but the writer must
+//! not be.
 //!
 //! **Faults**: crash, restart, Byzantine, duplication, reordering.
 //!
 //! **Source**: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §6.1.
 //!
-//! **Cost**: that of the regular ABD; a signature for each write, and a verification for each message with a version.
+//! **Cost**: as for regular ABD, plus one signature per write and one verification per message that carries a version.
 //!
-//! **Deviations.** In the source a replica stores a version without verifying it, and the answer "nothing" lacks a
-//! signature, so that no read ends before the first write. Here the first is verified, and the second needs no
-//! signature. Its other two gaps are closed in ABD.
+//! **Deviations.** In the source, a replica stores a version without verifying it. Also, the reply "no value" has no
+//! signature, so no read completes before the first write. Here a replica verifies a version before storing it, and the
+//! empty reply needs no signature. The ABD module closes the source's other two gaps.
 //!
-//! **Bad input**: too many liars for the number of processes are refused when the actor is built. A forged message is
-//! ignored.
+//! **Bad input**: the constructor returns an error if there are too many Byzantine processes for the group size. Forged
+//! messages are ignored.
 //!
-//! **Checked by** systems of three and four processes, of which one lies; conformance of the indications to
+//! **Checked by** systems of three and four processes, one of them Byzantine; conformance of the indications to
 //! `tla/register/Histories.tla`; and mutation testing. `docs/runs/signed.md` has counterexamples for the properties
 //! that it does not guarantee.
 
@@ -38,8 +38,8 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::convert::identity;
 
-/// A process that keeps a register for values `V`, with the keys `K`. Its replica holds a value together with the
-/// signature of its version.
+/// A process of a Byzantine regular register with values `V` and signing keys `K`. Its replica stores each value
+/// together with the signature of its version.
 #[derive(Clone, Debug)]
 pub struct Signed<V, K: Signatures<Version<V>>> {
     register: Abd<(V, K::Signature), Byzantine>,
@@ -48,15 +48,15 @@ pub struct Signed<V, K: Signatures<Version<V>>> {
 }
 
 impl<V: Data, K: Signatures<Version<V>>> Signed<V, K> {
-    /// Creates one of so many processes, of which `liars` may be Byzantine.
+    /// Creates one process in a group of `processes`, of which up to `liars` may be Byzantine.
     ///
     /// # Errors
     ///
-    /// Unless there are more than three processes for each liar.
+    /// Returns an error unless `processes > 3 * liars`.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among the processes.
+    /// Panics if `writer` is not one of the processes.
     pub fn new(processes: usize, liars: usize, writer: Id, keys: K) -> Result<Self, QuorumError> {
         Ok(Signed { register: Abd::regular(Byzantine::new(processes, liars)?, writer), writer, keys })
     }

@@ -1,14 +1,14 @@
 //! Wait-free atomic snapshot object, as a layer on registers (*cells*): each writer updates its own value, and a scan
 //! returns all values as of one instant.
 //!
-//! A scan reads all cells again and again, until two such collects are equal. So that updates cannot keep it from
-//! ending, each of them scans first, and writes its view beside its value. A scan that sees a writer move twice borrows
-//! that view, which was taken within the scan.
+//! A scan repeatedly reads all cells (a *collect*) until two successive collects are equal. To keep updates from
+//! starving a scan, each update first performs a scan of its own, and writes the resulting view along with its value. A
+//! scan that sees the same writer update twice returns that writer's view, which was taken during the scan.
 //!
-//! **Guarantees** that updates and scans are linearizable, and wait-free: they end whatever other processes do, as long
-//! as the cells answer.
+//! **Guarantees** that updates and scans are linearizable and wait-free: they complete regardless of what other
+//! processes do, as long as the cells respond.
 //!
-//! **Model**: crash-stop processes; an atomic register for each writer, whose id is the key.
+//! **Model**: crash-stop processes; one atomic register per writer, keyed by the writer's ID.
 //!
 //! **Faults**: crash; others as the module below.
 //!
@@ -18,7 +18,8 @@
 //! **Cost** with w writers: a scan takes 2 to w+2 collects of w reads each; an update takes a scan and a write of w+1
 //! values.
 //!
-//! **Bad input**: a request is refused while another is under way, and so is an update at a process that is no writer.
+//! **Bad input**: a request is rejected while another is pending, and so is an update at a process that is not a
+//! writer.
 //!
 //! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with crashes; conformance of the
 //! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/atomic_snapshot.md` has
@@ -34,8 +35,8 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::marker::PhantomData;
 
-/// The layer of a snapshot object of values `V`. It takes the requests of a register: a write updates the value of its
-/// process, and a read scans, and always finds a [`View`].
+/// A layer that implements an atomic snapshot object with values `V`. It takes register requests: a write updates this
+/// process's value, and a read performs a scan, which always returns a [`View`].
 #[derive(Clone, Debug)]
 pub struct AtomicSnapshot<V> {
     writers: usize,
@@ -43,37 +44,37 @@ pub struct AtomicSnapshot<V> {
 }
 
 impl<V> AtomicSnapshot<V> {
-    /// Creates the layer of one process. The first `writers` processes may update, and all may scan.
+    /// Creates the layer for one process. The first `writers` processes may update, and all processes may scan.
     ///
     /// # Panics
     ///
-    /// When there is no writer.
+    /// Panics if `writers` is 0.
     pub fn new(writers: usize) -> Self {
-        assert!(writers > 0, "a snapshot object needs a writer");
+        assert!(writers > 0, "the number of writers must be at least 1");
         AtomicSnapshot { writers, values: PhantomData }
     }
 }
 
-/// The value of each writer, by its id; `None` before its first update.
+/// The value of each writer, indexed by its ID; `None` before that writer's first update.
 pub type View<V> = Vec<Option<V>>;
 
 /// The content of a writer's cell.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Segment<V> {
-    /// The number of the writer's updates.
+    /// The number of updates that the writer has made.
     pub updates: u64,
     /// The value of the last update.
     pub value: Option<V>,
-    /// The result of the scan within that update.
+    /// The result of the scan embedded in the last update.
     pub view: View<V>,
 }
 
-/// A scan under way.
+/// A scan in progress.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Scan<V> {
-    /// The numbers of updates that the first collect has found; empty until it ends.
+    /// Each writer's update count in the first collect; empty until that collect completes.
     pub first: Vec<u64>,
-    /// The same of the last collect that has ended.
+    /// Each writer's update count in the most recently completed collect.
     pub last: Vec<u64>,
     /// The cells that the current collect has read.
     pub collect: Vec<Segment<V>>,
@@ -99,11 +100,11 @@ impl<V: Clone> Scan<V> {
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<V> {
-    /// The request that is under way.
+    /// The pending request, if any.
     pub request: Option<Request<V>>,
-    /// Its scan; `None` while an update writes.
+    /// The scan of the pending request; `None` while an update is writing its cell.
     pub scan: Option<Scan<V>>,
-    /// The number of accesses to cells that have ended, which names the next one.
+    /// The number of completed cell accesses, also used as the request number of the next access.
     pub accesses: u64,
 }
 

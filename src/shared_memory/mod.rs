@@ -1,14 +1,14 @@
-//! Shared memory on message passing: objects that all processes use as if there were a single copy.
+//! Distributed shared memory over message passing: objects that all processes access as if there were a single copy.
 //!
-//! | module | object | stands on | operations end |
+//! | module | object | built on | operations complete |
 //! | --- | --- | --- | --- |
-//! | [`single_copy`] | any | links | while its owner is up |
-//! | [`ownership`] | a page of variables, which moves to its user | links | while nobody stops |
-//! | [`atomic_snapshot`] | a value of each process, all read at one moment | registers | whoever stops |
+//! | [`single_copy`] | any object | links | while the owner is up |
+//! | [`ownership`] | a page of variables that migrates on access | links | while no process crashes |
+//! | [`atomic_snapshot`] | one value per writer, all read atomically | registers | despite crashes (wait-free) |
 //!
-//! An algorithm for shared memory is a layer on *cells*: registers with keys, which take an [`Access`] and answer with
-//! an [`Accessed`]. It is checked on [`SingleCopy::cells`](single_copy::SingleCopy::cells), and runs on
-//! [`Many`](crate::stack::Many) registers of [ABD](crate::register::abd), which survive a minority of crashes.
+//! A shared-memory algorithm is a layer on *cells*: keyed registers that take an [`Access`] and respond with an
+//! [`Accessed`]. It is model-checked on [`SingleCopy::cells`](single_copy::SingleCopy::cells), and runs on
+//! [`Many`](crate::stack::Many) instances of [ABD](crate::register::abd), which tolerate the crash of a minority.
 //!
 //! Source: Lynch, MIT 6.852 (2009), class 23.
 
@@ -23,23 +23,24 @@ pub mod ownership;
 pub mod paging;
 pub mod single_copy;
 
-/// Request: reads or writes the cell with a key `K`.
+/// Request: reads or writes the cell identified by a key of type `K`.
 pub type Access<K, V> = Keyed<K, Request<V>>;
 
-/// Indication: an access has ended.
+/// Indication: the response to a cell access.
 pub type Accessed<K, V> = Keyed<K, Indication<V>>;
 
-/// Returns the value that an access has found: none for a write, and for a cell that was never written.
+/// Returns the value that an access read. Returns `None` for a write, and for a cell that was never written.
 ///
 /// # Panics
 ///
-/// When the access was refused: then the cells were built with other writers than the layer on them needs.
+/// Panics if the access was rejected. This means that the cells were not configured with the writers that the layer
+/// above them needs.
 pub fn found<K: Debug, V>(Keyed { key, what }: Accessed<K, V>) -> Option<V> {
     match what {
         Indication::Value { value, .. } => value,
         Indication::Written { .. } => None,
         Indication::Refused { reason, .. } => {
-            panic!("the cell {key:?} refuses an access of the layer on it: {reason:?}")
+            panic!("cell {key:?} rejected an access ({reason:?}); the cells must allow the writers of the layer above")
         }
     }
 }

@@ -2,21 +2,22 @@
 //! uses it. Only diffs are sent. A manager serves page faults one at a time. [`Many`](crate::stack::Many) pages form a
 //! memory.
 //!
-//! **Guarantees** that the variables of the page are atomic registers. Accesses end while nobody stops: what an owner
-//! has written is gone with it.
+//! **Guarantees** that the variables of the page are atomic registers. Accesses complete as long as no process crashes;
+//! if the owner crashes, its writes are lost.
 //!
-//! **Model**: asynchronous crash-stop processes; perfect links. All name the same manager, for ever.
+//! **Model**: asynchronous crash-stop processes; perfect links. All processes must use the same manager, which never
+//! changes.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.8, definitions 8.2 and 8.3.
 //!
-//! **Cost**: no message where the process has the right. A fault takes four, and that of a write two more for each
-//! other reader. Processes that write different variables of a page take it from one another all the same. Nothing is
-//! saved.
+//! **Cost**: no messages if the process already has the access right. A page fault takes four messages, and a write
+//! fault takes two more for each other reader. Processes that write different variables of a page still contend for it
+//! (false sharing). Nothing is persisted.
 //!
-//! **Deviations.** The source has no rule for two faults at once: hence the manager. In place of old versions of the
-//! page, each variable has the number of its last write.
+//! **Deviations.** The source does not handle concurrent page faults, so a manager serializes them here. Instead of
+//! keeping old versions of the page, each variable records the version of its last write.
 //!
 //! **Checked by** systems of two and three processes with a page of two variables; conformance of the indications to
 //! `tla/register/Histories.tla`; the harness `proofs/shared_memory/ownership.rs`; and mutation testing.
@@ -36,8 +37,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
 
-/// A process that shares a page of variables `K` with values `V`. At first all may read it. Accesses wait for earlier
-/// ones.
+/// A process that shares a page with variable names `K` and values `V`. Initially every process has read access. A
+/// process performs its accesses in order, so each waits for the earlier ones.
 #[derive(Clone, Debug)]
 pub struct Ownership<K, V> {
     processes: ProcessSet,
@@ -46,23 +47,23 @@ pub struct Ownership<K, V> {
 }
 
 impl<K, V> Ownership<K, V> {
-    /// Creates one of so many processes.
+    /// Creates one process in a group of `processes`.
     ///
     /// # Panics
     ///
-    /// When `manager` is not among them, or there are more than [`ProcessSet::LIMIT`].
+    /// Panics if `manager` is not one of the processes, or if `processes` exceeds [`ProcessSet::LIMIT`].
     pub fn new(processes: usize, manager: Id) -> Self {
-        assert!(usize::from(manager) < processes, "the manager is not among the {processes} processes of the page");
+        assert!(usize::from(manager) < processes, "manager {manager:?} must be one of the {processes} processes");
         Ownership { processes: ProcessSet::all(processes), manager, variables: PhantomData }
     }
 }
 
-/// A page, or a difference between two of its versions.
+/// A page, or a diff between two versions of a page.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Page<K: Ord, V> {
-    /// The number of writes.
+    /// The version of the page: the number of writes to it.
     pub version: u64,
-    /// The number of the last write of each variable, and its value.
+    /// For each variable, the page version of its last write, and its value.
     pub variables: BTreeMap<K, (u64, V)>,
 }
 
@@ -73,73 +74,73 @@ impl<K: Data, V: Data> Page<K, V> {
         self.variables.insert(variable, (self.version, value));
     }
 
-    /// Returns what was written since an earlier version.
+    /// Returns the diff that contains the writes after version `since`.
     pub fn difference(&self, since: u64) -> Self {
         let mut difference = self.clone();
         difference.variables.retain(|_, (written, _)| *written > since);
         difference
     }
 
-    /// Applies the difference since the version of this page.
+    /// Applies a diff, which must cover all writes after this page's version.
     pub fn apply(&mut self, difference: Self) {
         self.version = difference.version;
         self.variables.extend(difference.variables);
     }
 }
 
-/// What a process may do with its copy.
+/// A process's access right to its copy of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Right {
-    /// Nothing: the copy may be old.
+    /// No access: the copy may be stale.
     Invalid,
-    /// Read it.
+    /// Read-only access.
     Read,
-    /// Read and write it.
+    /// Read and write access.
     Write,
 }
 
-/// An access for which a process lacks the right.
+/// A page fault: an access for which a process lacks the access right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Fault {
-    /// The process.
+    /// The faulting process.
     pub process: Id,
-    /// The right that it needs.
+    /// The access right that the process needs.
     pub needs: Right,
-    /// The version of its copy.
+    /// The version of the process's copy.
     pub version: u64,
 }
 
-/// A message between processes, in the order of a fault.
+/// Messages that serve a page fault, in protocol order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message<K: Ord, V> {
-    /// To the manager.
+    /// From the faulting process to the manager: requests an access right.
     Fault(Fault),
-    /// To a reader, before a write.
+    /// From the manager to a reader, before a write: invalidate the copy.
     Invalidate,
-    /// The answer.
+    /// From a reader to the manager: the copy has been invalidated.
     Invalidated,
-    /// To the owner, which is the last writer.
+    /// From the manager to the owner (the last writer): serve this fault.
     Forward(Fault),
-    /// From the owner: the right, and the difference.
+    /// From the owner to the faulting process: the access right, and the diff that updates its copy.
     Grant(Right, Page<K, V>),
-    /// To the manager: the fault is over.
+    /// From the faulting process to the manager: the fault has been served.
     Done,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<K: Ord, V> {
-    /// Its copy.
+    /// The local copy of the page.
     pub page: Page<K, V>,
-    /// Its right.
+    /// The access right to the local copy.
     pub right: Right,
-    /// The accesses that wait. The first one has caused a fault.
+    /// The queued accesses. The first one has caused a page fault.
     pub accesses: VecDeque<Access<K, V>>,
-    /// At the manager: the owner.
+    /// At the manager: the current owner of the page.
     pub owner: Id,
-    /// At the manager: the processes that may have a right.
+    /// At the manager: the processes that may have an access right (the copy set).
     pub holders: ProcessSet,
-    /// At the manager: the faults, of which the first is being served.
+    /// At the manager: the queued page faults. The first one is being served.
     pub faults: VecDeque<Fault>,
 }
 

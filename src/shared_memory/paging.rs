@@ -1,10 +1,11 @@
 //! Demand paging on one machine: a page table, a translation lookaside buffer (TLB), and swapping. It is a standalone
 //! illustration of page faults; no other module uses it.
 //!
-//! **Guarantees** that memory behaves as a flat array of bytes, which begin as zeros, however few frames there are.
+//! **Guarantees** that memory behaves as a flat, zero-initialized array of bytes, regardless of the number of frames.
 //!
-//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.7. It does not say that a page which is evicted has
-//! to leave the cache.
+//! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), §2.7. The source omits that an evicted page must also be
+//! removed from the TLB.
+//!
 //! **Checked by** the harness `proofs/shared_memory/paging.rs`.
 //!
 //! ```
@@ -20,23 +21,23 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-/// Returns the physical address of a virtual one whose page is in this frame.
+/// Returns the physical address for the virtual `address`, given that its page is in `frame`.
 pub fn physical(address: usize, frame: usize, page_size: usize) -> usize {
     frame * page_size + address % page_size
 }
 
-/// The way by which an access has found its frame.
+/// How an access resolved its page to a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Path {
-    /// In the cache, the translation lookaside buffer.
+    /// TLB hit: the translation was cached.
     Hit,
-    /// In the page table.
+    /// TLB miss: the translation was found in the page table.
     Miss,
-    /// The page was loaded, in place of the one that was used least recently.
+    /// Page fault: the page was loaded into the least recently used frame.
     Fault,
 }
 
-/// An address space.
+/// A virtual address space.
 #[derive(Clone, Debug)]
 pub struct Memory {
     page_size: usize,
@@ -52,13 +53,13 @@ pub struct Memory {
 }
 
 impl Memory {
-    /// Creates a memory with so many frames, and room for so many entries in its cache.
+    /// Creates a memory with `frames` frames of `page_size` bytes each, and a TLB with `cached` entries.
     ///
     /// # Panics
     ///
-    /// When there is no frame, or a page has no byte.
+    /// Panics if `page_size` or `frames` is 0.
     pub fn new(page_size: usize, frames: usize, cached: usize) -> Self {
-        assert!(page_size > 0 && frames > 0, "a memory needs a frame of at least one byte");
+        assert!(page_size > 0 && frames > 0, "page_size ({page_size}) and frames ({frames}) must be at least 1");
         let (table, cache, swap) = Default::default();
         Memory {
             page_size,
@@ -71,13 +72,13 @@ impl Memory {
         }
     }
 
-    /// Reads a byte.
+    /// Returns the byte at `address`, and how the address was resolved.
     pub fn read(&mut self, address: usize) -> (u8, Path) {
         let (physical, path) = self.translate(address, false);
         (self.bytes[physical], path)
     }
 
-    /// Writes a byte.
+    /// Writes `byte` at `address`, and returns how the address was resolved.
     pub fn write(&mut self, address: usize, byte: u8) -> Path {
         let (physical, path) = self.translate(address, true);
         self.bytes[physical] = byte;

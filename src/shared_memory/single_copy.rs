@@ -1,16 +1,16 @@
 //! Single-copy shared object: one process owns the object, and applies the requests of all processes.
 //!
-//! **Guarantees** that the object is linearizable: a request takes effect when the owner gets it. Requests are answered
-//! while the owner is up. A process may have several under way.
+//! **Guarantees** that the object is linearizable: a request takes effect when the owner receives it. Requests get a
+//! response as long as the owner is up. A process may have several pending requests.
 //!
-//! **Model**: asynchronous crash-stop processes; perfect links. Where they recover, or links lose, see
+//! **Model**: asynchronous crash-stop processes; perfect links. For crash-recovery processes or lossy links, see
 //! [`call`](crate::link::call).
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Lynch, MIT 6.852 (2009), class 23, the single-copy simulation of shared memory.
 //!
-//! **Cost** of a request: two messages in one round trip, and none at the owner. Nothing is saved.
+//! **Cost** of a request: two messages in one round trip, or none if the owner issues it. Nothing is persisted.
 //!
 //! **Checked by** systems of three processes, with crashes; conformance of the indications to
 //! `tla/register/Histories.tla`; and mutation testing. `docs/runs/single_copy.md` has counterexamples for the
@@ -28,7 +28,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// A process that shares an object with the state `S`, which takes requests `R` and answers with indications `I`.
+/// A process that shares an object with state `S`, requests `R` and responses `I`.
 #[derive(Clone, Debug)]
 pub struct SingleCopy<S, R, I> {
     owner: Id,
@@ -36,29 +36,29 @@ pub struct SingleCopy<S, R, I> {
     apply: fn(&mut S, R) -> I,
 }
 
-/// A register in a single copy.
+/// A single-copy register.
 pub type Register<V> = SingleCopy<Option<V>, Request<V>, Indication<V>>;
 
-/// A register for each key, in a single copy.
+/// A set of single-copy registers, one per key.
 pub type Cells<K, V> = SingleCopy<BTreeMap<K, V>, Access<K, V>, Accessed<K, V>>;
 
 impl<S, R, I> SingleCopy<S, R, I> {
-    /// Creates a process of an object that begins in the state `first`. What `apply` does must depend on its arguments
-    /// alone.
+    /// Creates a process of an object whose initial state is `first`. `apply` must be deterministic: its effect and its
+    /// result may depend only on its arguments.
     pub fn new(owner: Id, first: S, apply: fn(&mut S, R) -> I) -> Self {
         SingleCopy { owner, first, apply }
     }
 }
 
 impl<V: Data> Register<V> {
-    /// Creates a process of a register that everyone may write.
+    /// Creates a process of a register that every process may write.
     pub fn register(owner: Id) -> Self {
         SingleCopy::new(owner, None, access)
     }
 }
 
 impl<K: Data, V: Data> Cells<K, V> {
-    /// Creates a process of a register for each key.
+    /// Creates a process of a set of registers, one per key.
     pub fn cells(owner: Id) -> Self {
         SingleCopy::new(owner, BTreeMap::new(), |cells, Keyed { key, what: request }| {
             let mut cell = cells.remove(&key);
@@ -84,13 +84,13 @@ fn access<V: Clone>(register: &mut Option<V>, request: Request<V>) -> Indication
 pub enum Message<R, I> {
     /// To the owner: a request.
     Invoke(R),
-    /// From the owner: the answer.
+    /// From the owner: the response.
     Respond(I),
 }
 
 impl<S: Data, R: Data, I: Data> Actor for SingleCopy<S, R, I> {
     type Msg = Event<R, I, Message<R, I>>;
-    /// The object. That of the owner alone ever changes.
+    /// The object's state. Only the owner's copy ever changes.
     type State = S;
     type Storage = ();
     type Timer = ();

@@ -1,20 +1,22 @@
 //! The Chandy–Lamport snapshot algorithm, as a wrapper for any actor: a marker on each channel separates the messages
 //! sent before the snapshot from those sent after it.
 //!
-//! **Guarantees** consistency and completeness. The actor is as without it, and does not notice.
+//! **Guarantees** consistency and completeness. Snapshots are transparent to the wrapped actor, whose behavior does not
+//! change.
 //!
-//! **Model**: links that lose and duplicate nothing, and keep the order: `PlainLinks` where the network does, and else
-//! `PerfectLinks::new().in_order()`. Processes that do not crash: a snapshot waits for whoever has stopped, for ever.
+//! **Model**: reliable FIFO links, which neither lose, duplicate nor reorder messages. Use `PlainLinks` if the network
+//! provides this, and `PerfectLinks::new().in_order()` otherwise. Processes must not crash: a snapshot waits forever
+//! for a crashed process.
 //!
 //! **Faults**: none.
 //!
 //! **Source**: Chandy, Lamport, *Distributed Snapshots: Determining Global States of Distributed Systems* (1985).
-//! Deviation: snapshots have names, so that any process may begin one at any time, and several may be under way.
+//! Deviation: snapshots have IDs, so any process may initiate one at any time, and several may run concurrently.
 //!
-//! **Cost** of a snapshot, among n processes: n(n-1) markers. Each process keeps its recorded state until the last
-//! marker has come, and the messages that come before. Nothing is saved but what the actor saves.
+//! **Cost** of a snapshot with n processes: n(n-1) markers. Until its last marker arrives, each process keeps its
+//! recorded state and the messages that arrive ahead of a marker. Nothing is persisted except what the actor persists.
 //!
-//! **Checked by** systems of two and three processes that pay one another; conformance of their steps to
+//! **Checked by** systems of two and three processes that transfer money to each other; conformance of their steps to
 //! `tla/snapshot/Snapshot.tla`; and mutation testing. `docs/runs/chandy_lamport.md` has counterexamples for the
 //! properties that it does not guarantee.
 
@@ -31,7 +33,7 @@ use stateright::actor::{Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// An actor `A` of which snapshots can be taken, as a layer on links.
+/// A layer on links that wraps an actor `A` and takes snapshots of it.
 ///
 /// ```
 /// use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -62,7 +64,7 @@ pub struct ChandyLamport<A> {
 }
 
 impl<A> ChandyLamport<A> {
-    /// Makes snapshots possible of an actor, one among so many processes.
+    /// Wraps `actor`, which is one process in a group of `processes`, so that it takes part in snapshots.
     pub fn new(processes: usize, actor: A) -> Self {
         ChandyLamport { processes, actor }
     }
@@ -71,31 +73,32 @@ impl<A> ChandyLamport<A> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message<W> {
-    /// One of the actor.
+    /// A message of the wrapped actor.
     Actor(W),
-    /// What comes behind it was sent after its sender had recorded its state.
+    /// A marker. Every later message on this channel was sent after the sender recorded its state.
     Marker(Snapshot),
 }
 
-/// The state of a process, whose actor has the state `S` and messages `W`.
+/// The state of a process whose wrapped actor has state `S` and messages `W`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct State<S, W> {
     /// The state of the actor.
     pub actor: S,
-    /// How many snapshots the process has begun.
+    /// The number of snapshots that this process has initiated.
     pub begun: u64,
-    /// The snapshots of which a marker is to come.
+    /// The snapshots for which this process still awaits a marker.
     pub recordings: BTreeMap<Snapshot, Recording<S, W>>,
 }
 
-/// What a process has recorded of a snapshot so far.
+/// A process's part of a snapshot, while it is being recorded.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Recording<S, W> {
-    /// The state of the actor when the process heard of the snapshot.
+    /// The state of the actor when the process initiated the snapshot or received its first marker.
     pub state: S,
-    /// Whose markers are to come.
+    /// The processes whose markers have not arrived yet.
     pub open: ProcessSet,
-    /// The messages that have come from them since.
+    /// The in-flight messages: those received after the state was recorded and before their sender's marker.
+    #[doc(alias = "in_flight")]
     pub under_way: Vec<(Id, W)>,
 }
 

@@ -6,13 +6,13 @@
 //! - *Consistency*: the recorded states and in-flight messages form a global state that the system could have been in.
 //! - *Completeness*: once a process starts a snapshot, every process records its part.
 //!
-//! A message is under way in a snapshot if it was sent before its sender recorded its state, and received after its
+//! A message is in flight in a snapshot if it was sent before its sender recorded its state, and received after its
 //! receiver did.
 //!
-//! Whatever always holds of a system, and reads no history, holds in a snapshot of it. So a property that was checked
-//! can be asked of processes that run, by
-//! [`System::violated_in_snapshot`](crate::system::System::violated_in_snapshot): that there are as many coins as there
-//! were, or that nobody else has the lock.
+//! Every invariant of a system that does not depend on the history also holds in its snapshots.
+//! [`System::violated_in_snapshot`](crate::system::System::violated_in_snapshot) can therefore evaluate model-checked
+//! invariants on running processes: for example, that the total number of coins is conserved, or that at most one
+//! process holds a lock.
 //!
 //! Source: Mattern, Schwarz, *Detecting causal relationships in distributed computations*, section 2.1, after Chandy
 //! and Lamport (1985).
@@ -25,36 +25,37 @@ use stateright::actor::Id;
 
 pub mod chandy_lamport;
 
-/// The name of a snapshot, which any process may begin.
+/// The ID of a snapshot. Any process may initiate a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Snapshot {
-    /// Who began it.
+    /// The process that initiated the snapshot.
     pub by: Id,
-    /// How many this process had begun before.
+    /// The number of snapshots that the initiator had started before this one.
     pub number: u64,
 }
 
-/// A request of the application above a process whose actor takes requests `R`.
+/// A request from the application to a process whose wrapped actor takes requests `R`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request<R> {
-    /// To the actor.
+    /// A request for the wrapped actor.
     Actor(R),
-    /// To begin a snapshot.
+    /// Initiates a snapshot.
     Record,
 }
 
-/// What the application above a process is told, whose actor has indications `I`, the state `S` and messages `W`.
+/// An indication to the application from a process whose wrapped actor has indications `I`, state `S` and messages `W`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Indication<I, S, W> {
-    /// By the actor.
+    /// An indication from the wrapped actor.
     Actor(I),
     /// The process has recorded its part of a snapshot.
     Recorded {
-        /// Which snapshot.
+        /// The ID of the snapshot.
         snapshot: Snapshot,
-        /// The state of the actor.
+        /// The recorded state of the actor.
         state: S,
-        /// The messages that were under way to it, with their senders, each sender's in order.
+        /// The messages that were in flight to this process, each with its sender. Messages from the same sender are in
+        /// the order in which they were sent.
         under_way: Vec<(Id, W)>,
     },
 }

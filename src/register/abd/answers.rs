@@ -1,19 +1,18 @@
-//! The answers to a query.
+//! The replies to a query.
 
 use super::version::{Version, timestamp};
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;
 use stateright::actor::Id;
 
-/// The answers to a query, as far as they matter: the processes that have answered, the latest version, and its
-/// holders.
+/// A summary of the replies to a query: the processes that replied, the latest version, and the processes that hold it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Answers<V> {
-    /// The processes that have answered.
+    /// The processes that have replied.
     pub from: ProcessSet,
-    /// The latest version among the answers.
+    /// The latest version among the replies.
     pub latest: Option<Version<V>>,
-    /// The processes that answered with the latest version.
+    /// The processes that replied with the latest version.
     pub holders: ProcessSet,
 }
 

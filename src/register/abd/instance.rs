@@ -1,7 +1,7 @@
-//! A register for each key: the actor as an instance of [`Many`](crate::stack::Many).
+//! One register per key: ABD as an instance of [`Many`](crate::stack::Many).
 //!
-//! A register at rest is its version. The number of its starts serves only to give queries names that no earlier
-//! incarnation used; a register that was started and conducts no operation has named none.
+//! An idle register needs only its version. Its incarnation number serves only to keep query IDs distinct from those of
+//! earlier incarnations.
 
 use super::{Abd, Replica, State, Stubborn};
 use crate::event::Data;
@@ -22,7 +22,7 @@ impl<V: Data, Q: Quorums> Instance for Abd<V, Q> {
     }
 }
 
-/// Behaves like the register itself: its timer runs while an operation is under way, and only then.
+/// Delegates to the wrapped register. The retransmission timer runs only while an operation is pending.
 impl<V: Data, Q: Quorums> Instance for Stubborn<V, Q> {
     fn lasting(storage: Replica<V>) -> Option<Replica<V>> {
         Abd::<V, Q>::lasting(storage)

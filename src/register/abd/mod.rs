@@ -1,46 +1,51 @@
 //! The ABD quorum register of Attiya, Bar-Noy and Dolev, on any quorum system.
 //!
-//! **Guarantees** that reads and writes are atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular
-//! ([`Abd::regular`]), whatever happens; and that every operation of a process that stays up ends, while a read quorum
-//! and a write quorum stay up and their messages arrive. An operation that a crash cuts off is not answered; a write
-//! among them may take effect later or never.
+//! **Guarantees** that reads and writes are always atomic ([`Abd::one_writer`], [`Abd::many_writers`]) or regular
+//! ([`Abd::regular`]). Every operation of a process that stays up completes, provided that a read quorum and a write
+//! quorum stay up and their messages arrive. An operation that is interrupted by a crash gets no response; an
+//! interrupted write may take effect later or never.
 //!
-//! **Model**: asynchronous crash-stop processes, with perfect links, or that crash and recover with what they saved.
-//! Messages may be duplicated and reordered, but not forged; a lost one can keep an operation from ending, so over
-//! fair-loss links it runs as [`Linked`](crate::stack::Linked) or [`Stubborn`]. With majorities, fewer than half of the
-//! processes may be down; no register survives more.
+//! **Model**: asynchronous crash-stop processes with perfect links, or crash-recovery processes with stable storage.
+//! Messages may be duplicated and reordered, but not forged. A lost message can block an operation, so over fair-loss
+//! links use [`Linked`](crate::stack::Linked) or [`Stubborn`]. With majority quorums, fewer than half of the processes
+//! may be down; no register tolerates more in this model.
 //!
 //! **Faults**: crash, restart, duplication, reordering.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; lecture notes after Cachin, Guerraoui
 //! and Rodrigues (Bern 2020), §§5.2, 5.4, 5.6; Lynch, MIT 6.852 (2009), class 23, for quorum configurations and the
-//! bound; Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems* (1995). Every process is
-//! replica and client.
+//! resilience bound; Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems* (1995). Every
+//! process is both a replica and a client.
 //!
-//! **Cost** among n processes, where nothing fails (a round trip is a message to each other process and an answer):
+//! **Cost** with n processes and no failures (a round trip is a message to every other process and its reply):
 //!
 //! | operation | round trips | messages |
 //! | --- | --- | --- |
 //! | write, one writer | 1 | 2(n-1) |
 //! | write, many writers | 2 | 4(n-1) |
-//! | read, atomic | 1 or 2 | 2(n-1), and 2 for each other process that is told of the version |
+//! | read, atomic | 1 or 2 | 2(n-1), plus 2 for each other process that receives the write-back |
 //! | read, regular | 1 | 2(n-1) |
-//! | read, [repairing](Abd::repairing) | 1 | as the atomic one |
+//! | read, [repairing](Abd::repairing) | 1 | 2(n-1), plus 2 for each other process that receives the repair |
 //!
-//! A read takes one round trip, and tells no process of a version, if a write quorum answers with the latest version,
-//! or nothing is written yet. Otherwise it tells all that did not answer with it, itself included; and if it is the
-//! last that a write quorum needs, as always with majorities of three, it does not wait for the others.
+//! An atomic read takes one round trip and skips the write-back if a write quorum replies with the latest version, or
+//! if nothing has been written yet. Otherwise the reader writes the version back to every process that did not reply
+//! with it, including itself. If its own replica completes a write quorum, as it always does with majorities of three
+//! processes, the reader does not wait for the others.
 //!
-//! One storage write at each process for each version that is new to it, and one for each start.
+//! Each process writes to storage once for each version that is new to it, and once at each start.
 //!
-//! **Deviations.** The notes let a replica acknowledge a version that a read writes back only if it is newer than the
-//! replica's own; then the read waits for ever for a replica that has heard of the version from another process. Here,
-//! as in the notes' own write, a replica always acknowledges. The sources leave open what survives a crash: here a
-//! process saves its version before it tells it, and names no query like one from before a crash. An acknowledgement
-//! names the version alone, as in the notes, because it stays true. As in Kleppmann's text, a read writes back only to
-//! those that did not answer with the latest version. A write that asks for the latest timestamp is told the value too,
-//! which it does not need. A process handles one operation at a time, and refuses a request that comes too early:
-//! queueing is up to the application, which alone knows how long a queue it wants.
+//! **Deviations.**
+//!
+//! - In the lecture notes, a replica acknowledges a write-back only if the version is newer than its own. A read can
+//!   then wait forever for a replica that got the version from another process. Here a replica always acknowledges, as
+//!   it does for a write in the notes.
+//! - The sources do not specify what survives a crash. Here a process persists a version before it sends it, and never
+//!   reuses a query ID from before a crash.
+//! - As in the notes, an acknowledgment identifies only the version, not the operation, because it remains valid.
+//! - As in Kleppmann's text, a read writes back only to the replicas that did not reply with the latest version.
+//! - A write that queries the latest timestamp also receives the value, which it does not need.
+//! - A process handles one operation at a time and rejects requests while it is busy. Queueing is left to the
+//!   application, which can choose a suitable queue length.
 //!
 //! **Checked by** systems of one to five processes, with crashes, recoveries, losses, duplicates and partitions;
 //! conformance of its steps to `tla/register/Abd.tla`; the harness `proofs/register/abd.rs`; and mutation testing.
@@ -72,7 +77,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
-/// A process that keeps a register for values `V` over the quorum system `Q`.
+/// A replica and client of an ABD register with values `V` and quorum system `Q`.
 #[derive(Clone, Debug)]
 pub struct Abd<V, Q> {
     quorums: Q,
@@ -94,38 +99,38 @@ enum Reads {
 }
 
 impl<V, Q: Quorums> Abd<V, Q> {
-    /// Creates a process of an atomic register that `writer` alone may write. The writer therefore knows the latest
-    /// timestamp, and writes in one round trip.
+    /// Creates a process of a single-writer atomic register. Only `writer` may write, so it always knows the latest
+    /// timestamp and writes in one round trip.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among the processes of `quorums`.
+    /// Panics if `writer` is not one of the processes of `quorums`.
     pub fn one_writer(quorums: Q, writer: Id) -> Self {
         Self::new(quorums, Some(writer), Reads::Atomic)
     }
 
-    /// Creates a process of an atomic register that every process may write.
+    /// Creates a process of a multi-writer atomic register. Every process may write.
     pub fn many_writers(quorums: Q) -> Self {
         Self::new(quorums, None, Reads::Atomic)
     }
 
-    /// Creates a process of a regular register that `writer` alone may write: a read returns after one round trip, and
-    /// may return an older value than a read before it while a write is under way.
+    /// Creates a process of a single-writer regular register. Only `writer` may write. A read returns after one round
+    /// trip; while a write is in progress, it may return an older value than an earlier read did.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among the processes of `quorums`.
+    /// Panics if `writer` is not one of the processes of `quorums`.
     pub fn regular(quorums: Q, writer: Id) -> Self {
         Self::new(quorums, Some(writer), Reads::Regular)
     }
 
-    /// Creates a process of a regular register with read repair: a read that gets different answers returns at once,
-    /// and sends the latest version to all that have not answered with it. So replicas catch up that have missed a
-    /// write.
+    /// Creates a process of a single-writer regular register with read repair. A read that gets differing replies
+    /// returns immediately, and sends the latest version to every replica that did not reply with it. This lets
+    /// replicas that missed a write catch up.
     ///
     /// # Panics
     ///
-    /// When `writer` is not among the processes of `quorums`.
+    /// Panics if `writer` is not one of the processes of `quorums`.
     pub fn repairing(quorums: Q, writer: Id) -> Self {
         Self::new(quorums, Some(writer), Reads::Repairing)
     }
@@ -133,7 +138,7 @@ impl<V, Q: Quorums> Abd<V, Q> {
     /// Creates a process. All processes of a register are made alike.
     fn new(quorums: Q, writer: Option<Id>, reads: Reads) -> Self {
         let known = writer.is_none_or(|writer| usize::from(writer) < quorums.processes());
-        assert!(known, "the writer is not among the {} processes of the register", quorums.processes());
+        assert!(known, "the writer's ID must be less than the number of processes ({})", quorums.processes());
         Abd { quorums, writer, reads, values: PhantomData }
     }
 }
@@ -141,27 +146,27 @@ impl<V, Q: Quorums> Abd<V, Q> {
 /// A message between processes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message<V> {
-    /// To all: asks for their versions.
+    /// Phase 1 request, sent to all replicas: asks for their current versions.
     Ask {
-        /// The name of the query.
+        /// The ID of the query.
         query: Query,
     },
-    /// The answer to a query.
+    /// Phase 1 reply: a replica's current version.
     Answer {
-        /// The query that is answered.
+        /// The ID of the query that this message replies to.
         query: Query,
         /// The latest version that the sender knows.
         version: Option<Version<V>>,
     },
-    /// To processes that may lack it: a version to be kept, unless they have a later one.
+    /// Phase 2 request, sent to the replicas that may lack the version: store it, unless a later one is already stored.
     Store {
-        /// The version.
+        /// The version to store.
         version: Version<V>,
     },
-    /// The answer: the sender holds the version, or a later one, and will not lose it. That stays true, so an
-    /// acknowledgement counts whichever operation, or incarnation of the receiver, it was sent to.
+    /// Phase 2 acknowledgment: the sender has persisted this version or a later one. That remains true, so the
+    /// acknowledgment counts regardless of which operation, or which incarnation of the receiver, it was sent to.
     Stored {
-        /// The timestamp of the version.
+        /// The timestamp of the acknowledged version.
         timestamp: Timestamp,
     },
 }
@@ -169,16 +174,16 @@ pub enum Message<V> {
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct State<V> {
-    /// The durable part of the state, always equal to what is saved.
+    /// The durable part of the state, always equal to the contents of stable storage.
     pub replica: Replica<V>,
-    /// The number of queries that the process has made since it started.
+    /// The number of queries that the process has issued since it last started.
     pub queries: u64,
-    /// The operation that the process conducts for its application.
+    /// The pending operation of this process's application, if any.
     pub operation: Option<Operation<V>>,
 }
 
 impl<V> State<V> {
-    /// Returns the name of the last query.
+    /// Returns the ID of the most recent query.
     pub fn query(&self) -> Query {
         Query { incarnation: self.replica.incarnation, number: self.queries }
     }

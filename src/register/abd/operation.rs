@@ -1,4 +1,4 @@
-//! A read or a write, as the process that conducts it sees it.
+//! The client-side state of a read or write.
 
 use super::answers::Answers;
 use super::version::Version;
@@ -7,37 +7,37 @@ use crate::register::Request;
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
-/// An operation under way.
+/// A pending read or write.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Operation<V> {
-    /// The request of the application.
+    /// The application's request.
     pub request: Request<V>,
-    /// The phase that the operation has reached.
+    /// The current phase.
     pub phase: Phase<V>,
 }
 
-/// The phase that an operation has reached.
+/// The phase of a pending operation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Phase<V> {
-    /// Phase 1: the process looks for the latest version, and waits for the answers of a read quorum.
+    /// Phase 1 (query): the process waits for replies from a read quorum to learn the latest version.
     Asking {
-        /// The answers that have come.
+        /// The replies received so far.
         answers: Answers<V>,
     },
-    /// Phase 2: the process has its version, and waits until a write quorum holds it.
+    /// Phase 2 (write or write-back): the process waits until a write quorum has stored the version.
     Storing {
-        /// The version.
+        /// The version being stored.
         version: Version<V>,
         /// The processes that hold the version, or a later one.
         holders: ProcessSet,
     },
 }
 
-/// The name of a query: no process ever uses the same one twice.
+/// The ID of a query. A process never reuses one, even after a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Query {
-    /// The number of starts of the process that asks.
+    /// The incarnation of the querying process: the number of times that it has started.
     pub incarnation: u64,
-    /// The number of the query since that start, counted from 1.
+    /// The sequence number of the query within that incarnation, starting at 1.
     pub number: u64,
 }

@@ -22,7 +22,7 @@ impl<V> Default for Replica<V> {
 }
 
 impl<V> Replica<V> {
-    /// Returns the timestamp of the version.
+    /// Returns the timestamp of the stored version, if any.
     pub fn timestamp(&self) -> Option<Timestamp> {
         timestamp(&self.version)
     }

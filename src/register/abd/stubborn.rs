@@ -1,13 +1,14 @@
-//! The register over links that lose messages: a process that waits for answers asks again.
+//! ABD with retransmission, for fair-loss links: a process resends its request to the replicas that have not replied.
 //!
-//! **Guarantees** those of [`Abd`], and over fair-loss links too: every operation of a process that stays up ends,
-//! while a read quorum and a write quorum stay up.
+//! **Guarantees** the same properties as [`Abd`], even over fair-loss links: every operation of a process that stays up
+//! completes, provided that a read quorum and a write quorum stay up.
 //!
-//! Asking again is what the network does when it duplicates a message, which [`Abd`] tolerates: a later answer to the
-//! same query is as good, and an acknowledgement stays true. So a process remembers no sent messages, only its
-//! operation; while a peer is down, no messages to it pile up, as they would on perfect links.
+//! A retransmission is equivalent to a duplicated message, which [`Abd`] tolerates: a later reply to the same query is
+//! equally valid, and an acknowledgment remains true. A process therefore keeps only its pending operation, not the
+//! messages that it sent. Unlike with perfect links, no messages accumulate for a peer that is down.
 //!
-//! **Cost**: a timer for each operation. Where nothing is lost and answers come in time, no message more than [`Abd`].
+//! **Cost**: one timer per operation. If no message is lost and replies arrive in time, it sends no more messages than
+//! [`Abd`].
 
 use super::{Abd, Message, Phase, Replica, State};
 use crate::event::{Data, Emit, Event};
@@ -19,10 +20,10 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The time to wait for answers before asking again, unless [`Stubborn::interval`] sets another.
+/// The default retransmission interval. See [`Stubborn::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(200)..Duration::from_millis(300);
 
-/// A process of a register that asks again until it is answered.
+/// An ABD process that retransmits its requests until a quorum has replied.
 #[derive(Clone, Debug)]
 pub struct Stubborn<V, Q> {
     register: Abd<V, Q>,
@@ -30,18 +31,18 @@ pub struct Stubborn<V, Q> {
 }
 
 impl<V, Q> Stubborn<V, Q> {
-    /// Makes a process of a register ask again after [`INTERVAL`].
+    /// Wraps `register` so that it retransmits after [`INTERVAL`].
     pub fn new(register: Abd<V, Q>) -> Self {
         Stubborn { register, interval: INTERVAL }
     }
 
-    /// Sets the time to wait for answers before asking again.
+    /// Sets the retransmission interval: how long to wait for replies before resending a request.
     pub fn interval(self, interval: Range<Duration>) -> Self {
         Stubborn { interval, ..self }
     }
 }
 
-/// The timer of a process that waits for answers.
+/// The retransmission timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct AskAgain;
 

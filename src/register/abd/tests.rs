@@ -38,7 +38,7 @@ fn one_writer() {
 }
 
 #[test]
-#[should_panic(expected = "the writer is not among the 3 processes of the register")]
+#[should_panic(expected = "the writer's ID must be less than the number of processes (3)")]
 fn the_writer_is_one_of_the_processes() {
     Process::one_writer(Majority::new(3), Id::from(3));
 }

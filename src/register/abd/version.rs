@@ -9,18 +9,18 @@ use std::fmt;
 /// ever use the same one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Timestamp {
-    /// The number of the write, counted from 1.
+    /// The sequence number of the write, starting at 1.
     pub number: u64,
-    /// The process that writes.
+    /// The process that issued the write.
     pub writer: Id,
 }
 
 impl Timestamp {
-    /// Returns the least timestamp of `writer` whose number is above that of `latest`.
+    /// Returns the smallest timestamp of `writer` whose number is greater than that of `latest`.
     ///
     /// # Panics
     ///
-    /// After 2⁶⁴-1 writes.
+    /// Panics if the number overflows, which takes more than 2⁶⁴-1 writes.
     pub fn after(latest: Option<Timestamp>, writer: Id) -> Timestamp {
         let number = latest.map_or(0, |timestamp| timestamp.number);
         let number = number.checked_add(1).expect("2^64 writes are beyond any run");
@@ -29,7 +29,7 @@ impl Timestamp {
 }
 
 impl fmt::Debug for Timestamp {
-    /// Writes number and writer alone, because states are read by people.
+    /// Prints only the number and the writer, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{:?}", self.number, self.writer)
     }
@@ -38,13 +38,13 @@ impl fmt::Debug for Timestamp {
 /// A value, and the logical time at which it was written.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Version<V> {
-    /// The time of the write.
+    /// The timestamp of the write.
     pub timestamp: Timestamp,
     /// The value.
     pub value: V,
 }
 
-/// Returns the timestamp of a version; that of no version is earlier than every other.
+/// Returns the timestamp of `version`, or `None` if there is no version. `None` orders before every timestamp.
 pub fn timestamp<V>(version: &Option<Version<V>>) -> Option<Timestamp> {
     version.as_ref().map(|version| version.timestamp)
 }
