@@ -3,23 +3,24 @@
 //!
 //! **Guarantees** eventual leadership, succession, and one leader at a time.
 //!
-//! **Model**: processes that start together and crash for good; links that lose nothing; a message takes at most the
-//! stated delay, and clocks run at the same speed. Where a message takes longer, two may lead.
+//! **Model**: synchronous crash-stop processes that start together, and links that do not lose messages. A message
+//! takes at most the configured delay, and clocks run at the same rate. If a message takes longer, there may be two
+//! leaders.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: the source does not say what
-//! a process does that was answered and hears of no leader, because the one that answered has crashed; here it begins
-//! anew. The leader says again and again that it leads, which is how the others notice that it has stopped. Processes
-//! do not recover.
+//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: the source does not cover a
+//! process that gets an answer but no leader announcement because the responder has crashed; here it restarts the
+//! election. The leader repeats its announcement as a heartbeat, so that the others can detect its crash. Processes do
+//! not recover.
 //!
-//! **Cost** of an election among n processes: fewer than n² messages, and five delays if nobody stops meanwhile: a
-//! question, the three for which its receiver waits, and the news. A leader sends n-1 messages in every two delays; it
-//! is missed after four. Nothing is saved.
+//! **Cost** of an election among n processes: fewer than n² messages, and five message delays if no process crashes
+//! during it: one for the challenge, three for its receiver's timeout, and one for the announcement. The leader sends
+//! n-1 heartbeats every two delays, and followers time out after four. Nothing is persisted.
 //!
-//! **Bad input**: a delay of zero is refused.
+//! **Bad input**: a delay of zero panics.
 //!
-//! **Checked by** systems of two and three processes, where time passes in ticks; conformance of the indications to
+//! **Checked by** systems of two and three processes, in discrete time; conformance of the indications to
 //! `tla/election/Election.tla`; and mutation testing. `docs/runs/bully.md` has counterexamples for the properties that
 //! it does not guarantee.
 
@@ -46,7 +47,7 @@ mod delays {
     pub const WAITING: u32 = 6;
 }
 
-/// One of the processes that elect a leader.
+/// A process that runs the bully algorithm.
 ///
 /// ```
 /// use std::time::Duration;
@@ -70,13 +71,13 @@ pub struct Bully {
 }
 
 impl Bully {
-    /// Creates one among so many processes, between which a message takes at most `delay`.
+    /// Creates one of `processes` processes. `delay` is the upper bound on message delays.
     ///
     /// # Panics
     ///
-    /// When the delay is zero.
+    /// Panics if `delay` is zero.
     pub fn new(processes: usize, delay: Duration) -> Self {
-        assert!(!delay.is_zero(), "a message takes time: the delay of an election is not zero");
+        assert!(!delay.is_zero(), "the election's message delay must be longer than zero");
         Bully { processes, delay }
     }
 }
@@ -84,24 +85,24 @@ impl Bully {
 /// A message between processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// To higher processes: the sender would lead if they had stopped.
+    /// Challenges the processes with higher IDs. The sender becomes leader if none of them answers.
     Election,
-    /// To a lower process: the sender is up, and sees to a leader.
+    /// Answers a challenge from a lower ID: the sender is alive and takes over the election.
     Answer,
-    /// The sender leads.
+    /// Announces that the sender is the leader. Also serves as its heartbeat.
     Leader,
 }
 
 /// The role of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Role {
-    /// Has asked the higher processes, and leads if none answers.
+    /// Has challenged the processes with higher IDs, and becomes leader if none answers.
     Asking,
-    /// Was answered, and waits for a leader.
+    /// Has received an answer, and waits for a leader announcement.
     Waiting,
-    /// Follows the leader, and waits for its next message.
+    /// Follows the leader, and waits for its next heartbeat.
     Following,
-    /// Leads.
+    /// Is the leader.
     Leading,
 }
 
@@ -110,7 +111,7 @@ pub enum Role {
 pub struct State {
     /// The role of the process.
     pub role: Role,
-    /// Who leads, or led last.
+    /// The current or most recent leader, if any.
     pub leader: Option<Id>,
 }
 
@@ -118,7 +119,7 @@ impl Actor for Bully {
     type Msg = Event<Request, Leads, Message>;
     type State = State;
     type Storage = ();
-    /// The end of a role.
+    /// The timeout of the current role.
     type Timer = ();
     type Random = ();
 

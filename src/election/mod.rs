@@ -10,9 +10,9 @@
 //! | [`ring`] | a perfect detector, and links | yes | yes |
 //! | [`bully`] | a known bound on message delays | yes | yes |
 //!
-//! **Two may lead for a while**, since news of a stop reach one process sooner than another, and a suspicion may be
-//! wrong. Use a leader to be fast, such as the one proposer of [Paxos](crate::consensus::paxos), and something else to
-//! be safe. [Raft](crate::consensus::raft) elects leaders of its own, at most one in each term.
+//! **There may temporarily be two leaders**, because processes learn of a crash at different times and a suspicion may
+//! be false. Rely on a leader for performance, for example as the only proposer in [Paxos](crate::consensus::paxos),
+//! but not for safety. [Raft](crate::consensus::raft) has its own election, with at most one leader per term.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.2; Cachin, Guerraoui, Rodrigues,
 //! *Introduction to Reliable and Secure Distributed Programming*, section 2.6.
@@ -27,6 +27,6 @@ pub mod bully;
 pub mod monarch;
 pub mod ring;
 
-/// Tells the application above a process that this process leads from now on.
+/// Notifies the application that the given process is the new leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Leads(pub Id);

@@ -1,17 +1,18 @@
 //! Monarchical leader election, as a layer on any failure detector: the leader is the process with the highest ID that
 //! is not suspected.
 //!
-//! **Guarantees** eventual leadership. On a [perfect](crate::detector::ping) detector also succession, and so one
-//! leader at a time; on an [eventually perfect](crate::detector::eventually_perfect) one, neither.
+//! **Guarantees** eventual leadership. With a [perfect](crate::detector::ping) detector it also guarantees succession,
+//! and therefore one leader at a time. With an [eventually perfect](crate::detector::eventually_perfect) detector,
+//! those two do not hold.
 //!
-//! **Model**: that of the detector below; crash-stop processes.
+//! **Model**: crash-stop processes, and the model of the underlying failure detector.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Cachin, Guerraoui, Rodrigues, *Introduction to Reliable and Secure Distributed Programming*, algorithm
 //! 2.6, "monarchical leader election".
 //!
-//! **Cost**: nothing but the detector. Nothing is saved.
+//! **Cost**: none beyond that of the failure detector. Nothing is persisted.
 //!
 //! **Checked by** systems of two to four processes, on all three detectors; conformance of the indications to
 //! `tla/election/Election.tla`; and mutation testing. `docs/runs/monarch.md` has counterexamples for the properties
@@ -27,7 +28,7 @@ use crate::rename::Rename;
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
 
-/// The layer of leader election.
+/// The monarchical leader election layer.
 ///
 /// ```
 /// use std::time::Duration;
@@ -57,7 +58,7 @@ pub struct Monarch {
 }
 
 impl Monarch {
-    /// Creates the layer of one among so many processes.
+    /// Creates the layer for one of `processes` processes.
     pub fn new(processes: usize) -> Self {
         Monarch { processes }
     }
@@ -66,9 +67,9 @@ impl Monarch {
 /// The state of the layer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
-    /// Who is suspected.
+    /// The suspected processes.
     pub suspected: ProcessSet,
-    /// Who leads; nobody only before the start.
+    /// The current leader. `None` only before the layer starts.
     pub leader: Option<Id>,
 }
 

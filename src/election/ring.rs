@@ -1,20 +1,21 @@
-//! Ring-based leader election, as a layer on a perfect failure detector and links: a message circles the ring and
-//! collects the live processes, and the one with the highest ID becomes leader.
+//! Ring-based leader election, as a layer on a perfect failure detector and links: a message travels around the ring
+//! and collects the live processes, and the one with the highest ID becomes leader.
 //!
 //! **Guarantees** eventual leadership, succession, and one leader at a time.
 //!
-//! **Model**: that of the [detector](crate::detector::ping); crash-stop processes; links that lose nothing. The ring is
-//! that of the ids: the next process is the next higher one that is not suspected, and after the highest the lowest.
+//! **Model**: crash-stop processes, links that do not lose messages, and the model of the
+//! [detector](crate::detector::ping). The ring is in ID order: a process's successor is the next higher ID that is not
+//! suspected, wrapping around to the lowest.
 //!
 //! **Faults**: crash, reordering.
 //!
-//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: there, who notices that the
-//! leader has crashed begins an election, and each receiver of a message acknowledges it. Here a process begins when
-//! the one after it has stopped, whether that one led or not: so whatever was lost there is made up for without
-//! acknowledgements. The source does not say how the others hear of the winner; here the news go around, too.
+//! **Source**: Cambridge lecture slides on elections, commit and replication. Deviations: in the source, a process
+//! starts an election when it detects the leader's crash, and every message is acknowledged. Here a process starts one
+//! when its successor crashes, leader or not, which replaces any message lost in that crash without acknowledgments.
+//! The source does not say how the others learn the result; here it also travels around the ring.
 //!
-//! **Cost** of an election among n processes: 2n messages, one after the other. Nothing is saved. [Monarchical
-//! election](super::monarch) needs the detector alone, and no message.
+//! **Cost** of an election among n processes: 2n sequential messages. Nothing is persisted. [Monarchical
+//! election](super::monarch) needs only the detector, and sends no messages.
 //!
 //! **Checked by** systems of two to four processes; conformance of the indications to `tla/election/Election.tla`; and
 //! mutation testing. `docs/runs/ring.md` has counterexamples for the properties that it does not guarantee.
@@ -30,7 +31,7 @@ use crate::stack::{Either, Layer, Outputs};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// The layer of leader election on a ring.
+/// The ring election layer.
 ///
 /// ```
 /// use std::time::Duration;
@@ -57,7 +58,7 @@ pub struct Ring {
 }
 
 impl Ring {
-    /// Creates the layer of one among so many processes.
+    /// Creates the layer for one of `processes` processes.
     pub fn new(processes: usize) -> Self {
         Ring { processes }
     }
@@ -66,13 +67,13 @@ impl Ring {
 /// A message to the next process on the ring.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// An election is under way, and these processes are up.
+    /// An election in progress, with the live processes that it has visited.
     Election(ProcessSet),
-    /// A process leads.
+    /// Announces the result of an election.
     Elected {
-        /// Who leads.
+        /// The elected leader.
         leader: Id,
-        /// Who knows.
+        /// The processes that the announcement has visited.
         told: ProcessSet,
     },
 }
@@ -80,9 +81,9 @@ pub enum Message {
 /// The state of the layer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// Who has stopped.
+    /// The processes that the detector has reported as crashed.
     pub stopped: ProcessSet,
-    /// Who leads; nobody before the first election.
+    /// The current leader, or `None` before the first election ends.
     pub leader: Option<Id>,
 }
 

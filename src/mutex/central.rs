@@ -1,21 +1,21 @@
 //! Centralized mutual exclusion: a lock server grants the critical section to one process at a time.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While the server is up, and whoever is inside leaves: entry,
-//! in the order in which requests reach the server.
+//! **Guarantees** mutual exclusion and increasing fencing tokens. If the server stays up and every holder leaves,
+//! requests are granted in the order in which they reach the server.
 //!
-//! **Model**: asynchronous crash-stop processes; links that lose and duplicate nothing, in any order, on any network
-//! `linked(Central::new(), PerfectLinks::new())`. If a process stops that is inside, or that the server has let in,
-//! nobody enters any more; if the server stops, neither.
+//! **Model**: asynchronous crash-stop processes and reliable links, which may reorder messages but not lose or
+//! duplicate them. On other networks, use `linked(Central::new(), PerfectLinks::new())`. No further request is granted
+//! once the server crashes, or a crashed process holds or has been granted the lock.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("central server OK, but bottleneck and
 //! single point of failure").
 //!
-//! **Cost** of an entry: three messages, and two message delays until the process is inside; nothing if the server
-//! itself enters. The server keeps who waits. Nothing is saved.
+//! **Cost** of an entry: three messages, and two message delays to acquire the lock; none if the server itself enters.
+//! The server keeps a queue of waiting processes. Nothing is persisted.
 //!
-//! **Bad input**: requests that make no sense are ignored and counted.
+//! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
 //! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/central.md` has counterexamples for the properties that it
@@ -32,7 +32,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::VecDeque;
 
-/// A process that asks a server to let it in, or the server.
+/// A client of the lock server, or the server itself.
 ///
 /// ```
 /// use synod::check::check;
@@ -58,12 +58,12 @@ pub struct Central {
 }
 
 impl Central {
-    /// Creates a process of a group in which number 0 is the server. The server may enter like any other.
+    /// Creates a process that uses process 0 as the server. The server may also acquire the lock.
     pub fn new() -> Self {
         Central { server: Id::from(0) }
     }
 
-    /// Makes another process the server. All processes have to name the same one.
+    /// Sets the server. All processes must use the same one.
     pub fn server(self, server: Id) -> Self {
         Central { server }
     }
@@ -78,25 +78,25 @@ impl Default for Central {
 /// A message between a process and the server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message {
-    /// To the server: the process wants to enter.
+    /// Client to server: requests the lock.
     Ask,
-    /// From the server: the process is let in.
+    /// Server to client: grants the lock.
     Admit {
-        /// The number of the entry.
+        /// The fencing token of the entry.
         number: u64,
     },
-    /// To the server: the process has left.
+    /// Client to server: releases the lock.
     Release,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
-    /// The application above the process.
+    /// The status of the local application.
     pub visitor: Visitor,
-    /// At the server: who was let in and has not left, and then who waits, in the order of their requests.
+    /// On the server: the holder, followed by the waiting processes in request order.
     pub queue: VecDeque<Id>,
-    /// At the server: how many were let in so far.
+    /// On the server: the number of grants so far.
     pub entries: u64,
 }
 

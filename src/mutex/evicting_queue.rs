@@ -1,26 +1,27 @@
 //! Fault-tolerant mutual exclusion by total order broadcast: like [`queue`], but a process that the failure detector
 //! suspects is evicted from the queue.
 //!
-//! **Guarantees**, with a perfect detector, mutual exclusion, and growing numbers. While the broadcast below delivers,
-//! and whoever is inside leaves or stops: entry, in the order of the requests. If a process is suspected that is up, it
-//! and the next one may both be inside, until it hears that it has lost its place. The next one has the larger number:
-//! let whatever the critical section protects refuse a number that is smaller than one it has seen.
+//! **Guarantees** mutual exclusion and increasing fencing tokens, given a perfect failure detector. If the underlying
+//! broadcast keeps delivering and every holder leaves or crashes, requests are granted in order. A falsely suspected
+//! holder and its successor may both be in the critical section until the former learns of its eviction. The successor
+//! has the larger token, so the protected resource must reject any token smaller than one it has seen.
 //!
-//! **Model**: that of the broadcast below, which needs total order, and of the failure detector beside it; crash-stop
-//! processes.
+//! **Model**: crash-stop processes, and the models of the failure detector and of the underlying broadcast, which must
+//! provide total order.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high
-//! number of messages and problems with failures"). The detector is what is added here.
+//! number of messages and problems with failures"). This module adds the failure detector.
 //!
-//! **Cost** of an entry: two broadcasts, one to enter and one when it is over. Who is suspected while it is inside or
-//! waits costs one for each process that suspects it. Every process keeps who waits. Nothing is saved.
+//! **Cost** of an entry: two broadcasts, one to acquire the lock and one to release it. Evicting a holder or waiter
+//! takes one broadcast from each process that suspects it. Every process keeps the queue of waiting processes. Nothing
+//! is persisted.
 //!
-//! **Bad input**: requests that make no sense are ignored and counted.
+//! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes and
-//! with suspicions that are wrong; conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
+//! false suspicions; conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing.
 //! `docs/runs/evicting_queue.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("fencing token"))]
@@ -34,28 +35,28 @@ use crate::stack::{Either, Layer, Outputs};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// The layer of mutual exclusion, on a failure detector and any broadcast in total order:
-/// `Stack::new(EvictingQueue, Both::new(Ping::new(n, delay), Sequencer::new(n)))`.
+/// A mutual exclusion layer on a failure detector and any total order broadcast, such as `Stack::new(EvictingQueue,
+/// Both::new(Ping::new(n, delay), Sequencer::new(n)))`.
 #[derive(Clone, Debug, Default)]
 pub struct EvictingQueue;
 
-/// What is broadcast.
+/// The payload of a broadcast.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Message {
-    /// The sender wants to enter.
+    /// The sender requests the lock.
     Enter,
-    /// The entry with this number is over, or will not be: its process has left, or the sender suspects it.
+    /// Removes the request with this fencing token from the queue: its process has left, or the sender suspects it.
     Over(u64),
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
-    /// The application above the process, and who is inside and waits.
+    /// The status of the local application, and the queue of the holder and waiters.
     pub line: queue::State,
-    /// Who is suspected.
+    /// The suspected processes.
     pub suspected: ProcessSet,
-    /// The entry that the application has ended, while its process is still first in the queue.
+    /// The fencing token of the entry that the application has released, until that entry is removed from the queue.
     pub ended: Option<u64>,
 }
 

@@ -1,25 +1,26 @@
 //! Lamport's mutual exclusion algorithm: every process keeps a queue of requests. A process sends its request to all
 //! others, and enters when that request is the earliest and all have acknowledged it.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in
-//! the order of the requests' timestamps. So a request that happened before another is granted before it.
+//! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
+//! requests are granted in timestamp order, so a request that happened before another is granted first.
 //!
-//! **Model**: asynchronous processes; FIFO links that lose and duplicate nothing, on any network
-//! `linked(Lamport::new(n), PerfectLinks::new().in_order())`. On links that reorder, an acknowledgement may overtake an
-//! earlier request of its sender, and then two are inside. If any process stops, soon nobody enters any more.
+//! **Model**: asynchronous processes and reliable FIFO links, which do not lose or duplicate messages. On other
+//! networks, use `linked(Lamport::new(n), PerfectLinks::new().in_order())`. If links reorder, an acknowledgment can
+//! overtake an earlier request from the same sender, which violates mutual exclusion. The crash of any process
+//! eventually blocks all requests.
 //!
 //! **Faults**: crash.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("variant scheme, due to Lamport").
 //!
-//! **Cost** of an entry among n processes: 3(n-1) messages, and two message delays. A process keeps one request of
-//! each. Nothing is saved.
+//! **Cost** of an entry among n processes: 3(n-1) messages and two message delays. A process keeps one request per
+//! process. Nothing is persisted.
 //!
-//! **Deviations.** The source says to enter when one's own request is the earliest, and not that all acknowledgements
-//! must have come: without them, an earlier request may still be under way. They carry a time there; on FIFO links it
-//! is enough that they come.
+//! **Deviations.** In the source, a process enters when its own request is the earliest. Here it also waits for all
+//! acknowledgments, because an earlier request may still be in flight. The source's acknowledgments carry a timestamp,
+//! which FIFO links make unnecessary.
 //!
-//! **Bad input**: requests that make no sense are ignored and counted.
+//! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
 //! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/lamport.md` has counterexamples for the properties that it
@@ -36,7 +37,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-/// A process that keeps the requests of all.
+/// A process that runs Lamport's mutual exclusion algorithm.
 #[derive(Clone, Debug)]
 pub struct Lamport {
     processes: usize,
@@ -52,28 +53,27 @@ impl Lamport {
 /// A message between processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// The sender wants to enter.
+    /// The sender requests the lock.
     Ask {
-        /// When it asked, by its Lamport clock.
+        /// The Lamport time of the request.
         time: u64,
     },
-    /// The sender has heard the receiver's request.
+    /// The sender acknowledges the receiver's request.
     Acknowledge,
-    /// The sender has left.
+    /// The sender releases the lock.
     Release,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// The application above the process.
+    /// The status of the local application.
     pub visitor: Visitor,
-    /// The latest time of a request that the process has made or heard of: requests are all that its Lamport clock
-    /// counts.
+    /// The Lamport clock, which counts only requests: the latest time of any request sent or received.
     pub clock: u64,
-    /// The requests of those who have not left, as far as the process has heard.
+    /// The known requests that have not been released, in timestamp order.
     pub requests: BTreeSet<Timestamp>,
-    /// How many have acknowledged the last request of the process.
+    /// The number of acknowledgments of this process's latest request.
     pub acknowledged: usize,
 }
 

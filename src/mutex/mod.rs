@@ -1,7 +1,7 @@
 //! Distributed mutual exclusion: at most one process at a time is in the critical section.
 //!
 //! - *Mutual exclusion*: at most one process is in the critical section.
-//! - *Growing numbers*: each entry has a larger number than every earlier one, which serves as a fencing token.
+//! - *Increasing fencing tokens*: each entry has a larger number than every earlier entry.
 //! - *Entry*: every request is eventually granted, if every holder eventually leaves.
 //!
 //! All algorithms have these properties; [`evicting_queue`] has them only without false suspicions.
@@ -15,14 +15,15 @@
 //! | [`queue`] | two broadcasts | as the broadcast | an idle process, if the broadcast continues |
 //! | [`evicting_queue`] | two broadcasts | as the broadcast | any process, if the broadcast continues |
 //!
-//! **Who is inside may be wrong about it.** A process that is suspended, or cut off, goes on when everybody else has
-//! given it up. So each entry has a [number](Indication::Entered): send it along with what you do inside, and let the
-//! resource refuse any number that is smaller than the largest it has seen.
+//! **A holder may have lost the lock without knowing.** A paused or partitioned process keeps running after the others
+//! have evicted it. Each entry therefore has a [fencing token](Indication::Entered). Send it with every operation in
+//! the critical section, and have the resource reject any token smaller than the largest it has seen.
 //!
-//! **Requests that make no sense** (to leave from outside, or to enter again while waiting or inside) change nothing
-//! and are not answered. They are counted: [`Visitor::ignored`].
+//! **Invalid requests** (to leave without holding the lock, or to enter while waiting for it or holding it) have no
+//! effect and get no response. [`Visitor::ignored`] counts them.
 //!
-//! Source: Cambridge lecture slides on elections, commit and replication, whose first slides sum up mutual exclusion.
+//! Source: Cambridge lecture slides on elections, commit and replication, whose first slides summarize mutual
+//! exclusion.
 
 #![doc(alias("mutual exclusion", "distributed lock"))]
 
@@ -36,51 +37,51 @@ pub mod queue;
 pub mod ricart_agrawala;
 pub mod token;
 
-/// A request of the application above a process.
+/// A request from the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request {
-    /// To enter the critical section, from outside.
+    /// Acquires the lock. Valid only while the application neither holds it nor waits for it.
     Enter,
-    /// To leave it, from inside.
+    /// Releases the lock. Valid only in the critical section.
     Leave,
 }
 
-/// An answer to the application above a process.
+/// An indication to the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Indication {
-    /// The application is inside.
+    /// The application has entered the critical section.
     Entered {
-        /// The number of the entry, larger than that of every earlier one, whoever entered.
+        /// The fencing token: larger than that of every earlier entry by any process.
         number: u64,
     },
-    /// The application is outside again: it has left, or [its place was taken](evicting_queue).
+    /// The application no longer holds the lock: it has left, or [was evicted](evicting_queue).
     Left,
 }
 
-/// Where an application is.
+/// The status of an application with respect to the critical section.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
 pub enum Place {
     /// Outside the critical section.
     #[default]
     Outside,
-    /// Outside, and it has asked to enter.
+    /// Waiting to enter the critical section.
     Waiting,
-    /// Inside.
+    /// In the critical section.
     Inside,
 }
 
-/// The application above a process, as the process knows it.
+/// A process's record of its local application, the client of the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
 pub struct Visitor {
-    /// Where the application is.
+    /// The status of the application.
     pub place: Place,
-    /// How many of its requests made no sense, and were ignored.
+    /// The number of invalid requests that were ignored.
     pub ignored: u64,
 }
 
 impl Visitor {
-    /// Takes a request. Returns whether it makes sense where the application is: if not, it is counted, and nothing
-    /// else changes.
+    /// Applies `request` and returns `true` if it is valid in the current status. Otherwise, only counts it as ignored
+    /// and returns `false`.
     pub fn takes(&mut self, request: Request) -> bool {
         self.place = match (request, self.place) {
             (Request::Enter, Place::Outside) => Place::Waiting,
@@ -93,7 +94,7 @@ impl Visitor {
         true
     }
 
-    /// Lets the application in.
+    /// Records that the application has entered the critical section.
     pub fn enters(&mut self) {
         self.place = Place::Inside;
     }

@@ -1,21 +1,22 @@
 //! Mutual exclusion by total order broadcast: all processes deliver the same requests in the same order, so all keep
 //! the same queue, and the process at its head holds the lock.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers: that of an entry is the place of its request in the total
-//! order. While the broadcast below delivers, and whoever is inside leaves: entry, in that order.
+//! **Guarantees** mutual exclusion and increasing fencing tokens. An entry's token is the position of its request in
+//! the total order. If the underlying broadcast keeps delivering and every holder leaves, requests are granted in that
+//! order.
 //!
-//! **Model**: that of the broadcast below, which needs total order; crash-stop processes. If a process stops that is
-//! inside or waits, nobody enters after it.
+//! **Model**: crash-stop processes, and the model of the underlying broadcast, which must provide total order. A
+//! process that crashes while holding or waiting for the lock blocks all later requests.
 //!
 //! **Faults**: crash; others as the module below.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("totally-ordered multicast: OK, but high
 //! number of messages and problems with failures").
 //!
-//! **Cost** of an entry: two broadcasts, one to enter and one when it is over. Every process keeps who waits. Nothing
-//! is saved.
+//! **Cost** of an entry: two broadcasts, one to acquire the lock and one to release it. Every process keeps the queue
+//! of waiting processes. Nothing is persisted.
 //!
-//! **Bad input**: requests that make no sense are ignored and counted.
+//! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes;
 //! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/queue.md` has
@@ -30,19 +31,18 @@ use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
 use std::collections::VecDeque;
 
-/// The layer of mutual exclusion, on any broadcast in total order:
-/// `Stack::new(Queue, Sequencer::new(n))`.
+/// A mutual exclusion layer on any total order broadcast, such as `Stack::new(Queue, Sequencer::new(n))`.
 #[derive(Clone, Debug, Default)]
 pub struct Queue;
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
-    /// The application above the process.
+    /// The status of the local application.
     pub visitor: Visitor,
-    /// Who is inside, and then who waits, each with the number of its request.
+    /// The holder, followed by the waiting processes, each with the position of its request in the total order.
     pub queue: VecDeque<(Id, u64)>,
-    /// How many requests were delivered.
+    /// The number of requests delivered.
     pub delivered: u64,
 }
 
@@ -89,8 +89,8 @@ impl Layer for Queue {
 }
 
 impl State {
-    /// Lets the application in if its process has become the first in the queue, where `before` was. Returns the number
-    /// of the entry.
+    /// Grants the lock to the application if a request of `me` has just reached the head of the queue, and returns its
+    /// fencing token. `before` is the previous head.
     pub fn let_in(&mut self, me: Id, before: Option<(Id, u64)>) -> Option<u64> {
         let first = self.queue.front().copied();
         // Without this: mutants enters_again, enters_at_once, everyone_enters.

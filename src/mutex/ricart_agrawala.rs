@@ -2,23 +2,24 @@
 //! have granted it. A process that is in the critical section, or has an earlier request, defers its reply until it
 //! leaves.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in
-//! the order of the requests' timestamps. So a request that happened before another is granted before it.
+//! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
+//! requests are granted in timestamp order, so a request that happened before another is granted first.
 //!
-//! **Model**: asynchronous processes; links that lose and duplicate nothing, in any order, on any network
-//! `linked(RicartAgrawala::new(n), PerfectLinks::new())`. If any process stops, soon nobody enters any more.
+//! **Model**: asynchronous processes and reliable links, which may reorder messages but not lose or duplicate them. On
+//! other networks, use `linked(RicartAgrawala::new(n), PerfectLinks::new())`. The crash of any process eventually
+//! blocks all requests.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication.
 //!
-//! **Cost** of an entry among n processes: n-1 requests and n-1 answers, and two message delays. A process keeps who
-//! waits for its answer. Nothing is saved.
+//! **Cost** of an entry among n processes: n-1 requests, n-1 replies and two message delays. A process keeps the set of
+//! deferred replies. Nothing is persisted.
 //!
-//! **Deviations.** The source lets the most recent holder enter again without any message. That is wrong if it has
-//! agreed to somebody's request since; here it asks each time.
+//! **Deviations.** The source lets the most recent holder re-enter without sending any message. That is unsafe if it
+//! has since granted another process's request, so here it asks for permission every time.
 //!
-//! **Bad input**: requests that make no sense are ignored and counted.
+//! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
 //! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/ricart_agrawala.md` has counterexamples for the properties
@@ -35,7 +36,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-/// A process that enters when all others agree.
+/// A process that runs the Ricart–Agrawala algorithm.
 #[derive(Clone, Debug)]
 pub struct RicartAgrawala {
     processes: usize,
@@ -51,28 +52,27 @@ impl RicartAgrawala {
 /// A message between processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// The sender wants to enter.
+    /// The sender requests the lock.
     Ask {
-        /// When it asked, by its Lamport clock.
+        /// The Lamport time of the request.
         time: u64,
     },
-    /// The sender agrees that the receiver enters.
+    /// The sender permits the receiver to enter.
     Agree,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// The application above the process.
+    /// The status of the local application.
     pub visitor: Visitor,
-    /// The latest time of a request that the process has made or heard of: requests are all that its Lamport clock
-    /// counts.
+    /// The Lamport clock, which counts only requests: the latest time of any request sent or received.
     pub clock: u64,
-    /// When the process asked last.
+    /// The Lamport time of this process's latest request.
     pub asked: u64,
-    /// How many have agreed to its last request.
+    /// The number of processes that have granted that request.
     pub agreed: usize,
-    /// Who waits until the process has left.
+    /// The processes whose replies are deferred until this process leaves.
     pub waiting: BTreeSet<Id>,
 }
 

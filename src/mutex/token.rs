@@ -1,25 +1,26 @@
 //! Token ring mutual exclusion: the process that holds the token may enter, and passes the token on when it leaves.
 //!
-//! **Guarantees** mutual exclusion, and growing numbers. While nobody stops, and whoever is inside leaves: entry, in
-//! the order of the ring.
+//! **Guarantees** mutual exclusion and increasing fencing tokens. If no process crashes and every holder leaves,
+//! requests are granted in ring order.
 //!
-//! **Model**: asynchronous crash-stop processes; links that lose and duplicate nothing, in any order, on any network
-//! `linked(Token::new(n), PerfectLinks::new())`. The token is lost with a process that stops while it has it, or to
-//! which it is under way. It must not be replaced while it may merely be late: two tokens let in two processes.
+//! **Model**: asynchronous crash-stop processes and reliable links, which may reorder messages but not lose or
+//! duplicate them. On other networks, use `linked(Token::new(n), PerfectLinks::new())`. The token is lost if it is held
+//! by, or sent to, a process that crashes. It must not be regenerated while it may only be delayed, because two tokens
+//! violate mutual exclusion.
 //!
 //! **Faults**: crash, reordering.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication ("token passing OK, but traffic, repair,
 //! token loss").
 //!
-//! **Cost** of an entry: among n processes at most n messages, and none if the token is there. Besides, the token goes
-//! round while nobody wants to enter: one message in each pause. Nothing is saved.
+//! **Cost** of an entry among n processes: at most n messages, and none if the process already has the token. The token
+//! also circulates while the ring is idle, at one message per pause. Nothing is persisted.
 //!
-//! **Deviations.** In the source a process that does not want to enter hands the token on at once, so an idle ring is
-//! as busy as its links allow. Here it rests for a [pause](Token::pause).
+//! **Deviations.** In the source, an idle process forwards the token immediately, so an idle ring sends messages as
+//! fast as its links allow. Here the process holds the token for a [pause](Token::pause).
 //!
-//! **Bad input**: a ring that is none is refused when it is made, and a process outside of it when it starts. Requests
-//! that make no sense are ignored and counted.
+//! **Bad input**: an invalid ring panics on construction, and a process that is not in the ring panics when it starts.
+//! Invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
 //! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/token.md` has counterexamples for the properties that it
@@ -36,10 +37,10 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::time::Duration;
 
-/// How long a token rests at a process that does not want to enter, unless [`Token::pause`] sets another time.
+/// The default of [`Token::pause`].
 pub const PAUSE: Range<Duration> = Duration::from_millis(10)..Duration::from_millis(20);
 
-/// A process in a ring.
+/// A process in a token ring.
 #[derive(Clone, Debug)]
 pub struct Token {
     ring: Vec<Id>,
@@ -47,31 +48,30 @@ pub struct Token {
 }
 
 impl Token {
-    /// Creates one of `processes` processes, which form a ring in the order of their numbers.
+    /// Creates one of `processes` processes, which form a ring in ID order.
     pub fn new(processes: usize) -> Self {
         Token::in_ring(self::processes(processes))
     }
 
-    /// Creates a process of a ring. The first of it has the token at the start. All processes have to name the same
-    /// ring.
+    /// Creates a process of `ring`, whose first member starts with the token. All processes must use the same ring.
     ///
     /// # Panics
     ///
-    /// When the ring does not name each process from 0 on once.
+    /// Panics if `ring` is empty, or is not a permutation of the IDs from 0 to its length minus 1.
     pub fn in_ring(ring: impl IntoIterator<Item = Id>) -> Self {
         let ring: Vec<Id> = ring.into_iter().collect();
         let missing = processes(ring.len()).find(|process| !ring.contains(process)).map(usize::from);
         let count = ring.len();
-        assert!(count > 0, "a ring has at least one process");
+        assert!(count > 0, "a ring must have at least one process");
         assert!(
             missing.is_none(),
-            "a ring of {count} names each process from 0 to {} once, and this one lacks {missing:?}",
+            "a ring of {count} processes must contain each ID from 0 to {} exactly once; missing: {missing:?}",
             count - 1
         );
         Token { ring, pause: PAUSE }
     }
 
-    /// Sets how long the token rests at a process that does not want to enter.
+    /// Sets how long an idle process holds the token before forwarding it.
     pub fn pause(self, pause: Range<Duration>) -> Self {
         Token { pause, ..self }
     }
@@ -83,23 +83,23 @@ impl Token {
     }
 }
 
-/// The message between processes: the token.
+/// The message that passes the token to the next process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Pass {
-    /// How many have entered so far.
+    /// The number of entries into the critical section so far.
     pub entries: u64,
 }
 
-/// The timer of a process at which the token rests.
+/// The timer after which an idle process forwards the token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Rested;
 
 /// The state of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
-    /// The application above the process.
+    /// The status of the local application.
     pub visitor: Visitor,
-    /// If the process has the token: how many have entered so far.
+    /// The number of entries so far if this process holds the token, or `None` if it does not.
     pub token: Option<u64>,
 }
 
@@ -180,7 +180,7 @@ mod tests {
     use crate::step::start;
 
     #[test]
-    #[should_panic = "a ring of 3 names each process from 0 to 2 once, and this one lacks Some(1)"]
+    #[should_panic = "a ring of 3 processes must contain each ID from 0 to 2 exactly once; missing: Some(1)"]
     fn a_ring_that_is_none_is_refused() {
         Token::in_ring([0, 2, 2].map(Id::from));
     }

@@ -1,17 +1,17 @@
 //! Physical clocks with bounded uncertainty: a reading is an interval that contains the true time.
 //!
-//! A handler reads no clock. An actor that needs the time takes a [`Reading`] as one of its requests. On a node the
-//! application makes that request, of the machine's clock and [its error](super::ntp). In a system that is checked or
-//! simulated, the layer [`Clock`] does.
+//! Handlers never read a clock. An actor that needs the time accepts a [`Reading`] as one of its requests. On a node,
+//! the application builds that request from the system clock and [its error bound](super::ntp). In model checking and
+//! simulation, the [`Clock`] layer supplies it.
 //!
-//! **Guarantees** of the layer: the true time lies within the last reading, until the next one comes.
+//! **Guarantees** of the layer: the true time lies within the latest reading until the next one arrives.
 //!
-//! **Model**: a system in [ticks](crate::system::Timing::Ticks), whose time begins at zero; crash-stop processes. The
-//! layer counts from its own start, so it tells nothing of the true time on a node, or after a recovery.
+//! **Model**: crash-stop processes in a system with [discrete time](crate::system::Timing::Ticks) that starts at zero.
+//! The layer counts from its own start, so its readings do not reflect the true time on a node or after a recovery.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 8.2, for readings as intervals.
 //!
-//! **Bad input**: a clock whose period can be zero, or is no range, is refused when it is built.
+//! **Bad input**: a period that starts at zero, or ends before it starts, panics on construction.
 
 #![doc(alias("TrueTime"))]
 
@@ -23,26 +23,26 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The bounds of the true time, counted from a moment on which all processes agree.
+/// Bounds on the true time, measured from an epoch that all processes share.
 ///
-/// A deadline before `earliest` has passed for certain, and one after `latest` has not.
+/// A deadline before `earliest` has definitely passed, and one after `latest` definitely has not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Reading {
-    /// The true time is this, or later.
+    /// The inclusive lower bound.
     pub earliest: Duration,
-    /// The true time is this, or earlier.
+    /// The inclusive upper bound.
     pub latest: Duration,
 }
 
-/// The requests of an actor that has others besides.
+/// Converts a reading into a request for an actor that also accepts other requests.
 impl<R> From<Reading> for Either<R, Reading> {
     fn from(reading: Reading) -> Self {
         Either::Second(reading)
     }
 }
 
-/// The clock of a process, as a layer on an actor whose requests `R` can be made from a [`Reading`]. All other
-/// requests, and the indications `I`, pass through. `examples/lease.rs` has one that is exact and one that runs slow.
+/// A simulated clock, as a layer on an actor whose requests `R` can be built from a [`Reading`]. All other requests,
+/// and the indications `I`, pass through. `examples/lease.rs` uses an exact clock and a slow one.
 #[derive(Clone, Debug)]
 pub struct Clock<R, I> {
     period: Range<Duration>,
@@ -52,22 +52,22 @@ pub struct Clock<R, I> {
 }
 
 impl<R, I> Clock<R, I> {
-    /// Creates a clock that gives a reading at the start and after each period. A period takes any time from the start
-    /// of its range to the end, so where these differ the clock drifts, and its error grows.
+    /// Creates a clock that emits a reading at startup and after each period. A period lasts any time in the range
+    /// `period`, so if its bounds differ, the clock drifts and its uncertainty grows.
     ///
-    /// After so many `periods` the clock stands still, and its `latest` is [`Duration::MAX`]. A system with endless
-    /// time has endless states.
+    /// After `periods` periods the clock stops, and its `latest` is [`Duration::MAX`]. This keeps the state space
+    /// finite.
     ///
     /// # Panics
     ///
-    /// When the range begins at zero, or ends before it begins.
+    /// Panics if `period` starts at zero, or ends before it starts.
     pub fn new(period: Range<Duration>, periods: u32) -> Self {
-        assert!(!period.start.is_zero(), "the period of a clock has to be longer than zero");
-        assert!(period.start <= period.end, "the period {period:?} of a clock ends before it begins");
+        assert!(!period.start.is_zero(), "the clock's period must be longer than zero");
+        assert!(period.start <= period.end, "the clock's period {period:?} must not end before it starts");
         Clock { period, periods, lag: Duration::ZERO, events: PhantomData }
     }
 
-    /// Lets the clock lag by up to so much from the start: an error that does not grow.
+    /// Lets the clock start up to `lag` behind the true time. Unlike drift, this error does not grow.
     pub fn lagging(self, lag: Duration) -> Self {
         Clock { lag, ..self }
     }

@@ -1,11 +1,11 @@
 //! The happens-before relation over the events of a recorded execution.
 //!
-//! Event a happened before event b if both are on one process and a is the earlier, if b is the receipt of a message
-//! that a has sent, or if there is a way from a to b over such steps. If neither happened before the other they are
-//! concurrent: neither can have caused the other.
+//! Event a happened before event b if a precedes b on the same process, if b receives a message that a sent, or if a
+//! chain of such steps leads from a to b. If neither happened before the other, they are concurrent: neither can have
+//! caused the other.
 //!
-//! Clocks tell a process about this while it runs. Here it is told of a whole run, from its record: to show causes, or
-//! to judge clocks.
+//! Logical clocks track this relation at run time. This module computes it offline from a recorded execution, to show
+//! causality or to test clocks.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 3.3, slide 62.
 //!
@@ -15,7 +15,7 @@
 
 use stateright::actor::Id;
 
-/// The events of a run, by their numbers from 0 on, in an order in which they may have happened.
+/// The events of an execution, numbered from 0 in an order that is consistent with happens-before.
 ///
 /// ```
 /// use synod::stateright::actor::Id;
@@ -38,17 +38,17 @@ pub struct Execution {
 }
 
 impl Execution {
-    /// Adds an event of a process, after all others that it had, and returns its number. Where the event is the receipt
-    /// of a message, `sent` is the event that sent it.
+    /// Appends an event to `process` and returns its number. If the event receives a message, `sent` is the event that
+    /// sent it.
     ///
     /// # Panics
     ///
-    /// When there is no event `sent`.
+    /// Panics if event `sent` does not exist.
     pub fn event(&mut self, process: Id, sent: Option<usize>) -> usize {
         let event = self.places.len();
         assert!(
             sent.is_none_or(|sent| sent < event),
-            "a message is received in event {event} that was not sent before"
+            "event {event} receives a message, so `sent` must be an earlier event"
         );
         let mut before = vec![false; event];
         for cause in (0..event).filter(|cause| sent == Some(*cause) || self.places[*cause] == process) {
@@ -62,20 +62,20 @@ impl Execution {
         event
     }
 
-    /// Returns whether event `a` happened before event `b`.
+    /// Returns `true` if event `a` happened before event `b`.
     ///
     /// # Panics
     ///
-    /// When there is no event `b`.
+    /// Panics if event `b` does not exist.
     pub fn happened_before(&self, a: usize, b: usize) -> bool {
         self.before[b].get(a).is_some_and(|is_before| *is_before)
     }
 
-    /// Returns whether neither of two events happened before the other.
+    /// Returns `true` if the events are distinct and neither happened before the other.
     ///
     /// # Panics
     ///
-    /// When one of them does not exist.
+    /// Panics if either event does not exist.
     pub fn are_concurrent(&self, a: usize, b: usize) -> bool {
         a != b && !self.happened_before(a, b) && !self.happened_before(b, a)
     }
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic = "a message is received in event 0 that was not sent before"]
+    #[should_panic = "event 0 receives a message, so `sent` must be an earlier event"]
     fn nothing_is_received_before_it_is_sent() {
         Execution::default().event(Id::from(0), Some(0));
     }

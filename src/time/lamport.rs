@@ -1,55 +1,52 @@
 //! Lamport clocks: if one event happened before another, it has the smaller timestamp.
 //!
-//! **Guarantees**, when every process counts each of its events with [`tick`], sends the time along with each message,
-//! and counts the receipt with [`receive`]: if event a happened before event b, then a's time is smaller. The converse
-//! does not hold; whoever has to know whether two events are concurrent takes [vector clocks](super::vector). A
-//! [`Timestamp`], which names the process too, is unique, and puts all events into one line that keeps what happened
-//! before what.
+//! **Guarantees**: if event a happened before event b, then a has the smaller time. Every process must count its events
+//! with [`tick`], attach the time to each message, and count each receipt with [`receive`]. The converse does not hold;
+//! use [vector clocks](super::vector) to detect concurrent events. A [`Timestamp`] adds the process ID, which makes it
+//! unique and gives a total order consistent with happens-before.
 //!
-//! **Model**: any network, any timing. A process that crashes and recovers must have saved its clock.
+//! **Model**: any network, any timing. A process that recovers from a crash must have persisted its clock.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.1, slides 66 to 68; Rudder, *Distributed
 //! Systems* (BU CS351, 2025), §1.3.2.
 //!
-//! **Cost**: a number in each message.
+//! **Cost**: one number in each message.
 //!
-//! **Deviations.** In the second source (definition 3.5) a receipt moves the clock up to the time of the message plus
-//! one, and is not counted itself. Then it may have the same time as an event before it; here it is counted, as in the
-//! first.
+//! **Deviations.** In the second source (definition 3.5), a receipt raises the clock to the message's time plus one,
+//! but does not count as an event, so it can have the same time as an earlier event. Here it counts, as in the first
+//! source.
 
 #![doc(alias("logical clock", "Lamport timestamp"))]
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// The time of an event, and the process where it happened. Of two with the same time, that of the smaller process
-/// comes first.
+/// A Lamport timestamp. Timestamps are ordered by time, with ties broken by process ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Timestamp {
     /// The time of the event.
     pub time: u64,
-    /// The process where it happened.
+    /// The process on which the event occurred.
     pub process: Id,
 }
 
 impl Timestamp {
-    /// Returns time and process as one number. Among so many processes, numbers have the order of their timestamps.
+    /// Encodes the timestamp as one number. The encoding preserves order if all IDs are below `processes`.
     pub fn number(self, processes: usize) -> u64 {
         self.time * processes as u64 + usize::from(self.process) as u64
     }
 }
 
-/// Returns the time of the next event of a process whose last event had the time `clock`, or which had none and begins
-/// with 0.
+/// Returns the time of a process's next event. `clock` is the time of its last event, or 0 if it has had none.
 ///
 /// # Panics
 ///
-/// At event number 2⁶⁴.
+/// Panics if the clock overflows a `u64`.
 pub fn tick(clock: u64) -> u64 {
-    clock.checked_add(1).expect("a process has fewer than 2^64 events")
+    clock.checked_add(1).expect("the Lamport clock overflowed u64")
 }
 
-/// Returns the time of the receipt of a message that was sent at the time `sent`.
+/// Returns the time for receiving a message that was sent at time `sent`.
 ///
 /// ```
 /// use synod::time::lamport::{receive, tick};
@@ -60,7 +57,7 @@ pub fn tick(clock: u64) -> u64 {
 ///
 /// # Panics
 ///
-/// At event number 2⁶⁴.
+/// Panics if the clock overflows a `u64`.
 pub fn receive(clock: u64, sent: u64) -> u64 {
     tick(clock.max(sent))
 }

@@ -1,16 +1,16 @@
 //! Logical and physical clocks, which order the events of a distributed system.
 //!
-//! No module reads a clock: what it shows is an argument.
+//! No module reads the system clock: physical time is always passed in as an argument.
 //!
-//! | module | for |
+//! | module | provides |
 //! | --- | --- |
-//! | [`lamport`] | one line of all events, in which none comes before its causes |
-//! | [`stamping`] | such a clock around any actor |
-//! | [`vector`] | whether one event happened before another, or neither did |
-//! | [`hybrid`] | one line of all events, whose times are about those of the clocks |
-//! | [`execution`] | what happened before what in a whole run |
-//! | [`clock`] | the true time within known bounds, for deadlines and leases |
-//! | [`ntp`] | how far a clock is from a server's, and what to do about it |
+//! | [`lamport`] | Lamport clocks: a total order of events that is consistent with causality |
+//! | [`stamping`] | a wrapper that adds a Lamport clock to any actor |
+//! | [`vector`] | vector clocks: whether two events are causally ordered or concurrent |
+//! | [`hybrid`] | hybrid logical clocks: causally consistent timestamps that stay close to physical time |
+//! | [`execution`] | the happens-before relation of a recorded execution |
+//! | [`clock`] | physical time with bounded uncertainty, for deadlines and leases |
+//! | [`ntp`] | NTP's estimate of a clock's skew from a server, and its correction |
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 3.2 to 4.1; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §3.1.

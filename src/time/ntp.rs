@@ -1,65 +1,65 @@
 //! The arithmetic of the Network Time Protocol (NTP): a clock's skew from a server, the error bound of that estimate,
 //! and the correction to apply.
 //!
-//! **Guarantees.** The skew is wrong by at most half the time that request and answer were under way
-//! ([`Estimate::error`]), if neither clock was set meanwhile; drift during the exchange comes on top. A clock that is
-//! [slewed] never runs backwards.
+//! **Guarantees.** The estimated skew is off by at most half the round-trip network delay ([`Estimate::error`]), plus
+//! any drift during the exchange, provided that neither clock was stepped during it. A clock that is [slewed] never
+//! runs backward.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 3.2, slides 54 to 57, exercise 7.
 //!
-//! **Not here**: the protocol's packets, and its choice among several servers. Nothing here reads a clock or sets one.
+//! **Not here**: NTP's packet format and server selection. This module never reads or sets a clock.
 //!
-//! **Bad input**: an exchange that cannot have happened is refused, with the reason.
+//! **Bad input**: an exchange with inconsistent timestamps is rejected with an error.
 
 #![doc(alias("clock synchronization"))]
 
 use std::fmt;
 use std::time::Duration;
 
-/// A difference between clocks from which on a clock is stepped, and below which it is slewed.
+/// The step threshold: a skew of at least this size is stepped, and a smaller one is slewed.
 pub const STEP: Duration = Duration::from_millis(125);
-/// A difference between clocks from which on a clock is left as it is: something must be wrong.
+/// The panic threshold: a skew of at least this size indicates a fault, and is not corrected.
 pub const PANIC: Duration = Duration::from_secs(1_000);
-/// By how many millionths a clock is made faster or slower while it is slewed.
+/// The slew rate, in parts per million.
 pub const SLEW: u32 = 500;
-/// The stratum of a clock that has no source.
+/// The stratum of a clock that has no time source.
 pub const UNSYNCHRONISED: u8 = 16;
 
-/// The four readings of an exchange with a server, since one moment for both clocks.
+/// The four timestamps of an exchange with a server. Both clocks must use the same epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Exchange {
-    /// When the client asked, by its clock.
+    /// When the client sent the request, by the client's clock.
     pub asked: Duration,
-    /// When the server received the question, by its clock.
+    /// When the server received the request, by the server's clock.
     pub received: Duration,
-    /// When the server answered, by its clock.
+    /// When the server sent the response, by the server's clock.
     pub answered: Duration,
-    /// When the client heard the answer, by its clock.
+    /// When the client received the response, by the client's clock.
     pub heard: Duration,
 }
 
-/// How far a clock is from a server's.
+/// The estimated skew (offset) between the local clock and a server's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Estimate {
-    /// By how many nanoseconds the server's clock is ahead; negative where it is behind.
+    /// How far the server's clock is ahead, in nanoseconds. Negative if it is behind.
     pub skew: i128,
-    /// By how much the true skew may differ.
+    /// The maximum difference between the estimate and the true skew.
     pub error: Duration,
 }
 
-/// Why an exchange is refused: somebody has answered before being asked, by one of the clocks.
+/// The error returned when the timestamps of an exchange imply a negative processing time or network delay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Impossible;
 
 impl fmt::Display for Impossible {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the answer took less time than the server needed for it: a clock was set meanwhile, so ask again")
+        f.write_str("inconsistent timestamps: a clock was stepped during the exchange; retry the request")
     }
 }
 
 impl std::error::Error for Impossible {}
 
-/// Estimates the skew, as if question and answer had taken the same time.
+/// Estimates the skew, assuming that the request and the response had the same network delay.
 ///
 /// ```
 /// use std::time::Duration;
@@ -74,7 +74,7 @@ impl std::error::Error for Impossible {}
 ///
 /// # Errors
 ///
-/// [`Impossible`] when the readings contradict one another.
+/// Returns [`Impossible`] if the timestamps are inconsistent.
 pub fn estimate(exchange: Exchange) -> Result<Estimate, Impossible> {
     let Exchange { asked, received, answered, heard } = exchange;
     let server = answered.checked_sub(received).ok_or(Impossible)?;
@@ -88,24 +88,24 @@ fn difference(one: Duration, other: Duration) -> i128 {
     one.as_nanos() as i128 - other.as_nanos() as i128
 }
 
-/// Returns the stratum of a clock that is set by one of stratum `source`: 0 is an atomic clock or the like, and each
-/// clock is one further from it than its source.
+/// Returns the stratum of a clock that synchronizes to a clock of stratum `source`. Stratum 0 is a reference clock,
+/// such as an atomic clock, and each hop adds 1, up to `UNSYNCHRONISED`.
 pub fn stratum(source: Option<u8>) -> u8 {
     source.map_or(UNSYNCHRONISED, |source| source.saturating_add(1).min(UNSYNCHRONISED))
 }
 
-/// What to do about a clock that is wrong.
+/// How to correct a clock's skew.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Correction {
-    /// Make the clock run faster or slower until it is right: see [`slewed`].
+    /// Speed up or slow down the clock until it is correct: see [`slewed`].
     Slew,
-    /// Set the clock. Programs see time jump, forwards or backwards.
+    /// Set the clock. Programs see time jump forward or backward.
     Step,
-    /// Leave the clock as it is, and tell whoever looks after it.
+    /// Leave the clock unchanged, and alert an operator.
     Refuse,
 }
 
-/// Returns what to do about a skew of so many nanoseconds.
+/// Returns the correction for a skew of `skew` nanoseconds.
 pub fn correction(skew: i128) -> Correction {
     match skew.unsigned_abs() {
         skew if skew < STEP.as_nanos() => Correction::Slew,
@@ -114,8 +114,8 @@ pub fn correction(skew: i128) -> Correction {
     }
 }
 
-/// Returns how much of a skew is corrected, in nanoseconds, when a clock has been slewed for so long by its own
-/// reckoning.
+/// Returns how much of `skew` has been corrected, in nanoseconds, after slewing for `elapsed` as measured by the clock
+/// itself.
 pub fn slewed(skew: i128, elapsed: Duration) -> i128 {
     let most = (elapsed.as_nanos() * u128::from(SLEW) / 1_000_000) as i128;
     skew.clamp(-most, most)

@@ -1,15 +1,15 @@
 //! A [Lamport clock](super::lamport) as a wrapper for any actor: it timestamps the actor's messages and indications.
 //!
-//! **Guarantees**: the actor does what it does alone. If one indication happened before another, its time is smaller,
-//! also across crashes. So the indications of all nodes, sorted by time and process, are one log in which no effect
-//! comes before its cause.
+//! **Guarantees**: the wrapped actor's behavior is unchanged. If one indication happened before another, it has the
+//! smaller time, even across crashes. Sorting the indications of all nodes by time and process therefore gives one log
+//! that is consistent with causality.
 //!
-//! **Model**: that of the actor. **Cost**: a number in each message, and one more write whenever the clock has advanced
-//! by [`RESERVE`]. A message that is sent again has a new time, so a system that repeats messages needs a limit on its
-//! `firings`.
+//! **Model**: that of the wrapped actor. **Cost**: one number in each message, and one extra write each time the clock
+//! advances by [`RESERVE`]. A retransmitted message gets a new time, so a system that retransmits must limit its
+//! `firings` to have a finite state space.
 //!
-//! **Bad input**: a stamp from another incarnation is as good as any, since a restarted clock begins above all times
-//! that it has given out.
+//! **Bad input**: a timestamp from an earlier incarnation is valid, because a restarted clock resumes above every time
+//! that it has issued.
 
 #![doc(alias("timestamping"))]
 
@@ -20,17 +20,17 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 
-/// The number of times that a clock reserves with one write.
+/// The number of timestamps that a clock reserves with one write.
 pub const RESERVE: u64 = 1 << 16;
 
 /// The actor `A` with a Lamport clock.
 #[derive(Clone, Debug)]
 pub struct Stamping<A>(pub A);
 
-/// A message or an indication, with its time.
+/// A message or an indication, with its Lamport time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Timed<T> {
-    /// The time of the process when it sent the message, or made the indication.
+    /// The Lamport time at which the process sent the message or emitted the indication.
     pub time: u64,
     /// The message or the indication.
     pub what: T,
@@ -39,20 +39,20 @@ pub struct Timed<T> {
 /// The durable state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Durable<D> {
-    /// No time above this one was given out.
+    /// An upper bound on all times issued so far.
     pub reserved: u64,
-    /// The value that the actor has saved last.
+    /// The value that the wrapped actor saved last.
     pub actor: Option<D>,
 }
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<S, D> {
-    /// The largest time that the process has given out or heard of.
+    /// The largest time that the process has issued or received.
     pub clock: u64,
-    /// The state of the actor.
+    /// The state of the wrapped actor.
     pub actor: S,
-    /// The durable part, always equal to what is saved.
+    /// The durable state, always equal to what was last saved.
     pub durable: Durable<D>,
 }
 

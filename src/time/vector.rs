@@ -1,18 +1,17 @@
 //! Vector clocks: they determine whether one event happened before another, or the two are concurrent.
 //!
-//! **Guarantees**, when every process ticks its own entry at each event, sends its clock along with each message, and
-//! merges the clock of each message that it receives: event a happened before event b if and only if a's clock is
-//! smaller than b's, and they are concurrent if and only if neither is.
+//! **Guarantees**: event a happened before event b if and only if a's clock is less than b's, and they are concurrent
+//! if and only if their clocks are incomparable. Every process must increment its own entry at each event, attach its
+//! clock to each message, and merge the clock of each message that it receives.
 //!
-//! **Model**: any network, any timing. A process that crashes and recovers must have saved its clock.
+//! **Model**: any network, any timing. A process that recovers from a crash must have persisted its clock.
 //!
 //! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 4.1, slides 69 to 72.
 //!
-//! **Cost**: a number for each process in each message; comparing and merging take time linear in the number of
-//! processes.
+//! **Cost**: one number per process in each message. Comparing and merging take time linear in the number of processes.
 //!
-//! **Deviations.** The entries of processes that have done nothing are left out. So a clock need not know the number of
-//! processes, and clocks of different lengths can be compared.
+//! **Deviations.** Trailing zero entries are omitted, so a clock does not need to know the number of processes, and
+//! clocks of different lengths can be compared.
 
 #![doc(alias("vector clock", "version vector"))]
 
@@ -22,8 +21,8 @@ use std::cmp::Ordering;
 
 /// A vector clock: the number of known events of each process.
 ///
-/// The derived order ([`Ord`]) is an arbitrary total one, for keeping clocks in sets; [`VectorClock::compare`] is the
-/// order of events.
+/// The derived [`Ord`] is an arbitrary total order, for storing clocks in sets. Use [`VectorClock::compare`] for the
+/// causal order.
 ///
 /// Invariant: the last entry is not zero, so equal clocks have equal representations.
 ///
@@ -49,17 +48,17 @@ use std::cmp::Ordering;
 pub struct VectorClock(Vec<u64>);
 
 impl VectorClock {
-    /// Returns the number of events of each process, up to the last process that has had any.
+    /// Returns an iterator over each process and its event count, up to the last nonzero entry.
     pub fn iter(&self) -> impl Iterator<Item = (Id, u64)> {
         self.0.iter().enumerate().map(|(process, events)| (Id::from(process), *events))
     }
 
-    /// Returns the number of events of all processes.
+    /// Returns the sum of all entries.
     pub fn events(&self) -> u64 {
         self.0.iter().copied().fold(0, u64::saturating_add)
     }
 
-    /// Returns the clock of the events that both know.
+    /// Returns the entrywise minimum, which covers the events that both clocks have seen.
     pub fn meet(&self, other: &Self) -> Self {
         Vec::from_iter(self.0.iter().zip(&other.0).map(|(own, other)| *own.min(other))).into()
     }
@@ -79,17 +78,17 @@ impl VectorClock {
         self.trim();
     }
 
-    /// Counts one more event of a process.
+    /// Increments the entry of `process`.
     ///
     /// # Panics
     ///
-    /// At event number 2⁶⁴ of the process.
+    /// Panics if the entry overflows a `u64`.
     pub fn tick(&mut self, process: Id) {
-        let events = self.get(process).checked_add(1).expect("a process has fewer than 2^64 events");
+        let events = self.get(process).checked_add(1).expect("a vector clock entry overflowed u64");
         self.set(process, events);
     }
 
-    /// Adds all events that another clock knows.
+    /// Merges `other` into this clock by taking the entrywise maximum.
     pub fn merge(&mut self, other: &Self) {
         if other.0.len() > self.0.len() {
             self.0.resize(other.0.len(), 0);
@@ -97,13 +96,13 @@ impl VectorClock {
         merge(&mut self.0, &other.0);
     }
 
-    /// Returns whether the other clock knows every event that this one knows.
+    /// Returns `true` if every entry is less than or equal to the corresponding entry of `other`.
     pub fn at_most(&self, other: &Self) -> bool {
         at_most(&self.0, &other.0)
     }
 
-    /// Returns the order of two clocks: the smaller one knows less. `None` when each knows an event that the other does
-    /// not: then their events are concurrent.
+    /// Returns the causal order of two clocks, or `None` if they are concurrent, that is, each has seen an event that
+    /// the other has not.
     pub fn compare(&self, other: &Self) -> Option<Ordering> {
         compare(&self.0, &other.0)
     }
@@ -116,7 +115,7 @@ impl VectorClock {
 }
 
 impl From<Vec<u64>> for VectorClock {
-    /// Creates a clock with these entries, that of process 0 first.
+    /// Creates a clock from its entries, indexed by process ID.
     fn from(entries: Vec<u64>) -> Self {
         let mut clock = VectorClock(entries);
         clock.trim();
@@ -130,24 +129,23 @@ impl From<VectorClock> for Vec<u64> {
     }
 }
 
-/// Raises each entry of `clock` to the other's where that is larger. The result is the least clock that knows all that
-/// both know.
+/// Sets `clock` to the entrywise maximum of `clock` and `other`, which is their least upper bound.
 ///
 /// # Panics
 ///
-/// When the other has more entries.
+/// Panics if `other` has more entries than `clock`.
 pub fn merge(clock: &mut [u64], other: &[u64]) {
     for (place, events) in other.iter().enumerate() {
         clock[place] = clock[place].max(*events);
     }
 }
 
-/// Returns whether no entry of `left` is larger than that of `right`. Entries that are left out are zero.
+/// Returns `true` if no entry of `left` exceeds the corresponding entry of `right`. Missing entries count as zero.
 pub fn at_most(left: &[u64], right: &[u64]) -> bool {
     left.iter().enumerate().all(|(place, events)| *events <= right.get(place).copied().unwrap_or(0))
 }
 
-/// Returns the order of two clocks: equal, smaller, larger, or none of them.
+/// Returns the causal order of two clocks, or `None` if they are concurrent.
 pub fn compare(left: &[u64], right: &[u64]) -> Option<Ordering> {
     match (at_most(left, right), at_most(right, left)) {
         (true, true) => Some(Ordering::Equal),

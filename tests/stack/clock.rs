@@ -61,7 +61,7 @@ fn the_true_time_lies_within_each_reading_and_reaches_both_ends() {
 }
 
 #[test]
-#[should_panic(expected = "the period of a clock has to be longer than zero")]
+#[should_panic(expected = "the clock's period must be longer than zero")]
 fn a_clock_without_a_period_is_refused() {
     Clock::<Reading, ()>::new(Duration::ZERO..SECOND, 3);
 }
