@@ -40,7 +40,7 @@ impl<V> Arbiter<V> {
 }
 
 impl<V: Data> Actor for Arbiter<V> {
-    /// A value that is sent to the arbiter is a proposal; one that comes from it is the decision.
+    /// A value sent to the arbiter is a proposal. A value sent by the arbiter is the decision.
     type Msg = Event<Propose<V>, Decide<V>, V>;
     /// Whether the process has decided.
     type State = bool;

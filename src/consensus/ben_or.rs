@@ -52,7 +52,7 @@ impl BenOr {
 /// A message between processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// The vote of the sender in a phase: a report in phases 0, 2, 4 …, and a proposal in the others.
+    /// The sender's vote in a phase: a report in even phases, and a proposal in odd phases.
     Vote(u64, Option<bool>),
     /// The sender has decided this value.
     Decided(bool),
@@ -61,9 +61,9 @@ pub enum Message {
 /// The state of a process that has not decided yet.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
-    /// The current phase, counted through all rounds.
+    /// The current phase, numbered consecutively across rounds.
     pub phase: u64,
-    /// The vote of the process in that phase; `None` while it waits for its application or its coin.
+    /// The process's vote in that phase, or `None` while it waits for the application's proposal or for a coin flip.
     pub own: Option<Option<bool>>,
     /// The first votes received for this phase and later ones: enough to form a majority with the process's own.
     pub votes: BTreeMap<u64, Vec<Option<bool>>>,

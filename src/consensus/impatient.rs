@@ -17,7 +17,7 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The layer that repeats a proposal of a value `V`.
+/// A layer that retries the proposal of a value `V`.
 #[derive(Clone, Debug)]
 pub struct Impatient<V> {
     patience: Range<Duration>,
@@ -32,7 +32,7 @@ impl<V> Impatient<V> {
     }
 }
 
-/// The timer after which a proposal is repeated.
+/// The retry timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Again;
 

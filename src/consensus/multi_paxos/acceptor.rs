@@ -6,13 +6,14 @@ use crate::patch::Patch;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// The durable state of a server, for commands `C` and parts of snapshots `P`.
+/// The durable state of a server, for commands `C` and snapshot parts `P`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Acceptor<C, P> {
     /// The snapshot, and the value of each later slot. Its term is the promised ballot; the terms of its entries are
     /// unused.
     pub durable: Durable<C, P>,
-    /// The ballots of those values. A decision is saved only with the next vote, since it can be learnt again.
+    /// The ballots in which those values were accepted. A decision is saved only with the next vote, because it can be
+    /// learned again.
     pub votes: Votes,
 }
 
@@ -30,7 +31,7 @@ impl<C, P> From<Durable<C, P>> for Acceptor<C, P> {
 }
 
 impl<C: Clone, P> Acceptor<C, P> {
-    /// Returns the promised ballot. Of n servers, the one with id i has the ballots n+i, 2n+i and so on.
+    /// Returns the promised ballot. With n servers, server i owns the ballots n+i, 2n+i and so on.
     pub fn promised(&self) -> u64 {
         self.durable.ballot.term
     }
@@ -53,7 +54,7 @@ impl<C: Clone, P> Acceptor<C, P> {
     }
 }
 
-/// A save costs what it does in Raft.
+/// A save has the same cost as in Raft.
 impl<C, P> Patch for Acceptor<C, P>
 where
     C: Clone + PartialEq + Serialize + DeserializeOwned,

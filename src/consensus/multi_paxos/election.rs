@@ -1,5 +1,5 @@
-//! Phase 1: a candidate gets the promises of a read quorum, and gives each slot the value of the highest vote among
-//! them.
+//! Phase 1: a candidate collects promises from a read quorum, and adopts the value of the highest-ballot vote for each
+//! slot.
 
 use super::server::Server;
 use super::{Body, Follower, Leader, Role, Span, Timer, Votes, source};

@@ -1,7 +1,7 @@
 //! Snapshots: each server takes its own, and sends it to a follower or candidate that needs compacted slots.
 //!
-//! The sender keeps a window of parts in flight. While the transfer makes progress, it keeps to the snapshot with which
-//! it has begun, or a slow receiver would never get to the end.
+//! The sender keeps a window of parts in flight. While a transfer makes progress, the sender does not switch to a newer
+//! snapshot, or a slow receiver would never finish.
 
 use super::server::Server;
 use super::{Body, Role, State};

@@ -119,8 +119,8 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
         MultiPaxos { heartbeat_interval, ..self }
     }
 
-    /// Limits the [weight](StateMachine::weight) of the commands in a message that has several. By default only their
-    /// [size](Self::batch_bytes) is limited.
+    /// Sets the maximum total [weight](StateMachine::weight) of the commands in a message. A single heavier command is
+    /// still sent. By default, only their [size](Self::batch_bytes) is limited.
     pub fn batch_weight(self, batch_weight: u64) -> Self {
         MultiPaxos { limits: Limits { batch_weight, ..self.limits }, ..self }
     }

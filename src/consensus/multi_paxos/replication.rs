@@ -1,7 +1,7 @@
 //! Phase 2: the leader asks for votes, and a slot is decided when a write quorum has voted for it.
 //!
-//! One message with entries is in flight to each follower. Its answer, or that to a heartbeat, sends the next. A
-//! follower that lacks several full messages is sent a window of them.
+//! One message with entries is in flight to each follower. The leader sends the next when it gets a response to that
+//! message or to a heartbeat. A follower that is several full messages behind is sent a window of them.
 
 use super::server::Server;
 use super::{Body, Follower, Role};

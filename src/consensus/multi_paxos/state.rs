@@ -11,20 +11,20 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// The state of a server that replicates the machine `M`.
+/// The state of a server that replicates the state machine `M`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<M: StateMachine> {
     /// All servers.
     pub members: Configuration,
-    /// The durable part.
+    /// The durable part of the state.
     pub acceptor: Acceptor<M::Command, PieceOf<M>>,
     /// The role of the server in the promised ballot.
     pub role: Role,
-    /// The leader of that ballot, once it is known to lead.
+    /// The leader of that ballot, once known.
     pub leader: Option<Id>,
-    /// The machine, which has applied all decided slots.
+    /// The state machine, with all decided slots applied.
     pub machine: M,
-    /// The sessions of clients, after those slots.
+    /// The client sessions, as of the last decided slot.
     pub clients: Clients<M::Output>,
     /// The last applied proposal of each server.
     pub applied: Sessions,
@@ -75,14 +75,14 @@ pub enum Role {
     Candidate(BTreeMap<Id, Votes>),
     /// The server has a quorum of promises, and is fetching the values that they voted for.
     Recovering(BTreeMap<Id, Votes>),
-    /// Phase 2.
+    /// Phase 2: the server is the leader, and proposes values.
     Leader(Leader),
 }
 
 /// The state of a leader.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Leader {
-    /// The progress of each server, by id, the leader's own included.
+    /// The progress of each server, including the leader, indexed by ID.
     pub followers: Vec<Follower>,
     /// The last slot that an earlier ballot may have decided.
     pub recovered: u64,
@@ -92,10 +92,10 @@ pub struct Leader {
     pub rounds: Rounds,
 }
 
-/// The progress of a server, as the leader knows it.
+/// The leader's view of a server's progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Follower {
-    /// The server has voted up to this slot.
+    /// The slot up to which the server has voted.
     pub voted: u64,
     /// The last slot sent to the server.
     pub sent: u64,

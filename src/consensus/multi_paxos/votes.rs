@@ -1,24 +1,24 @@
-//! The ballots of an acceptor's votes, and whose votes a new ballot has to take over.
+//! The ballots of an acceptor's votes, and the rule that selects the votes that a new ballot must adopt.
 
 use serde::{Deserialize, Serialize};
 
-/// Votes in one ballot for successive slots.
+/// Votes in one ballot for consecutive slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Span {
     /// The ballot.
     pub ballot: u64,
-    /// The last of the slots.
+    /// The last slot of the span.
     pub last: u64,
 }
 
 /// The ballot of an acceptor's last vote for each slot.
 ///
-/// In each ballot it votes from its first undecided slot on. So later slots never have higher ballots, and there are
-/// few spans.
+/// In each ballot, an acceptor votes in order, starting at its first undecided slot. Later slots therefore never have
+/// higher ballots, and there are few spans.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 #[serde(from = "(u64, Vec<Span>)", into = "(u64, Vec<Span>)")]
 pub struct Votes {
-    /// The slots up to this one are known to be decided.
+    /// The slot up to which all slots are known to be decided.
     pub decided: u64,
     /// The votes for the next slots. Under a stable leader there are no others, so a save allocates nothing.
     first: Option<Span>,
@@ -46,7 +46,7 @@ impl Votes {
         self.first.filter(|span| span.ballot == ballot).map_or(self.decided, |span| span.last)
     }
 
-    /// Votes for all undecided slots up to the last one of the span. The votes for later slots stay.
+    /// Records a vote for every undecided slot up to the end of `span`. Votes for later slots are kept.
     #[inline]
     pub fn vote(&mut self, span: Span) {
         self.forget(span.last);
@@ -74,7 +74,8 @@ impl Votes {
         self.first.into_iter().chain(self.later.iter().rev().copied())
     }
 
-    /// Returns the span of a slot. A decision outranks every ballot.
+    /// Returns the span that contains `slot`. Decided slots have the ballot `u64::MAX`, so a decision outranks every
+    /// vote.
     pub fn span_of(&self, slot: u64) -> Option<Span> {
         let decided = Span { ballot: u64::MAX, last: self.decided };
         [decided].into_iter().chain(self.spans()).find(|span| span.last >= slot)

@@ -4,7 +4,7 @@ use super::ballot::{Ballot, Vote};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
-/// The last promise and the last vote of a process: all that is durable.
+/// The durable state of a process: its last promise and its last vote.
 ///
 /// Invariants: `promised` and the ballot of `vote` never decrease; the ballot of `vote` is at most `promised`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]

@@ -5,22 +5,22 @@ use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt;
 
-/// A ballot: an attempt to reach consensus. Ballots are totally ordered, first by round, then by owner, and each
-/// process has its own, so no two processes ever start the same one.
+/// A ballot (proposal number), which identifies one attempt to reach consensus. Ballots are totally ordered by round,
+/// then by owner. Each ballot has one owner, so no two processes start the same ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Ballot {
-    /// The number of the round, counted from 1.
+    /// The round number, starting at 1.
     pub round: u64,
     /// The process that may start the ballot.
     pub owner: Id,
 }
 
 impl Ballot {
-    /// Returns the least ballot of `owner` in a round after that of `promised`.
+    /// Returns the lowest ballot of `owner` in a later round than `promised`.
     ///
     /// # Panics
     ///
-    /// After 2⁶⁴-1 rounds.
+    /// Panics if the round number overflows, after 2⁶⁴-1 rounds.
     pub fn after(promised: Option<Ballot>, owner: Id) -> Ballot {
         let round = promised.map_or(0, |ballot| ballot.round);
         let round = round.checked_add(1).expect("2^64 rounds of ballots are beyond any run");
@@ -35,11 +35,11 @@ impl fmt::Debug for Ballot {
     }
 }
 
-/// A vote for a ballot, and the value that the ballot has by then.
+/// An acceptor's vote: a ballot, and the value accepted in it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Vote<V> {
-    /// The ballot that is voted for.
+    /// The ballot in which the value was accepted.
     pub ballot: Ballot,
-    /// The value of the ballot.
+    /// The accepted value.
     pub value: V,
 }

@@ -44,7 +44,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
-/// A process that runs the Synod over the quorum system `Q`, for values `V`.
+/// A single-decree Paxos process that decides a value `V`, using the quorum system `Q`.
 #[derive(Clone, Debug)]
 pub struct Paxos<V, Q> {
     quorums: Q,
@@ -63,12 +63,12 @@ impl<V, Q: Quorums> Paxos<V, Q> {
 pub enum Message<V> {
     /// Phase 1a: the sender starts a ballot.
     Prepare {
-        /// The ballot that is started.
+        /// The new ballot.
         ballot: Ballot,
     },
     /// Phase 1b: the sender promises to cast no further vote in any lower ballot.
     Promise {
-        /// The ballot that was started.
+        /// The promised ballot.
         ballot: Ballot,
         /// The last vote of the sender, if it has ever voted.
         vote: Option<Vote<V>>,
@@ -82,12 +82,12 @@ pub enum Message<V> {
     },
     /// Phase 2b: the sender votes for the ballot.
     Accepted {
-        /// The ballot that is voted for.
+        /// The ballot that the sender voted for.
         ballot: Ballot,
     },
     /// To all: a value is decided.
     Decided {
-        /// The value that is decided.
+        /// The decided value.
         value: V,
     },
 }

@@ -22,7 +22,7 @@ pub struct Proposal<V> {
 pub enum Phase<V> {
     /// Phase 1: the ballot has no value yet.
     Preparing {
-        /// The processes that have answered, each with its last vote.
+        /// The processes that have promised, each with its last vote.
         answers: BTreeMap<Id, Option<Vote<V>>>,
     },
     /// Phase 2: the ballot has a value.
@@ -46,11 +46,11 @@ impl<V> Proposal<V> {
     }
 }
 
-/// Returns the value of a ballot: that of the largest-numbered vote among the answers of a read quorum, or the
-/// proposer's own where no process has voted.
+/// Returns the value to propose in phase 2: that of the highest-ballot vote in a read quorum's `answers`, or the
+/// proposer's `own` value if none of those processes has voted.
 ///
-/// The choice keeps the source's condition (\*\*\*): either every smaller ballot is dead, or some smaller ballot has
-/// this value and every ballot in between is dead. Cost: one pass over the answers.
+/// This choice maintains the source's condition (\*\*\*): either every lower ballot is dead (can no longer succeed), or
+/// some lower ballot has this value and every ballot in between is dead. Takes one pass over the answers.
 pub fn choose<'a, V: Clone + 'a>(own: &V, answers: impl IntoIterator<Item = &'a Option<Vote<V>>>) -> V {
     let last = answers.into_iter().flatten().max_by_key(|vote| vote.ballot);
     last.map_or(own, |vote| &vote.value).clone()

@@ -1,4 +1,4 @@
-//! The handlers of elections: time-outs, pre-votes, votes, and the end of a term.
+//! Leader election: timeouts, pre-votes, votes and term changes.
 
 use super::BodyOf;
 use super::message::Body;

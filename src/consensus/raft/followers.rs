@@ -6,8 +6,7 @@ use crate::rename::Rename;
 use stateright::actor::Id;
 use std::fmt;
 
-/// The progress of each follower, in the order of their ids. There are few followers, so a linear search is the
-/// fastest.
+/// The progress of each follower, sorted by ID. Lookups use a linear search, which is fastest for a few followers.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Followers {
     #[rename(sorted)]
@@ -21,7 +20,7 @@ impl Followers {
         self.iter().find(|(id, _)| *id == follower).map(|(_, progress)| progress)
     }
 
-    /// Returns the progress of a follower, to be changed.
+    /// Returns a mutable reference to the progress of a follower.
     pub fn get_mut(&mut self, follower: &Id) -> Option<&mut Progress> {
         self.with_load(*follower).map(|(progress, _)| progress)
     }
@@ -32,12 +31,12 @@ impl Followers {
         self.all.iter_mut().find(|(id, ..)| *id == follower).map(|(_, progress, load)| (progress, load))
     }
 
-    /// Returns the progress of every follower, with its id.
+    /// Returns the ID and progress of every follower.
     pub fn iter(&self) -> impl Iterator<Item = (&Id, &Progress)> {
         self.all.iter().map(|(id, progress, _)| (id, progress))
     }
 
-    /// Returns the ids of the followers.
+    /// Returns the IDs of the followers.
     pub fn ids(&self) -> impl Iterator<Item = Id> {
         self.all.iter().map(|(id, ..)| *id)
     }
@@ -47,12 +46,13 @@ impl Followers {
         self.all.iter().map(|(_, progress, _)| progress)
     }
 
-    /// Returns the progress of every follower, to be changed.
+    /// Returns a mutable reference to the progress of every follower.
     pub fn values_mut(&mut self) -> impl Iterator<Item = &mut Progress> {
         self.all.iter_mut().map(|(_, progress, _)| progress)
     }
 
-    /// Replaces the followers. Those that stay keep their progress, the others begin with the entry at `next`.
+    /// Replaces the set of followers with `others`. Existing followers keep their progress; new ones start at index
+    /// `next`.
     pub fn become_these(&mut self, others: impl Iterator<Item = Id>, next: u64) {
         let known = |id| self.all.iter().find(|(other, ..)| *other == id).cloned();
         self.all = others.map(|id| known(id).unwrap_or_else(|| (id, Progress::new(next), Load::default()))).collect();
@@ -69,7 +69,7 @@ impl FromIterator<(Id, Progress)> for Followers {
 }
 
 impl fmt::Debug for Followers {
-    /// Writes the followers as a map.
+    /// Formats the followers as a map.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.iter()).finish()
     }

@@ -1,18 +1,18 @@
 //! Snapshot handlers. Every server takes its own snapshots and compacts its log. A follower that needs compacted
 //! entries receives the leader's snapshot.
 //!
-//! The receiver of a part, by the rules of Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.6:
+//! The receiver of a part follows the rules in Rudder, *Distributed Systems* (BU CS351, 2025), §2.3.6:
 //!
-//! 1. a message of an earlier term is ignored ([`Server::on_message`]);
-//! 2. to 4. parts are collected in order, each is acknowledged by the number of the next, and a later snapshot takes
-//!    the place of an earlier one ([`super::snapshot::Arrival`]); what was begun by the leader of an earlier term is
-//!    dropped;
-//! 5. a snapshot that is not beyond what is applied already changes nothing; any other is saved;
-//! 6. and 7. the entries after it stay if the log has its last entry, and are removed if not;
-//! 8. the machine, its last applied proposals, and the sessions of clients are replaced by those of the snapshot.
+//! - Rule 1: it ignores a message from an earlier term ([`Server::on_message`]).
+//! - Rules 2 to 4: it collects the parts in order, and acknowledges each with the number of the next. A newer snapshot
+//!   replaces a partially received one (`Arrival`). Parts from the leader of an earlier term are discarded.
+//! - Rule 5: it ignores a snapshot that covers only applied entries, and saves any other.
+//! - Rules 6 and 7: it keeps the entries after the snapshot if its log contains the snapshot's last entry, and removes
+//!   them otherwise.
+//! - Rule 8: it restores the state machine, the last applied proposals and the client sessions from the snapshot.
 //!
-//! A leader keeps a window of parts in flight. While the transfer makes progress, it keeps sending
-//! the snapshot with which it has begun: a later one would begin anew, and a slow follower would never get to its end.
+//! A leader keeps a window of parts in flight. While a transfer makes progress, the leader does not switch to a newer
+//! snapshot: that would restart the transfer, and a slow follower would never finish.
 //!
 //! Source: Rudder §2.3.5 and §2.3.6; Ongaro's dissertation (2014), chapter 5.
 

@@ -6,10 +6,10 @@ use crate::consensus::replicated_log::{Operation, Payload, Position, Run, Turn};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
-/// A message, and the term of its sender.
+/// A message, tagged with its sender's term.
 ///
-/// The term of a message, whatever its kind, is one that a server has entered. The receiver enters it too if it is
-/// larger than its own, and ignores the message if it is smaller.
+/// Every message, including a pre-vote, carries a term that its sender has actually entered. The receiver adopts a
+/// higher term, and ignores a message from a lower one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Message<C, P> {
     /// The term of the sender when it sent the message.
@@ -18,7 +18,7 @@ pub struct Message<C, P> {
     pub body: Body<C, P>,
 }
 
-/// The content of a message, of a machine with commands `C` and snapshots in parts `P`.
+/// The content of a message, for a state machine with commands `C` and snapshot parts `P`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 // Behind a tag of one byte the fields would be copied out of line with how they were written, for which the processor
 // waits.
@@ -31,20 +31,20 @@ pub enum Body<C, P> {
     },
     /// The response to `PreVote`: the sender would currently vote for the receiver.
     PreVoteGranted,
-    /// To all voters: asks for their votes.
+    /// From a candidate to all voters: requests their votes.
     RequestVote {
         /// The last position in the candidate's log.
         last: Position,
     },
-    /// The answer: the sender votes for the receiver in this term.
+    /// The response to `RequestVote`: the sender votes for the receiver in this term.
     VoteGranted,
-    /// From the leader: entries of the log. Without entries, a heartbeat.
+    /// From the leader: replicates log entries. A message without entries is a heartbeat.
     AppendEntries {
         /// The position before the first entry.
         previous: Position,
         /// The entries.
         entries: Run<Payload<C>>,
-        /// The index up to which the log is committed.
+        /// The leader's commit index.
         commit: u64,
     },
     /// The response to a successful `AppendEntries`. A leader of an earlier term learns from it only that there is a
@@ -62,7 +62,7 @@ pub enum Body<C, P> {
     },
     /// From the leader: a part of the snapshot that replaces compacted entries. Also serves as a heartbeat.
     InstallSnapshot(Box<Part<P>>),
-    /// The answer: asks for the next part.
+    /// The response to `InstallSnapshot`: requests the next part.
     Needs {
         /// The index of the last entry that the snapshot covers.
         last: u64,
@@ -73,29 +73,29 @@ pub enum Body<C, P> {
     TimeoutNow,
     /// To the leader: proposes operations.
     Propose {
-        /// The number of the first operation; the others follow it.
+        /// The sequence number of the first operation. The others are numbered consecutively.
         first: Turn,
         /// The operations.
         operations: Vec<Operation<C>>,
     },
     /// To the leader: requests the read index (ReadIndex) for the sender's pending reads.
     Read {
-        /// The number of the last read that the sender's application has asked for.
+        /// The sequence number of the sender's latest read.
         turn: Turn,
     },
-    /// From the leader, to confirm that it still leads: a heartbeat to be answered at once.
+    /// From the leader: a heartbeat that confirms its leadership for ReadIndex. The receiver responds immediately.
     Confirm {
         /// The number of the round.
         round: u64,
     },
-    /// The answer: the sender is in the same term.
+    /// The response to `Confirm`: the sender is still in the leader's term.
     Confirmed {
         /// The number of the round.
         round: u64,
     },
-    /// From the leader: the reads up to this one may be answered when the entries up to `index` are applied.
+    /// The response to `Read`: the reads up to `turn` can be served once the entries up to `index` are applied.
     MayRead {
-        /// The number of the last of these reads.
+        /// The sequence number of the last of these reads.
         turn: Turn,
         /// The read index.
         index: u64,

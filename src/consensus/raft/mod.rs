@@ -335,7 +335,7 @@ impl<M> Raft<M> {
     }
 }
 
-/// The state of a server that replicates the machine `M`.
+/// The state of a server that replicates the state machine `M`.
 pub type StateOf<M> = State<<M as StateMachine>::Command, M, <M as StateMachine>::Output, PieceOf<M>>;
 /// A message between servers that replicate the state machine `M`.
 pub type MessageOf<M> = Message<<M as StateMachine>::Command, PieceOf<M>>;

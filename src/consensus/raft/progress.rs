@@ -1,4 +1,4 @@
-//! The progress of a follower: how far its log agrees with the leader's, and how much may be sent to it.
+//! Replication progress: how far a follower's log matches the leader's, and how much the leader may send to it.
 
 use crate::rename::Rename;
 use std::collections::VecDeque;
@@ -8,23 +8,23 @@ use std::collections::VecDeque;
 /// Invariants: `matched < next`; the messages in flight end before `next`, in ascending order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Progress {
-    /// The index up to which the logs are known to agree.
+    /// The match index: the logs are known to match up to this index.
     pub matched: u64,
     /// The index of the next entry to be sent.
     pub next: u64,
-    /// The way in which entries are sent.
+    /// The replication mode.
     pub flow: Flow,
 }
 
-/// The way in which entries are sent to a follower.
+/// The mode in which a leader replicates to a follower.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub enum Flow {
-    /// One message at a time: it is not known yet how far the logs agree.
+    /// The leader sends one message at a time, because it does not yet know how far the logs match.
     Probe {
         /// Whether a message is in flight.
         awaiting: bool,
     },
-    /// One message after the other, without waiting for answers.
+    /// The leader pipelines messages without waiting for responses.
     Replicate {
         /// The last index of each message in flight.
         #[rename(unchanged)]
@@ -38,17 +38,17 @@ pub enum Flow {
 }
 
 impl Progress {
-    /// Creates the progress of a follower of whose log nothing is known. `next` is where the leader tries first.
+    /// Creates the progress of a follower whose log is unknown. The leader starts probing at index `next`.
     ///
     /// # Panics
     ///
-    /// Panics if `next` is before the first entry.
+    /// Panics if `next` is 0.
     pub fn new(next: u64) -> Self {
         assert!(next > 0, "the first entry has index 1");
         Progress { matched: 0, next, flow: Flow::Probe { awaiting: false } }
     }
 
-    /// Returns whether one more message may be sent, when at most `flight` may be in flight.
+    /// Returns `true` if another message may be sent, given a limit of `flight` messages in flight.
     pub fn may_send(&self, flight: usize) -> bool {
         match &self.flow {
             Flow::Probe { awaiting } | Flow::Snapshot { awaiting } => !awaiting,

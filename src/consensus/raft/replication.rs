@@ -1,4 +1,4 @@
-//! The handlers of replication: the leader sends its log to the followers, and commits entries.
+//! Log replication: the leader sends its entries to the followers, and commits them.
 
 use super::BodyOf;
 use super::membership::configurations_named;
@@ -11,12 +11,11 @@ use crate::consensus::replicated_log::{Configuration, Log, Payload, Position, Ru
 use crate::quorum::ProcessSet;
 use stateright::actor::Id;
 
-/// Returns the index up to which the log of the leader of `term` is committed: the last entry of the leader's own term
-/// that a quorum has. With it all entries before it are committed; an entry of an earlier term that a quorum has may
-/// still be replaced.
+/// Returns the commit index of the leader of `term`: the index of the last entry of that term that a quorum has stored.
+/// Committing that entry commits all entries before it. An entry of an earlier term is not committed by counting
+/// replicas, because it can still be overwritten.
 ///
-/// `commit` is the index that was committed before, `index_of` the index up to which a process is known to agree with
-/// the leader's log.
+/// `commit` is the previous commit index, and `index_of` returns the match index of a process.
 pub fn committed<T>(
     configuration: Configuration,
     log: &Log<T>,

@@ -16,20 +16,19 @@ use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-/// The state of a server that replicates a machine `M` with commands `C`, outputs `O` and
-/// snapshots in parts `P`.
+/// The state of a server that replicates a state machine `M` with commands `C`, outputs `O` and snapshot parts `P`.
 ///
-/// Invariants: `commit` never decreases while the server is up, and is not beyond the end of the log; the machine is
-/// what the entries up to there make of the initial one; a leader's `leader` is itself.
+/// Invariants: `commit` never decreases while the server is up, and never exceeds the last log index; `machine` is the
+/// result of applying the entries up to `commit` to the initial state; a leader's `leader` is its own ID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct State<C, M, O, P> {
     /// The durable part of the state, always equal to what is saved.
     pub durable: Durable<C, P>,
     /// The role of the server in its term.
     pub role: Role,
-    /// The leader of the term, as long as it is known and the server trusts it.
+    /// The leader of the current term, if known. A follower clears it when its election timeout expires.
     pub leader: Option<Id>,
-    /// The index up to which the log is known to be committed, and is applied.
+    /// The commit index, as far as this server knows. All entries up to it are applied.
     pub commit: u64,
     /// The weight of the entries that were applied since the last snapshot.
     pub uncompacted: u64,
@@ -37,7 +36,7 @@ pub struct State<C, M, O, P> {
     pub machine: M,
     /// The last applied proposal of each process.
     pub applied: Sessions,
-    /// The sessions of clients, with the output of the last command of each.
+    /// The client sessions, each with the output of its last command.
     pub clients: Clients<O>,
     /// The application's pending proposals.
     pub proposals: Proposals<Operation<C>>,
@@ -49,7 +48,7 @@ pub struct State<C, M, O, P> {
     pub reconfiguration: Option<Reconfiguration>,
     /// The pending leadership transfer, if the application has requested one.
     pub handover: Option<Handover>,
-    /// The parts of the leader's snapshot that have arrived.
+    /// The parts of the leader's snapshot received so far.
     pub arrival: Arrival<P>,
     /// The snapshots that this server is sending as leader.
     pub transfers: BTreeMap<Id, Transfer<P>>,
@@ -58,9 +57,9 @@ pub struct State<C, M, O, P> {
 /// A requested membership change.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Reconfiguration {
-    /// The number of the request.
+    /// The request ID.
     pub number: u64,
-    /// The configuration that the cluster is to have.
+    /// The target configuration.
     pub next: Configuration,
     /// The index of the entry with the joint configuration, once the change has begun.
     pub joint: Option<u64>,
@@ -69,9 +68,9 @@ pub struct Reconfiguration {
 /// A requested leadership transfer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Handover {
-    /// The number of the request.
+    /// The request ID.
     pub number: u64,
-    /// The server that is to lead.
+    /// The target of the transfer.
     pub to: Id,
 }
 
@@ -82,19 +81,19 @@ pub enum Role {
     Follower,
     /// The server runs PreVote: it checks that it could win an election before it starts a new term.
     PreCandidate {
-        /// The servers that would vote for it.
+        /// The servers that have granted a pre-vote.
         tally: Tally,
     },
     /// The server is requesting votes.
     Candidate {
-        /// The servers that vote for it.
+        /// The servers that have granted a vote.
         tally: Tally,
     },
-    /// The server was elected.
+    /// The server has won the election for its term.
     Leader {
         /// The progress of each other server.
         followers: Followers,
-        /// The last proposal of each process in the leader's log, to its end.
+        /// The last proposal of each process in the leader's log, including uncommitted entries.
         sessions: Sessions,
         /// The servers that the leader has heard from since the last quorum check, if CheckQuorum is enabled.
         heard: ProcessSet,
@@ -138,7 +137,7 @@ impl Role {
 }
 
 impl<C, M, O, P> State<C, M, O, P> {
-    /// Returns the term of the server.
+    /// Returns the server's current term.
     pub fn term(&self) -> u64 {
         self.durable.ballot.term
     }
@@ -155,7 +154,7 @@ impl<C, M, O, P> State<C, M, O, P> {
         self.role.progress(follower).is_some_and(|progress| progress.matched >= index)
     }
 
-    /// Returns whether the server is the leader of its term.
+    /// Returns `true` if the server is the leader of its term.
     pub fn is_leader(&self) -> bool {
         matches!(self.role, Role::Leader { .. })
     }

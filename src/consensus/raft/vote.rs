@@ -32,7 +32,7 @@ impl Tally {
         Tally { granted: [candidate].into_iter().collect() }
     }
 
-    /// Counts a vote. One that is counted already makes no difference.
+    /// Counts the vote of `voter`. A duplicate vote has no effect.
     pub fn count(&mut self, voter: Id) {
         self.granted.insert(voter);
     }
@@ -42,7 +42,7 @@ impl Tally {
         self.granted
     }
 
-    /// Returns whether the votes are enough to win.
+    /// Returns `true` if the votes form a quorum of `configuration`.
     pub fn has_won(self, configuration: Configuration) -> bool {
         configuration.is_quorum(self.granted)
     }

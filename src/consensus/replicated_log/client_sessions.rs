@@ -23,16 +23,16 @@ use std::fmt;
 pub enum Operation<C> {
     /// A command for the state machine.
     Apply(C),
-    /// Opens a session of a client.
+    /// Opens a client session.
     Open {
-        /// The largest number of sessions, this one included.
+        /// The maximum number of open sessions, including this one.
         limit: u64,
     },
-    /// A command for the state machine that is applied once, however often it is proposed.
+    /// A command for the state machine that is applied only once, even if it is proposed repeatedly.
     ApplyOnce {
-        /// The session of the client.
+        /// The client's session ID.
         session: u64,
-        /// The number of the command in that session. Numbers ascend; the first may be 1, or larger.
+        /// The command's sequence number in the session. Sequence numbers must be at least 1 and must increase.
         serial: u64,
         /// The command.
         command: C,
@@ -49,18 +49,19 @@ impl<C> Operation<C> {
     }
 }
 
-/// An open session.
+/// An open client session.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Client<O> {
-    /// The index of the last entry that was applied in the session; of the entry that has opened it, if there was none.
+    /// The log index of the session's last applied command, or of the entry that opened the session if there is no such
+    /// command.
     pub index: u64,
-    /// The number of the last command; 0 if there was none.
+    /// The sequence number of the last command, or 0 if there was none.
     pub serial: u64,
     /// The output of the last command.
     pub output: Option<O>,
 }
 
-/// The open sessions.
+/// The open client sessions, by session ID.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 #[serde(from = "Stored<O>", bound(serialize = "O: Serialize", deserialize = "O: Deserialize<'de>"))]
 pub struct Clients<O> {
@@ -97,7 +98,8 @@ impl<O: fmt::Debug> fmt::Debug for Clients<O> {
 }
 
 impl<O> Clients<O> {
-    /// Opens a session by the entry at `index`, and closes the least recently used until there are at most `limit`.
+    /// Opens a session for the entry at `index`, which becomes its ID. Evicts the least recently used sessions so that
+    /// at most `limit` remain.
     pub fn open(&mut self, index: u64, limit: u64) {
         while self.open.len() as u64 >= limit
             && let Some((_, unused)) = self.by_use.pop_first()
@@ -110,13 +112,13 @@ impl<O> Clients<O> {
         self.by_use.insert((index, index));
     }
 
-    /// Applies a command by the entry at `index`, unless it was applied before. Returns the index at which it was
-    /// applied, and its output.
+    /// Calls `apply` for the command in the entry at `index`, unless the command was already applied. Returns the index
+    /// at which it was first applied, and its output.
     ///
     /// # Errors
     ///
-    /// - [`Refusal::NoSession`] when there is no such session;
-    /// - [`Refusal::Superseded`] when a later command of the session was applied.
+    /// - [`Refusal::NoSession`] if the session does not exist;
+    /// - [`Refusal::Superseded`] if a later command of the session was applied, or `serial` is 0.
     pub fn once(
         &mut self,
         session: u64,
@@ -136,7 +138,7 @@ impl<O> Clients<O> {
         Ok((client.index, client.output.get_or_insert_with(apply)))
     }
 
-    /// Returns the index at which this command was applied, and its output, if it was the last of its session.
+    /// Returns the log index and the output of command `serial`, if it is the latest command of `session`.
     pub fn outcome(&self, session: u64, serial: u64) -> Option<(u64, &O)> {
         let client = self.open.get(&session).filter(|client| client.serial == serial)?;
         Some((client.index, client.output.as_ref()?))

@@ -37,13 +37,13 @@ pub struct Compaction {
     pub ahead: u64,
 }
 
-/// The result of the entries that a server has applied.
+/// The state that results from a server's applied entries.
 pub struct Applied<'a, M: StateMachine> {
     /// The index of the last applied entry.
     pub index: u64,
-    /// The machine.
+    /// The state machine.
     pub machine: &'a M,
-    /// The sessions of clients.
+    /// The client sessions.
     pub clients: &'a Clients<M::Output>,
     /// The weight of the entries applied since the last snapshot.
     pub uncompacted: &'a mut u64,

@@ -7,12 +7,12 @@ use stateright::actor::Id;
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
 
-/// The servers of a cluster: voters, and learners, which only receive the log.
+/// The membership of a cluster: voters, and learners, which receive the log but do not vote.
 ///
-/// While the voters are exchanged for others, the configuration is *joint*: both the old and the new voters are in
-/// force, and every decision takes a majority of each.
+/// During a membership change the configuration is *joint*: it has both the old and the new voters, and every election
+/// and commit needs a majority of each set.
 ///
-/// Invariants: there are voters; no learner is a voter.
+/// Invariants: there is at least one voter; no learner is a voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Configuration {
     /// The voters; in a joint configuration, the new ones.
@@ -25,21 +25,21 @@ pub struct Configuration {
 }
 
 impl Configuration {
-    /// Creates a configuration of these voters, without learners.
+    /// Creates a configuration with the given voters and no learners.
     ///
     /// # Errors
     ///
-    /// [`ConfigurationError::NoVoter`] when `voters` is empty.
+    /// Returns [`ConfigurationError::NoVoter`] if `voters` is empty.
     pub fn new(voters: ProcessSet) -> Result<Self, ConfigurationError> {
         Self::with_learners(voters, ProcessSet::new())
     }
 
-    /// Creates a configuration of these voters and learners.
+    /// Creates a configuration with the given voters and learners.
     ///
     /// # Errors
     ///
-    /// - [`ConfigurationError::NoVoter`] when `voters` is empty;
-    /// - [`ConfigurationError::VotingLearner`] when a process is in both sets.
+    /// - [`ConfigurationError::NoVoter`] if `voters` is empty;
+    /// - [`ConfigurationError::VotingLearner`] if a process is in both sets.
     pub fn with_learners(voters: ProcessSet, learners: ProcessSet) -> Result<Self, ConfigurationError> {
         if voters.is_empty() {
             return Err(ConfigurationError::NoVoter);
@@ -50,12 +50,12 @@ impl Configuration {
         Ok(Configuration { voters, outgoing: ProcessSet::new(), learners })
     }
 
-    /// Returns the joint configuration that leads from this one to `next`: the voters of both vote, the learners of
-    /// `next` learn.
+    /// Returns the joint configuration for a change from this configuration to `next`. It has the voters of both, and
+    /// the learners of `next`.
     ///
     /// # Errors
     ///
-    /// [`ConfigurationError::Joint`] when this one or `next` is joint: there is one change at a time.
+    /// Returns [`ConfigurationError::Joint`] if either configuration is joint: only one change can run at a time.
     pub fn towards(self, next: Configuration) -> Result<Self, ConfigurationError> {
         if self.is_joint() || next.is_joint() {
             return Err(ConfigurationError::Joint);
@@ -83,7 +83,7 @@ impl Configuration {
         self.voters.union(self.outgoing)
     }
 
-    /// Returns the servers that only learn.
+    /// Returns the learners, excluding any that still vote as old voters of a joint configuration.
     pub fn learners(self) -> ProcessSet {
         self.learners.difference(self.voters())
     }
@@ -93,26 +93,25 @@ impl Configuration {
         self.voters().union(self.learners)
     }
 
-    /// Returns whether these processes are a quorum: a majority of the voters, in a joint configuration of the old and
-    /// of the new ones.
+    /// Returns `true` if `processes` contains a quorum: a majority of the voters. A joint configuration needs a
+    /// majority of both the old and the new voters.
     pub fn is_quorum(self, processes: ProcessSet) -> bool {
         has_majority(self.voters, processes) && (!self.is_joint() || has_majority(self.outgoing, processes))
     }
 
-    /// Returns the largest index that a quorum has reached, when each process has reached the index
-    /// `index_of(process)`.
+    /// Returns the highest index that a quorum has reached, given each process's index as `index_of(process)`.
     pub fn reached_by_quorum(self, index_of: impl Fn(Id) -> u64) -> u64 {
         let index = reached_by_majority(self.voters, &index_of);
         if self.is_joint() { index.min(reached_by_majority(self.outgoing, &index_of)) } else { index }
     }
 }
 
-/// Returns whether more than half of `voters`, which are not empty, are among `processes`.
+/// Returns `true` if `processes` contains more than half of `voters`, which must not be empty.
 pub fn has_majority(voters: ProcessSet, processes: ProcessSet) -> bool {
     voters.intersection(processes).len() >= majority(voters.len())
 }
 
-/// Returns the largest index that more than half of `voters` have reached. Allocates nothing.
+/// Returns the highest index that more than half of `voters` have reached. Does not allocate.
 ///
 /// # Panics
 ///
@@ -153,10 +152,10 @@ pub enum ConfigurationError {
     NoVoter,
     /// A process is both a voter and a learner.
     VotingLearner {
-        /// The process.
+        /// The process that is in both sets.
         process: Id,
     },
-    /// A change would begin or end at a joint configuration, in the middle of another change.
+    /// The current or the target configuration of a membership change is joint.
     Joint,
 }
 

@@ -12,12 +12,12 @@ use serde::{Deserialize, Deserializer, Serialize};
 use stateright::actor::Id;
 use std::sync::Arc;
 
-/// The content of an entry of the log.
+/// The content of a log entry.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Payload<C> {
     /// A no-op. A new leader starts its term with one, to commit the entries of earlier terms.
     Nothing,
-    /// A proposal of a process.
+    /// An operation proposed by a process.
     Command(Proposal<C>),
     /// A configuration, which takes effect at this entry.
     Configuration(Configuration),
@@ -28,21 +28,21 @@ pub enum Payload<C> {
 pub struct Proposal<C> {
     /// The process whose application proposed it.
     pub process: Id,
-    /// The number of the proposal among those of that process.
+    /// The proposal's sequence number within that process.
     pub turn: Turn,
-    /// The operation that is proposed.
+    /// The proposed operation.
     pub operation: Operation<C>,
 }
 
-/// The promise of a process: its term, and its vote in that term.
+/// The current term of a process, and its vote in that term.
 ///
 /// Invariants: the term never decreases, and a vote never changes within a term. Both hold across crashes, because
 /// every change is saved before it is sent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Ballot {
-    /// The last term that the process has heard of.
+    /// The highest term that the process has seen.
     pub term: u64,
-    /// The candidate that it has voted for in this term.
+    /// The candidate that the process voted for in this term, if any.
     pub vote: Option<Id>,
 }
 
@@ -52,7 +52,7 @@ pub struct Ballot {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 #[serde(bound(serialize = "C: Serialize, P: Serialize", deserialize = "C: Deserialize<'de>, P: Deserialize<'de>"))]
 pub struct Durable<C, P> {
-    /// The number of times that the process was started. Never decreases.
+    /// The incarnation number: how many times the process has started. It never decreases.
     pub incarnation: u64,
     /// The term of the process, and its vote in that term.
     pub ballot: Ballot,
@@ -72,7 +72,7 @@ impl<C, P> Default for Durable<C, P> {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(bound(serialize = "C: Serialize, P: Serialize", deserialize = "C: Deserialize<'de>, P: Deserialize<'de>"))]
 pub struct Change<C, P> {
-    /// The number of times that the process was started.
+    /// The incarnation number: how many times the process has started.
     pub incarnation: u64,
     /// The term, and the vote in that term.
     pub ballot: Ballot,
@@ -80,14 +80,14 @@ pub struct Change<C, P> {
     pub snapshot: Option<Arc<Snapshot<P>>>,
     /// The last compacted entry.
     pub base: Position,
-    /// The index up to which the log keeps its entries.
+    /// The index of the last entry that is kept from the earlier log.
     pub kept: u64,
-    /// The entries that follow.
+    /// The entries appended after `kept`.
     pub appended: Run<Payload<C>>,
 }
 
-/// A save costs what was appended since the one before, besides a logarithm of the number of appends. The pieces are
-/// the parts of the snapshot.
+/// A save takes time proportional to the entries appended since the previous save, plus time logarithmic in the number
+/// of appends. The pieces are the parts of the snapshot.
 impl<C, P> Patch for Durable<C, P>
 where
     C: Clone + PartialEq + Serialize + DeserializeOwned,
@@ -158,8 +158,8 @@ where
         }
     }
 
-    /// Returns the value with the next snapshot, and without the entries that it covers. Changes may still contain
-    /// these.
+    /// Returns the state as it will be with the next snapshot, without the entries that the snapshot covers. Changes
+    /// may still contain those entries.
     fn coming(&self) -> Option<Self> {
         let next = self.snapshot.as_ref()?.next()?;
         let mut log = self.log.clone();

@@ -1,14 +1,14 @@
-//! Entries of a log, and positions in it.
+//! Log entries and log positions.
 
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// A place in a log: the index of an entry, counted from 1, and the term in which a leader created the entry. The place
-/// before the first entry is `Position::default()`.
+/// A position in a log: the index of an entry, starting at 1, and the term in which a leader created the entry. The
+/// position before the first entry is `Position::default()`.
 ///
-/// Positions are ordered by term first. Of two logs, the one that ends at the larger position is the more *up to date*;
-/// the order of positions is total, so "at least as up to date as" is a total preorder of logs.
+/// Positions are ordered by term, then by index. Of two logs, the one that ends at the greater position is more *up to
+/// date*. The order of positions is total, so "at least as up to date as" is a total preorder on logs.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Position {
     /// The term of the entry.
@@ -24,7 +24,7 @@ impl fmt::Debug for Position {
     }
 }
 
-/// An entry of a log.
+/// A log entry.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Entry<T> {
     /// The term in which a leader created the entry.
@@ -34,7 +34,7 @@ pub struct Entry<T> {
 }
 
 impl<T: fmt::Debug> fmt::Debug for Entry<T> {
-    /// Writes term and content on one line.
+    /// Formats as `term:payload`, on one line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{:?}", self.term, self.payload)
     }

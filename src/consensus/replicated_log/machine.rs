@@ -36,11 +36,11 @@ pub trait StateMachine: Data {
     type Command: Data;
     /// The output of a command, which is returned to the process that proposed it.
     type Output: Data;
-    /// A part of the state, which travels in one message. The slowest link must carry a part in less than the election
+    /// A part of a snapshot, which is sent in one message. The slowest link must carry a part in less than the election
     /// timeout; up to 1 MiB suits the default settings.
     type Part: Data;
 
-    /// Applies a command; returns the output.
+    /// Applies a command and returns its output.
     fn apply(&mut self, command: &Self::Command) -> Self::Output;
 
     /// Returns the output that `query` would have, without changing the state. The default applies it to a clone, so
@@ -66,7 +66,7 @@ pub trait StateMachine: Data {
         0
     }
 
-    /// Returns the state, in any number of parts.
+    /// Returns a snapshot of the state, split into any number of parts.
     fn snapshot(&self) -> Vec<Self::Part>;
 
     /// Returns an iterator that lazily creates the same parts as [`snapshot`](Self::snapshot). A server calls this

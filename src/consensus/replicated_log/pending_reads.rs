@@ -18,7 +18,7 @@ pub struct Reads<C> {
 /// A pending read.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Read<C> {
-    /// The number of the request.
+    /// The request ID.
     pub number: u64,
     /// The query for the state machine.
     pub query: C,
@@ -43,13 +43,13 @@ impl<C> Reads<C> {
         self.waiting.is_empty()
     }
 
-    /// Adds a read.
+    /// Adds a read with the request ID `number`.
     pub fn add(&mut self, number: u64, query: C) {
         self.last += 1;
         self.waiting.push_back(Read { number, query, index: None });
     }
 
-    /// Returns the number of the last read whose read index is still unknown, if there is one.
+    /// Returns the sequence number of the last read whose read index is still unknown, if there is one.
     pub fn unconfirmed(&self) -> Option<u64> {
         self.waiting.back().filter(|read| read.index.is_none()).map(|_| self.last)
     }
@@ -65,7 +65,7 @@ impl<C> Reads<C> {
         }
     }
 
-    /// Takes the first read, if a machine that has applied the entries up to `applied` may answer it.
+    /// Removes and returns the first read, if its read index is known and at most `applied`.
     pub fn take(&mut self, applied: u64) -> Option<Read<C>> {
         let may = self.waiting.front().is_some_and(|read| read.index.is_some_and(|index| index <= applied));
         if may { self.waiting.pop_front() } else { None }
@@ -74,8 +74,8 @@ impl<C> Reads<C> {
 
 /// The ReadIndex rounds in which a leader confirms its leadership, and the reads that each round serves.
 ///
-/// One round is in flight at a time, and serves all reads that were asked for before it began. Later ones wait for the
-/// next round, since another leader may have been elected and have committed something in between.
+/// One round is in flight at a time, and serves all reads that were requested before it started. Later reads wait for
+/// the next round, because another leader may have been elected and committed entries in the meantime.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Rounds {
     /// The number of the last round.
@@ -103,12 +103,12 @@ impl Rounds {
         served.copied()
     }
 
-    /// Returns whether a round has to begin.
+    /// Returns `true` if reads are waiting for a round and no round is in flight.
     pub fn is_due(&self) -> bool {
         self.readers.is_empty() && !self.next.is_empty()
     }
 
-    /// Begins the next round, unless no read waits for it or one is in flight; returns its number.
+    /// Starts the next round and returns its number. Returns `None` if no read is waiting or a round is in flight.
     pub fn begin(&mut self) -> Option<u64> {
         if !self.is_due() {
             return None;
@@ -129,15 +129,15 @@ impl Rounds {
         self.confirmed
     }
 
-    /// Counts the confirmation of a round by a server, unless the round is over.
+    /// Records that the server `by` has confirmed `round`. Does nothing unless that round is in flight.
     pub fn confirm(&mut self, round: u64, by: Id) {
         if self.current() == Some(round) {
             self.confirmed.insert(by);
         }
     }
 
-    /// Ends the round if a quorum has confirmed it; returns the last read of each server that it serves. These reads
-    /// may return what is committed up to `index`.
+    /// Ends the round if a quorum has confirmed it, with `index` as its read index. Returns the last read that the
+    /// round serves for each server, or an empty map if there is no quorum yet.
     pub fn end(&mut self, configuration: Configuration, index: u64) -> BTreeMap<Id, Turn> {
         if !configuration.is_quorum(self.confirmed) {
             return BTreeMap::new();

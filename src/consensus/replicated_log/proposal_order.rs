@@ -35,7 +35,7 @@ pub struct Sessions {
 }
 
 impl Sessions {
-    /// Adds a proposal, if it is the next of its process; returns whether it is.
+    /// Records a proposal if it is the next one expected from `process`. Returns `true` if it was recorded.
     #[inline]
     pub fn admit(&mut self, process: Id, turn: Turn) -> bool {
         self.admit_all(process, turn, 1) == 0
@@ -62,7 +62,7 @@ impl Sessions {
         known
     }
 
-    /// Returns the last proposal of a process.
+    /// Returns the sequence number of the last proposal of `process`.
     pub fn last(&self, process: Id) -> Option<Turn> {
         self.last.iter().find(|(other, _)| *other == process).map(|(_, turn)| *turn)
     }

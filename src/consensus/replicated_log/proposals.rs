@@ -17,7 +17,7 @@ pub struct Proposals<C> {
 /// A pending command.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Waiting<C> {
-    /// The number of the request.
+    /// The request ID.
     pub number: u64,
     /// The command.
     pub command: C,
@@ -30,7 +30,7 @@ impl<C> Default for Proposals<C> {
 }
 
 impl<C: fmt::Debug> fmt::Debug for Proposals<C> {
-    /// Leaves out the flow control state while it is idle.
+    /// Omits the flow control state while it is idle.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut fields = f.debug_struct("Proposals");
         fields.field("last", &self.last).field("waiting", &self.waiting);
@@ -52,14 +52,14 @@ impl<C> Proposals<C> {
         self.waiting.is_empty()
     }
 
-    /// Adds a proposal, with the next number, which is returned.
+    /// Adds a proposal with the request ID `number`, and returns its sequence number.
     pub fn add(&mut self, number: u64, command: C) -> u64 {
         self.last += 1;
         self.waiting.push_back(Waiting { number, command });
         self.last
     }
 
-    /// Adds the proposals of successive requests, with the next numbers; returns the first number.
+    /// Adds proposals with consecutive request IDs starting at `number`. Returns the sequence number of the first.
     #[inline(always)]
     pub fn add_all(&mut self, number: u64, commands: impl Iterator<Item = C>) -> u64 {
         let first = self.last + 1;
@@ -80,8 +80,8 @@ impl<C> Proposals<C> {
         rest.enumerate().map(move |(place, waiting)| (first + place as u64, &waiting.command))
     }
 
-    /// Removes the proposal with this number, which is applied. Returns the number of its request, if the proposal was
-    /// still waiting. Proposals are applied in order.
+    /// Removes the proposal `serial`, which has been applied, and returns its request ID. Proposals are applied in
+    /// order, so this returns `None` unless `serial` is the first pending proposal.
     pub fn applied(&mut self, serial: u64) -> Option<u64> {
         if serial != self.first() {
             return None;
@@ -89,7 +89,7 @@ impl<C> Proposals<C> {
         self.waiting.pop_front().map(|waiting| waiting.number)
     }
 
-    /// Takes the first proposal, if its number is at most this one.
+    /// Removes and returns the first proposal, if its sequence number is at most `serial`.
     pub fn take_up_to(&mut self, serial: u64) -> Option<Waiting<C>> {
         if self.first() <= serial { self.waiting.pop_front() } else { None }
     }

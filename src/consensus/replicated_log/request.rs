@@ -5,7 +5,7 @@ use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// A request of an application.
+/// A request from the application to a server.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Request<C> {
     /// Proposes a command.
@@ -34,7 +34,7 @@ pub enum Request<C> {
     ProposeOnce {
         /// The request ID, which must be unique within the process's incarnation.
         number: u64,
-        /// The session of the client.
+        /// The client's session ID.
         session: u64,
         /// The command's sequence number in the session. It must be the same for every retry, and greater than that of
         /// earlier commands.
@@ -57,7 +57,7 @@ pub enum Request<C> {
     Reconfigure {
         /// The request ID, which must be unique within the process's incarnation.
         number: u64,
-        /// The voters and learners that the cluster is to have. It must not be joint.
+        /// The target voters and learners. The configuration must not be joint.
         configuration: Configuration,
     },
     /// Asks the leader to transfer leadership to another server. Proposals wait during the transfer.
@@ -69,12 +69,12 @@ pub enum Request<C> {
     },
 }
 
-/// An indication to the application.
+/// A server's response to a request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Indication<O> {
-    /// A command that was proposed is committed and applied.
+    /// A proposed command was committed and applied.
     Applied {
-        /// The request.
+        /// The request ID.
         number: u64,
         /// The log index of the command. For a retried session command, the index at which it was first applied.
         index: u64,
@@ -84,36 +84,36 @@ pub enum Indication<O> {
     /// The command was applied or the session was opened, but the result is unknown because this server received the
     /// entry as part of a snapshot.
     Covered {
-        /// The request.
+        /// The request ID.
         number: u64,
     },
-    /// A session is open.
+    /// A client session was opened.
     Opened {
-        /// The request.
+        /// The request ID.
         number: u64,
-        /// The session.
+        /// The ID of the new session.
         session: u64,
     },
     /// The cluster has the requested voters and learners.
     Reconfigured {
-        /// The request.
+        /// The request ID.
         number: u64,
     },
     /// The requested server is now the leader.
     Transferred {
-        /// The request.
+        /// The request ID.
         number: u64,
     },
-    /// A read is answered.
+    /// The result of a read.
     Answered {
-        /// The request.
+        /// The request ID.
         number: u64,
         /// The output of the state machine.
         output: O,
     },
     /// The request was refused. A refused command has not been applied by this request, and never will be.
     Refused {
-        /// The request.
+        /// The request ID.
         number: u64,
         /// The reason.
         reason: Refusal,
@@ -134,7 +134,7 @@ impl<C> Request<C> {
         }
     }
 
-    /// Returns whether an indication is the answer to this request.
+    /// Returns `true` if `indication` is the response to this request.
     pub fn is_answered_by<O>(&self, indication: &Indication<O>) -> bool {
         self.number() == indication.number()
     }
@@ -147,7 +147,7 @@ impl<O> Indication<O> {
         matches!(self, Indication::Refused { reason: Refusal::NoLeader | Refusal::Full, .. })
     }
 
-    /// Returns the number of the request that the indication answers.
+    /// Returns the ID of the request that this indication responds to.
     pub fn number(&self) -> u64 {
         match self {
             Indication::Applied { number, .. }

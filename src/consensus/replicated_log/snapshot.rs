@@ -19,24 +19,24 @@ use std::fmt::{self, Debug, Formatter};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// The position of a snapshot in the log, and the state that belongs to it besides the machine.
+/// The metadata of a snapshot: its log position, configuration and last proposals.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Header {
     /// The last entry that the snapshot covers, which is committed.
     pub last: Position,
     /// The configuration in effect at that entry.
     pub configuration: Configuration,
-    /// The last proposal of each process among those entries: without it, a proposal that is sent again would be
-    /// applied again.
+    /// The last proposal of each process among the covered entries. It prevents a retransmitted proposal from being
+    /// applied twice.
     pub sessions: Sessions,
 }
 
 /// The content of one part of a snapshot, for a state machine with parts `P` and outputs `O`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Piece<P, O> {
-    /// Some of the client sessions: without them, a command that a client sends again would be applied again.
+    /// A batch of client sessions. They prevent a retried command from being applied twice.
     Clients(Vec<(u64, Client<O>)>),
-    /// A part of the machine.
+    /// A part of the state machine.
     Machine(P),
 }
 
@@ -55,7 +55,7 @@ pub struct Transfer<P> {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 #[serde(bound(deserialize = "P: Deserialize<'de>"))]
 pub struct Snapshot<P> {
-    /// The position of the snapshot in the log, and the state besides the machine.
+    /// The metadata of the snapshot.
     pub header: Header,
     /// The state, in parts of a size that fits into a message.
     parts: Parts<P>,
@@ -78,9 +78,9 @@ struct Next<P>(Option<Arc<Snapshot<P>>>);
 pub struct Part<P> {
     /// The header of the snapshot.
     pub header: Header,
-    /// The number of the part, counted from 0.
+    /// The number of the part, starting at 0.
     pub number: u64,
-    /// The number of parts.
+    /// The total number of parts.
     pub of: u64,
     /// The content of the part.
     pub part: Arc<P>,
@@ -108,7 +108,7 @@ impl<P> Snapshot<P> {
         self.parts.all().iter().map(|part| &**part)
     }
 
-    /// Returns the part with this number, to be sent.
+    /// Returns part `number` in the form in which it is sent, or `None` if there is no such part.
     pub fn part(&self, number: u64) -> Option<Part<P>> {
         let parts = self.parts.all();
         let part = parts.get(usize::try_from(number).ok()?)?.clone();
@@ -208,7 +208,7 @@ pub struct Arrival<P> {
 }
 
 impl<P: Debug> Debug for Arrival<P> {
-    /// Leaves out the fields that are idle.
+    /// Omits the fields that are idle.
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let mut fields = f.debug_struct("Arrival");
         fields.field("snapshot", &self.snapshot);
@@ -222,12 +222,12 @@ impl<P: Debug> Debug for Arrival<P> {
     }
 }
 
-/// The result of taking a part.
+/// The result of receiving a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Arrived<P> {
-    /// The part of the same snapshot with this number is needed next.
+    /// The snapshot is incomplete, and the part with this number is needed next.
     Needs(u64),
-    /// The part was the last one.
+    /// The snapshot is complete.
     Whole(Snapshot<P>),
 }
 
@@ -264,8 +264,8 @@ impl<P> Arrival<P> {
 }
 
 impl<T: Clone> Log<T> {
-    /// Replaces the entries up to `last` by a snapshot. Where the log has the entry `last`, the entries after it stay;
-    /// otherwise they are removed.
+    /// Discards the entries up to `last`, which a snapshot replaces. If the log contains the entry at `last`, the
+    /// entries after it are kept; otherwise they are removed too.
     pub fn begin_after(&mut self, last: Position) {
         if last.index <= self.base().index {
             return;

@@ -214,7 +214,7 @@ impl<T> Drop for Chunk<T> {
     }
 }
 
-/// Entries of a chain, from the first to the last of a range.
+/// An iterator over a range of log entries, in index order.
 pub struct Entries<'a, T> {
     /// The rest of the run that is being read.
     run: slice::Iter<'a, Entry<T>>,

@@ -1,11 +1,11 @@
-//! Matching: the step that makes a follower's log agree with the leader's.
+//! Log matching: how a follower brings its log in line with the leader's.
 
 use super::{Entry, Log, Position, Run};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
-/// A conflict: the log does not have the entry after which a leader wants to append. It carries a hint that spares the
-/// leader from trying one entry after another.
+/// A failed consistency check: the log lacks the entry after which the leader wants to append. The hint lets the leader
+/// skip back over many entries at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Conflict {
     /// The log ends before that entry.
@@ -13,26 +13,26 @@ pub enum Conflict {
         /// The last index of the log.
         last: u64,
     },
-    /// The log has another entry at that index.
+    /// The log has an entry of a different term at that index.
     Other {
-        /// The term of the other entry.
+        /// The term of the conflicting entry.
         term: u64,
         /// The first index at which the log has an entry of that term.
         first: u64,
     },
 }
 
-/// The result of adding a leader's entries to a log.
+/// The result of merging a leader's entries into a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Merged {
-    /// The index up to which the log agrees with the leader's.
+    /// The index up to which the log matches the leader's.
     pub matched: u64,
     /// The index of the first new entry, if there is one.
     pub changed_from: Option<u64>,
 }
 
 impl<T> Log<T> {
-    /// Returns the conflict that keeps the log from going on after `previous`, if there is one.
+    /// Runs the consistency check: returns the conflict that prevents appending after `previous`, if there is one.
     pub fn conflict(&self, previous: Position) -> Option<Conflict> {
         let last = self.last().index;
         match self.term_at(previous.index) {
@@ -65,11 +65,11 @@ impl<T> Log<T> {
         last
     }
 
-    /// Returns, for a leader, the largest index up to which this log may agree with one that has a conflict at index
-    /// `rejected`. It is smaller than `rejected`, unless it is the base.
+    /// Returns the highest index up to which this log, the leader's, may match that of a follower that reported
+    /// `conflict` at index `rejected`. The result is less than `rejected`, unless it is the base.
     ///
-    /// Where the logs agree, the other's term is at most that of its conflicting entry. So a term that this log does
-    /// not have is skipped as a whole.
+    /// In the matching prefix, no term exceeds that of the follower's conflicting entry. A term that this log does not
+    /// contain is therefore skipped entirely.
     pub fn retreat(&self, rejected: u64, conflict: Conflict) -> u64 {
         let before = rejected.saturating_sub(1);
         let agreeing = match conflict {
@@ -84,15 +84,15 @@ impl<T> Log<T> {
 }
 
 impl<T: Clone> Log<T> {
-    /// Makes the log agree with a leader's, which has these entries after `previous`: the step that keeps logs
-    /// *matching*.
+    /// Merges `entries`, which follow `previous` in the leader's log, into this log. This step maintains the *log
+    /// matching* property.
     ///
     /// Matching entries are kept, and so are those after them, because the message may be stale. A conflicting entry is
     /// removed with all that follow it.
     ///
     /// # Errors
     ///
-    /// [`Conflict`] when the log does not have the entry at `previous`; then nothing changes.
+    /// Returns a [`Conflict`] if the log does not have the entry at `previous`. The log is then unchanged.
     pub fn merge(&mut self, previous: Position, entries: Run<T>) -> Result<Merged, Conflict> {
         if let Some(conflict) = self.conflict(previous) {
             return Err(conflict);

@@ -24,8 +24,8 @@ use std::hash::{Hash, Hasher};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-/// Successive entries. Clones share them: a leader sends entries that it appended together to everyone without a copy,
-/// and a receiver puts them into its log as they are.
+/// A run of consecutive entries. Clones share the entries, so a leader sends a batch to all followers without copying
+/// it, and a receiver adds the batch to its log as it is.
 pub type Run<T> = Arc<[Entry<T>]>;
 
 /// A log, of which a prefix may have been compacted.
@@ -60,7 +60,7 @@ impl<T> Log<T> {
         self.chain.as_ref().map_or(self.last, Top::base)
     }
 
-    /// Returns the position of the last entry; [`Log::base`] if there is none.
+    /// Returns the position of the last entry, or [`Log::base`] if the log is empty.
     pub fn last(&self) -> Position {
         self.last
     }
@@ -94,7 +94,7 @@ impl<T> Log<T> {
         self.term_at(index).map(|term| Position { term, index })
     }
 
-    /// Returns the entries with these indices, as far as the log has them.
+    /// Returns the entries whose indices are in `range`. Indices that are compacted or past the end are skipped.
     #[inline(always)]
     pub fn entries(&self, range: RangeInclusive<u64>) -> Entries<'_, T> {
         let first = self.base().index.max(range.start().saturating_sub(1)) + 1;
@@ -107,11 +107,11 @@ impl<T> Log<T> {
         self.entries(0..=u64::MAX)
     }
 
-    /// Adds entries at the end.
+    /// Appends entries to the log.
     ///
     /// # Panics
     ///
-    /// Panics if a term is less than the one before it.
+    /// Panics if an entry has a lower term than the entry before it.
     #[inline]
     pub fn append(&mut self, entries: Run<T>) {
         let Some(end) = entries.last() else { return };
@@ -124,12 +124,8 @@ impl<T> Log<T> {
 }
 
 impl<T: Clone> Log<T> {
-    /// Returns the entries from `first` to `last`, all of which the log has. Entries that were appended together are
-    /// shared, others are copied.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the log does not have the entries.
+    /// Returns the entries from `first` to `last` inclusive, which must be in the log. They are shared if they are
+    /// exactly the entries of one append, and copied otherwise.
     #[inline]
     pub fn run(&self, first: u64, last: u64) -> Run<T> {
         match self.whole_run(first, last) {
@@ -175,8 +171,8 @@ impl<T: Clone> Log<T> {
 }
 
 impl<T: PartialEq> Log<T> {
-    /// Returns the index up to which this log and another have the same entries: all that both have, from the larger of
-    /// both bases on. Shared entries are not compared.
+    /// Returns the index up to which this log and `other` have the same entries, starting from the greater of their
+    /// bases. Shared entries are not compared.
     pub fn agrees_up_to(&self, other: &Self) -> u64 {
         let base = self.base().index.max(other.base().index);
         let shared = chunk::common(&self.chain, &other.chain).map_or(base, |last| last.max(base));
@@ -204,7 +200,7 @@ impl<T: PartialOrd> PartialOrd for Log<T> {
 }
 
 impl<T: Ord> Ord for Log<T> {
-    /// Compares base and entries. The order is total, as maps and canonical states need it, and has no further meaning.
+    /// Compares the bases, then the entries. Maps and canonical states need a total order; it has no other meaning.
     fn cmp(&self, other: &Self) -> Ordering {
         self.base().cmp(&other.base()).then_with(|| self.iter().cmp(other.iter()))
     }
@@ -219,7 +215,7 @@ impl<T: Hash> Hash for Log<T> {
 }
 
 impl<T: fmt::Debug> fmt::Debug for Log<T> {
-    /// Writes the entries as a list, after the base where there is one.
+    /// Formats the entries as a list, preceded by the base if the log is compacted.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.base() != Position::default() {
             write!(f, "{:?}… ", self.base())?;
