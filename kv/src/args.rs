@@ -1,4 +1,4 @@
-//! The command lines of the service.
+//! The command-line arguments of the service.
 
 use super::backend::Engine;
 use std::num::NonZeroUsize;

@@ -1,4 +1,4 @@
-//! What commands ask a cluster that runs, through any of its nodes, over HTTP.
+//! The HTTP client with which commands query a running cluster, through any of its nodes.
 
 use super::members::Changes;
 use super::refusal;

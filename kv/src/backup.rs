@@ -1,8 +1,8 @@
-//! `synod backup` keeps in one file what a cluster holds at one moment; `synod restore` makes the stores of a new
-//! cluster from it.
+//! `synod backup` writes a point-in-time snapshot of a cluster to one file. `synod restore` creates the storage of a
+//! new cluster from that file.
 //!
-//! The new cluster has a name of its own, so that nodes of the old one, which go on from another past, never talk to
-//! it.
+//! The new cluster has a different name, so that nodes of the old cluster, whose history has diverged, never
+//! communicate with it.
 
 use super::args::{Backup, Restore};
 use super::backend::{Backend, Engine, PaxosLog, RaftLog};

@@ -1,13 +1,13 @@
-//! The file of a backup.
+//! The backup file format.
 //!
-//! | bytes | what |
+//! | bytes | content |
 //! | --- | --- |
 //! | 13 | `synod backup\n` |
-//! | 4 | the number of the format |
+//! | 4 | the format version |
 //! | … | sections: the [`Head`], then the parts of the store |
 //!
-//! A section is the length of its content (4 bytes), the content in postcard's format, and the checksum of both (4
-//! bytes). Numbers have their least significant byte first.
+//! A section consists of the length of its content (4 bytes), the content encoded with postcard, and a checksum of both
+//! (4 bytes). Integers are little-endian.
 
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use synod::consensus::raft::StateMachine;

@@ -1,4 +1,4 @@
-//! `synod cluster`: runs several nodes on this machine, in one program.
+//! `synod cluster`: runs several nodes on this machine, in one process.
 
 use super::args::Cluster;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};

@@ -1,4 +1,4 @@
-//! What a node of the service is told by its configuration.
+//! The configuration of a node.
 
 use super::backend::{Engine, KEY_MAX, VALUE_MAX};
 use super::http::Limits;

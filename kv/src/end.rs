@@ -1,4 +1,4 @@
-//! When a service is to end: Ctrl-C, or the signal by which systems end services; and when it is not.
+//! Signal handling: shuts down on Ctrl-C or `SIGTERM`, and survives `SIGXFSZ`.
 
 use super::refusal;
 use crate::exit::Refusal;

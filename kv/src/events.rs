@@ -1,5 +1,4 @@
-//! What operators see of a node: a line for each thing that happens to it, at the level `info`, and its state as
-//! metrics.
+//! Observability: logs each node event at the `info` level, and exports the node's state as metrics.
 
 use super::backend::{Replicated, Standing};
 use super::tally::{REMINDER, Tally};

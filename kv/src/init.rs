@@ -1,4 +1,4 @@
-//! `synod init`: makes the store of a node, once: of one that founds a cluster, or of one that joins.
+//! `synod init`: creates a node's storage, once, either to bootstrap a cluster or to join one.
 
 use super::args::Init;
 use super::ask::{self, Membership};

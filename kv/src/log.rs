@@ -1,4 +1,4 @@
-//! What a service says of itself while it runs: lines on standard error, and metrics.
+//! Logging to standard error, and metrics.
 
 use super::{events, machine, refusal};
 use crate::exit::Refusal;

@@ -1,5 +1,5 @@
-//! What a node takes of its machine: memory, open files, and disk. Of the program the system knows that, where it has
-//! `/proc`; there it has the names that Prometheus gives it for every program.
+//! Resource metrics of a node: memory, open files and disk space. Process metrics come from `/proc` where it exists,
+//! and use the standard Prometheus names.
 
 use metrics::{describe_gauge, gauge};
 use std::fs;

@@ -1,4 +1,4 @@
-//! One node of the service: its store, its transport, its clients, and HTTP in front of it.
+//! One node of the service: its storage, transport, backend and HTTP server.
 
 use super::backend::{Backend, Engine, Standing};
 use super::config::Settings;

@@ -1,4 +1,4 @@
-//! `synod members`: who is in a cluster that runs, and changes of that.
+//! `synod members`: lists and changes the membership of a running cluster.
 
 use crate::args::{MemberChange, Members};
 use crate::exit::{Exit, Refusal};

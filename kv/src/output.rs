@@ -1,4 +1,4 @@
-//! The output of the program: results on standard output, remarks on standard error.
+//! Program output: results go to standard output, and diagnostics to standard error.
 
 use serde::Serialize;
 use std::fmt::Display;

@@ -1,5 +1,5 @@
-//! What happens many times a second is counted, and told now and then: at once when it begins, and then at most once a
-//! minute, until none is left to tell of.
+//! Rate-limited logging of frequent events. The first occurrence is logged immediately. Later ones are counted and
+//! summarized at most once a minute, until they stop.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;

@@ -1,9 +1,9 @@
-//! The state machines of services, as pure data: their state, and the answers to their clients.
+//! State machines for replicated services.
 //!
 //! | service | module |
 //! | --- | --- |
 //! | key-value store | [`key_value`] |
 //!
-//! The modules use no clock, file or socket; the `synod-kv` package serves them over HTTP.
+//! These modules do no I/O and read no clock. The `synod-kv` package serves them over HTTP.
 
 pub mod key_value;

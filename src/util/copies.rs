@@ -1,9 +1,9 @@
-//! Lets the TCP transport recognize the retransmissions of a numbered message.
+//! Lets the TCP transport recognize retransmissions of a numbered message.
 //!
-//! A copy of a numbered message differs from the original in the progress that it reports, such as the number below
-//! which everything was acknowledged. A field with `#[serde(serialize_with = "synod::copies::varying")]` declares that
-//! messages which are equal but for this field are copies of one message. The field is serialized as usual. The
-//! transport drops such a message while a copy is in flight, so the sender must repeat it until it is acknowledged.
+//! A retransmission can differ from the original in its piggybacked progress, such as a cumulative acknowledgment. Mark
+//! that field with `#[serde(serialize_with = "synod::copies::varying")]` to declare that messages which differ only in
+//! it are copies of one message. The field is serialized as usual. The transport drops such a message while a copy is
+//! in flight, so the sender must retransmit it until it is acknowledged.
 
 use serde::Serializer;
 use std::cell::Cell;
@@ -13,11 +13,12 @@ thread_local! {
     static IS_VARYING: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Serializes a number in which the copies of a message may differ. Only the first such field of a message counts.
+/// Serializes a number that may differ between retransmissions of a message. Only the first such field in a message is
+/// treated this way.
 ///
 /// # Errors
 ///
-/// When the serializer fails.
+/// Returns an error if the serializer fails.
 pub fn varying<S: Serializer>(number: &u64, serializer: S) -> Result<S::Ok, S::Error> {
     IS_VARYING.set(true);
     let outcome = serializer.serialize_u64(*number);

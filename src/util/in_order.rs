@@ -36,12 +36,12 @@ impl<T> Default for InOrder<T> {
 }
 
 impl<T> InOrder<T> {
-    /// Returns the number of the value to be taken next.
+    /// Returns the sequence number of the next value to be taken.
     pub fn next(&self) -> u64 {
         self.next
     }
 
-    /// Returns the values that have come and wait for earlier ones, in order.
+    /// Returns the buffered values with their sequence numbers, in order.
     pub fn early(&self) -> impl Iterator<Item = (u64, &T)> {
         self.early.iter().map(|(number, value)| (*number, value))
     }
@@ -53,7 +53,7 @@ impl<T> InOrder<T> {
         }
     }
 
-    /// Takes the next value, with its number, if it has come.
+    /// Removes and returns the next value with its sequence number, or returns `None` if it has not arrived.
     pub fn take_next(&mut self) -> Option<(u64, T)> {
         let next = self.early.remove_entry(&self.next)?;
         self.next += 1;

@@ -65,13 +65,13 @@ pub trait Patch: Clone {
     /// Applies a change. The change is read from disk, so this method must not panic if it does not match the value.
     fn apply(&mut self, change: Self::Change);
 
-    /// Applies the change that leads to `now`. A type whose clones cost nothing can take a clone of `now` instead.
+    /// Applies `change`, which turns this value into `now`. A type that is cheap to clone can clone `now` instead.
     fn follow(&mut self, now: &Self, change: Self::Change) {
         let _ = now;
         self.apply(change);
     }
 
-    /// Returns the piece with this number, counted from 0; `None` after the last piece.
+    /// Returns the piece at the zero-based index `number`, or `None` past the last piece.
     fn piece(&self, number: usize) -> Option<impl Serialize> {
         let _ = number;
         None::<()>
@@ -92,28 +92,28 @@ pub trait Patch: Clone {
         Err(D::Error::custom("values of this type have no pieces"))
     }
 
-    /// Returns whether another value has the same pieces. A store calls this at each save, so it should be fast if they
+    /// Returns `true` if `other` has the same pieces. Storage calls this on every save, so it should be fast when they
     /// are the same.
     fn has_pieces_of(&self, other: &Self) -> bool {
         let _ = other;
         true
     }
 
-    /// Returns this value with the pieces that a later value will have, if they are known. A value that
-    /// [follows](Self::follow) this one must know them too.
+    /// Returns this value with its pieces replaced by those of an upcoming value, if they are already known. A value
+    /// that [follows](Self::follow) this one must know them too.
     ///
-    /// The changes that turn this value into the later one must also turn the returned value into the later one.
+    /// The changes that turn this value into the upcoming one must also turn the returned value into it.
     fn coming(&self) -> Option<Self> {
         None
     }
 }
 
-/// The change of a map.
+/// The difference between two maps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MapChange<K, V> {
-    /// The new keys, and those with a new value.
+    /// The entries that were inserted or updated.
     pub set: Vec<(K, V)>,
-    /// The keys that are gone.
+    /// The keys that were removed.
     pub removed: Vec<K>,
 }
 
@@ -139,7 +139,7 @@ impl<K: Ord + Clone, V: PartialEq + Clone> MapChange<K, V> {
     }
 }
 
-/// Costs a comparison of all keys and values at each save, and writes those that differ.
+/// Compares all keys and values on every save, and writes only those that differ.
 impl<K, V> Patch for BTreeMap<K, V>
 where
     K: Ord + Clone + Serialize + DeserializeOwned,
@@ -169,14 +169,13 @@ where
     }
 }
 
-/// Costs a comparison of all that the two values do not share. The storage of an instance is written when it has
-/// changed.
+/// Compares only the data that the two values do not share, and writes the storage of each instance that has changed.
 impl<K, S> Patch for Stored<K, S>
 where
     K: Ord + Clone + Serialize + DeserializeOwned,
     S: PartialEq + Clone + Serialize + DeserializeOwned,
 {
-    /// The incarnation of the process, and the instances.
+    /// The incarnation of the process, and the changes to the instances.
     type Change = (u64, MapChange<K, Arc<S>>);
 
     fn change_since(&self, before: &Self) -> Option<Self::Change> {
@@ -204,7 +203,7 @@ pub enum PartChange<T, C> {
     Whole(Option<Arc<T>>),
 }
 
-/// What a part of a [`Stack`](crate::stack::Stack) or of [`Both`](crate::stack::Both) has saved.
+/// The storage of one component of a [`Stack`](crate::stack::Stack) or of [`Both`](crate::stack::Both).
 impl<T: Patch + Serialize + DeserializeOwned> Patch for Option<Arc<T>> {
     type Change = PartChange<T, T::Change>;
 

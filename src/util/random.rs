@@ -1,6 +1,6 @@
 //! Deterministic pseudo-random numbers: a seed produces the same sequence on every machine.
 
-/// A generator of pseudo-random numbers: SplitMix64 (Steele, Lea and Flood, 2014). Not for secrets.
+/// The SplitMix64 pseudo-random number generator (Steele, Lea and Flood, 2014). It is not cryptographically secure.
 ///
 /// ```
 /// let numbers = |seed| {
@@ -14,12 +14,12 @@
 pub struct Random(u64);
 
 impl Random {
-    /// Creates the generator of this seed.
+    /// Creates a generator from a seed.
     pub fn new(seed: u64) -> Self {
         Random(seed)
     }
 
-    /// Returns the next number, of 64 bits.
+    /// Returns the next 64-bit number.
     pub fn next_number(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;

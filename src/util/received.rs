@@ -23,7 +23,7 @@ pub struct Received {
 }
 
 impl Received {
-    /// Adds a sequence number; returns whether it is new.
+    /// Adds a sequence number. Returns `true` if it had not been received before.
     pub fn insert(&mut self, sequence: u64) -> bool {
         if self.contains(sequence) {
             return false;
@@ -37,7 +37,7 @@ impl Received {
         true
     }
 
-    /// Adds every number below `bound`, which the sender will not send any more.
+    /// Marks every number below `bound` as received. Use it when the sender will no longer send those numbers.
     pub fn insert_below(&mut self, bound: u64) {
         if bound > self.below {
             self.below = bound;

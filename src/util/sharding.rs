@@ -21,8 +21,8 @@
 use crate::random::Random;
 use std::collections::BTreeSet;
 
-/// Returns the point of a key: FNV-1a of 64 bits, mixed by SplitMix64. The hashers of the standard library may change
-/// with its version.
+/// Returns the position of a key on the ring: its 64-bit FNV-1a hash, mixed with SplitMix64. Unlike the standard
+/// library's hashers, this function does not change between Rust versions.
 pub fn hash(key: impl AsRef<[u8]>) -> u64 {
     let folded = key
         .as_ref()
@@ -49,7 +49,7 @@ impl<S: Ord + Clone> Ring<S> {
         self.add_at(server, (0..points).map(|_| random.next_number()));
     }
 
-    /// Gives a server these points.
+    /// Adds virtual nodes for `server` at the given positions.
     pub fn add_at(&mut self, server: S, points: impl IntoIterator<Item = u64>) {
         self.0.extend(points.into_iter().map(|point| (point, server.clone())));
         self.0.sort();
@@ -61,7 +61,7 @@ impl<S: Ord + Clone> Ring<S> {
         self.0.retain(|(_, other)| other != server);
     }
 
-    /// Returns the server of a hash, in logarithmic time; none on an empty ring.
+    /// Returns the server that owns `hash`, or `None` if the ring is empty. Takes logarithmic time.
     pub fn owner(&self, hash: u64) -> Option<&S> {
         self.clockwise(hash).next()
     }

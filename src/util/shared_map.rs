@@ -20,7 +20,7 @@ impl<K: Ord, V> Default for SharedMap<K, V> {
 }
 
 impl<K: Ord, V: PartialEq> SharedMap<K, V> {
-    /// Returns the entries whose keys `before` lacks, without visiting what the two maps share.
+    /// Returns the entries whose keys are not in `before`, without visiting the entries that the two maps share.
     pub fn added_since<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = (&'a K, &'a V)> {
         before.0.diff(&self.0).filter_map(|difference| match difference {
             DiffItem::Add(key, value) => Some((key, value)),
@@ -30,7 +30,8 @@ impl<K: Ord, V: PartialEq> SharedMap<K, V> {
 }
 
 impl<K: Ord + Clone, V: Clone + PartialEq> SharedMap<K, V> {
-    /// Sets or removes the value of a key. If that changes nothing, the map goes on sharing all of its entries.
+    /// Sets the value of `key`, or removes the key if `value` is `None`. A call that changes nothing preserves
+    /// structural sharing.
     pub fn set(&mut self, key: K, value: Option<V>) {
         match value {
             _ if self.get(&key) == value.as_ref() => {}
@@ -74,7 +75,7 @@ impl<K: Ord + Hash, V: Hash> Hash for SharedMap<K, V> {
     }
 }
 
-/// It is written as a list of pairs, because the JSON of a record has no keys but strings.
+/// Serializes the map as a list of pairs, because recordings are JSON, which allows only strings as keys.
 impl<K: Ord + Serialize, V: Serialize> Serialize for SharedMap<K, V> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         Vec::from_iter(self.iter()).serialize(serializer)

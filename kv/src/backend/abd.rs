@@ -1,5 +1,5 @@
-//! A register for each key, which a majority keeps. A client waits at the [`Desk`] until the node has answered, or for
-//! as long as clients wait.
+//! The ABD backend: one majority-replicated register per key. A request waits in the [`Desk`] queue until the node
+//! responds or the request times out.
 
 use super::quorum::{NO_MAJORITY, Reach, unhindered};
 use super::{Answer, Backend, CROWDED, Changed, Engine, Failure, REFUSED, SUSPENDED, Standing};

@@ -1,8 +1,8 @@
-//! Ends the leases whose time is up, on the node that leads.
+//! Expires leases on the leader.
 //!
-//! The time of a lease counts from when this node has seen its last renewal, or from when it leads, whichever is later;
-//! so no change of the leader ends one early. What it proposes then ends the lease only if nobody has renewed it
-//! meanwhile.
+//! A lease's TTL counts from the later of two moments: when this node saw its last renewal, and when this node became
+//! leader. A leader change therefore never expires a lease early. The proposed expiry takes effect only if the lease
+//! has not been renewed in the meantime.
 
 use super::Standing;
 use std::collections::BTreeMap;

@@ -1,10 +1,10 @@
-//! A log that Raft or Multi-Paxos replicates. Any node is asked: one that does not lead passes on what is written, and
-//! asks the leader how far it must be to read.
+//! The replicated-log backend, on Raft or Multi-Paxos. Any node accepts requests: a follower forwards writes, and asks
+//! the leader for a read index before it serves a read.
 //!
-//! What the node refuses, because there is no leader or no room, is never done, and so is asked for again for as long
-//! as the client waits. What it has taken in will be done as soon as it can, at most once, whether the client waits or
-//! not; and may never be, if the node ends before. So nobody knows what becomes of a write that is not answered in
-//! time, unless it has an identity, and is asked for again.
+//! A request that the node rejects, because there is no leader or no capacity, is never executed, so it is retried
+//! until the client's timeout. An accepted request is executed at most once, as soon as possible, even if the client
+//! has stopped waiting. It may be lost if the node stops first. The outcome of a write that times out is therefore
+//! unknown, unless it has an idempotency key and the client retries it.
 
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
 use super::reconciler::{Reconciler, is_settled};

@@ -1,4 +1,4 @@
-//! What keeps the store of a node, and serves its clients: a log that consensus replicates, or registers.
+//! Backends, which replicate a node's store and serve its clients: a consensus log, or registers.
 
 mod abd;
 mod clock;

@@ -1,4 +1,4 @@
-//! The log of a store by [Multi-Paxos](synod::consensus::multi_paxos), on majorities.
+//! Log replication with [Multi-Paxos](synod::consensus::multi_paxos), using majority quorums.
 
 use super::log::Consensus;
 use super::{Engine, Replicated, Standing};

@@ -1,4 +1,4 @@
-//! Whether enough nodes can be reached.
+//! Tracks whether a quorum of nodes is reachable.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! The log of a store by [Raft](synod::consensus::raft).
+//! Log replication with [Raft](synod::consensus::raft).
 
 use super::log::Consensus;
 use super::{Engine, Replicated, Standing, readers};

@@ -1,9 +1,8 @@
-//! Which nodes can read what earlier versions of the program cannot. None of that may come into the log before all of
-//! them can: a node that cannot read an entry stops there.
+//! Feature negotiation for rolling upgrades: tracks which nodes can decode the newer entry types. Such an entry must
+//! not be proposed until every node supports it, because a node stops at an entry that it cannot decode.
 //!
-//! Each node says it once, in a way that every version understands and keeps: it opens a session in the log, as clients
-//! of Raft may, and has something done there that changes nothing, under a number that says who it is and what it can
-//! read.
+//! Each node announces its support once, in a form that every release understands and retains. It opens a Raft client
+//! session and proposes a no-op command whose serial number encodes the node's ID and feature level.
 
 use super::Standing;
 use super::quorum::LOOK_AGAIN;

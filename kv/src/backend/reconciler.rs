@@ -1,8 +1,8 @@
-//! Sees to it that the cluster has the members that it is to have.
+//! Reconciles the cluster's membership with the desired membership.
 //!
-//! What they are to be is replicated data, which any node can change. Each node follows that with its transport and its
-//! file; the one that leads also has the log's configuration changed, until that names the same nodes. So a change that
-//! has begun is gone on with by whoever leads next.
+//! The desired membership is replicated data, which any node can change. Each node updates its transport and its
+//! membership file to match. The leader also changes the log's configuration until it lists the same nodes, so a new
+//! leader resumes a change that is in progress.
 
 use super::{Replicated, Standing};
 use crate::members::{Changes, Members, Refused, changes_in};

@@ -1,4 +1,4 @@
-//! Where clients come in.
+//! Accepts client connections.
 
 use crate::tally::{REMINDER, Tally};
 use std::io;

@@ -1,4 +1,4 @@
-//! What a request brings: a whole value as it is, or text, within a limit of bytes and of time.
+//! Reads a request body as raw bytes or as text, within size and time limits.
 
 use super::{Refused, refuse};
 use crate::backend::VALUE_MAX;

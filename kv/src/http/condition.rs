@@ -1,8 +1,9 @@
-//! What a request wants its key to hold: `If-Match` and `If-None-Match`, as RFC 9110 has them (section 13). Versions
-//! are compared as text, letter for letter.
+//! Conditional requests: `If-Match` and `If-None-Match`, as defined in RFC 9110, section 13. Versions are compared as
+//! exact strings.
 //!
-//! The store compares with a single version, with anything or with nothing, and does so when it writes. That is enough
-//! for any condition: who errs about what the key holds is told, and can decide again.
+//! A write in the store can atomically require one specific version, any version, or an absent key. That is enough to
+//! implement any precondition: a failed write returns the key's current version, so the caller can evaluate the
+//! precondition again and retry.
 
 use super::{Refused, refuse};
 use axum::http::{HeaderMap, StatusCode};

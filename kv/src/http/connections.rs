@@ -1,8 +1,8 @@
-//! The connections of clients: so many at a time, and each of them for as long as its client does its part.
+//! Client connections, with a connection limit and timeouts.
 //!
-//! Whoever sends a request too slowly, or sends none, or does not take its answer, is cut off, so that nobody can keep
-//! others out by holding connections. Whoever asks while [all places](super::places) are in use is told so at once,
-//! unless it asks how the node is.
+//! A client that sends its request too slowly, sends none, or does not read its response is disconnected, so that it
+//! cannot lock out others by holding connections open. While [all slots](super::places) are in use, new requests are
+//! rejected immediately, except requests for the node's status.
 
 use super::acceptor::Acceptor;
 use super::places::{GRACE, Places, ROOM, Seat};

@@ -1,4 +1,4 @@
-//! What clients are told when the store does not do what they ask for.
+//! HTTP error responses for failed store operations.
 
 use super::{Refused, refuse};
 use crate::backend::Failure;

@@ -1,7 +1,7 @@
-//! `Idempotency-Key`: by which a request is known that comes again.
+//! The `Idempotency-Key` header, which identifies a retried request.
 //!
-//! It is a text, with or without quotes. With quotes it may be followed by `;since=17`: a version that the client had
-//! seen before it made the request for the first time.
+//! The value is a string, quoted or unquoted. A quoted string may be followed by `;since=17`: a version that the client
+//! had seen before its first attempt.
 
 use super::query::number;
 use super::{Refused, refuse};

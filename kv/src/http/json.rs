@@ -1,4 +1,4 @@
-//! What keys hold, as JSON has it: a value that is text as text, any other in base64.
+//! The JSON encoding of values: text as a string, and any other bytes in base64.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -1,4 +1,4 @@
-//! `/leases`: what keys may end with, unless their client goes on renewing it.
+//! `/leases`: leases, whose attached keys are deleted unless the client keeps renewing them.
 
 use super::body::text;
 use super::identity::Named;

@@ -1,4 +1,4 @@
-//! `GET /kv`: the keys that begin alike, in pages as they were at one moment; or how many there are.
+//! `GET /kv`: lists or counts the keys with a prefix. The pages of a listing come from one consistent snapshot.
 
 use super::json::entry;
 use super::query::{encoded, number, said};

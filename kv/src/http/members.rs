@@ -1,4 +1,4 @@
-//! `/members`: who is in the cluster, and changes of that.
+//! `/members`: lists and changes the cluster's membership.
 
 use super::failure::refused;
 use super::{Context, Refused, refuse};

@@ -1,4 +1,4 @@
-//! HTTP in front of a node.
+//! The HTTP API of a node.
 
 mod acceptor;
 mod body;

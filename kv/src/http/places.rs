@@ -1,11 +1,11 @@
-//! The places that clients have, so many at a time, and room for a few connections more.
+//! Admission control: a fixed number of client slots (*places*), plus a few overflow connections.
 //!
-//! Whoever asks for something has a place until it is answered, and keeps it for its next request. While all places are
-//! taken, that of the connection that has asked for nothing for longest goes to whoever asks: connections that are kept
-//! in reserve must not keep out clients that want something. Only where every place is in use there is none.
+//! A connection holds a slot while its request is being served, and keeps it for its next request. When all slots are
+//! taken, a new request takes the slot of the connection that has been idle longest, so that idle pooled connections
+//! cannot lock out active clients. A request is rejected only if every slot is serving a request.
 //!
-//! A connection without a place is heard all the same: it may ask how the node is, and is told why it gets nothing
-//! else. It has to go soon, so that there is room for the next.
+//! A connection without a slot is still read. It may request the node's status, and any other request gets an error
+//! that explains the rejection. The connection is closed soon afterward, to make room for the next one.
 
 use std::collections::HashMap;
 use std::num::NonZeroUsize;

@@ -1,4 +1,4 @@
-//! What a request says behind `?`: names that the route knows, each once.
+//! Query string parsing. Each parameter must be known to the route and appear at most once.
 
 use super::{Refused, refuse};
 use axum::http::{StatusCode, Uri};

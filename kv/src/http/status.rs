@@ -1,4 +1,4 @@
-//! How the node is doing: for people, for Prometheus, and for whoever decides whether to send clients here.
+//! Status, metrics and health endpoints, for operators, Prometheus and load balancers.
 
 use super::Context;
 use crate::backend::Backend;

@@ -1,8 +1,8 @@
-//! The stream of a client, as hyper sees it. It ends in two stages, so that the last answer arrives.
+//! The client stream that is passed to hyper. It uses a lingering close, so that the last response arrives.
 //!
-//! A connection that is closed while its client still sends is reset by the system, and what the client has not read is
-//! lost. So where the client has not been heard out, the node first closes its own side alone, and reads and throws
-//! away what still comes, up to a bound and for a time, until the client has closed as well.
+//! If a connection is closed while the client is still sending, the operating system resets it and the client loses any
+//! unread data. When more input may arrive, the node therefore shuts down only its write side first. It then reads and
+//! discards input, within size and time limits, until the client closes too.
 
 use super::turn::Turn;
 use std::io::{self, IoSlice};

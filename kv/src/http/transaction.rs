@@ -1,4 +1,4 @@
-//! `POST /txn`: compares keys, and changes them, at one moment.
+//! `POST /txn`: compares and changes several keys atomically.
 
 use super::body::text;
 use super::identity::Named;

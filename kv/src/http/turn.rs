@@ -1,9 +1,9 @@
-//! How far the conversation on a connection is, as hyper does not tell.
+//! Tracks the request state of a connection, which hyper does not expose.
 //!
-//! - Whether a request is being answered. What cannot be read as one hyper refuses by itself, with a status and nothing
-//!   else, and has no setting for that; so what it writes while nothing is being answered gets a sentence.
-//! - Whether all that the client says has been heard, or more of it may come.
-//! - Whether the client is being answered, so that it needs its place.
+//! - Whether a request is in progress. hyper rejects a malformed request itself, with a bare status code, and this is
+//!   not configurable. An explanatory body is therefore added to any response written while no request is in progress.
+//! - Whether the request has been read completely, or more input may arrive.
+//! - Whether a response is still being sent, in which case the connection needs its slot.
 
 use super::NOT_KEPT;
 use super::places::Seat;

@@ -1,8 +1,7 @@
-//! `GET /watch`: the changes of the keys that begin alike, as they come, without a gap: as events that `EventSource`
-//! reads.
+//! `GET /watch`: streams the changes to keys with a prefix, without gaps, as server-sent events for `EventSource`.
 //!
-//! Nothing waits for a client but the version that it has reached. Whoever takes its events too slowly finds, as one
-//! that comes back too late, that changes are not remembered any more, and is told how to go on.
+//! The server buffers nothing per client except the version that it has reached. A client that reads too slowly or
+//! reconnects too late finds that the changes have been compacted, and gets an error that says how to resume.
 
 use super::connections::Leave;
 use super::json::entry;

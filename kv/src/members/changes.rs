@@ -1,6 +1,6 @@
-//! What has changed about the members since the cluster was founded: replicated with the data, so that all nodes agree.
+//! The membership changes since the cluster was bootstrapped. They are replicated with the data, so all nodes agree.
 //!
-//! It is the value of the empty key, which no client can name.
+//! They are stored under the empty key, which clients cannot access.
 
 use super::Refused;
 use serde::{Deserialize, Serialize};

@@ -1,12 +1,12 @@
-//! Who is in the cluster, as a node knows it: a file beside its store, and not whatever the configuration says today.
+//! A node's view of the cluster membership. It is kept in a file next to the node's storage, and takes precedence over
+//! the configuration.
 //!
-//! The configuration names the founders. From then on members are changed while the cluster runs, and each node keeps
-//! what it has learned. So a configuration that somebody edits cannot change what a majority is; it may only say where
-//! nodes are reached that have not moved otherwise.
+//! The configuration lists the initial members. Later membership changes happen at run time, and each node persists
+//! those that it has learned. Editing the configuration therefore cannot change what counts as a majority. It can only
+//! set the addresses of nodes that no membership change has moved.
 //!
-//! The file also has the number of the store, and those of the stores of the others, with the moments at which they
-//! were seen last: a node that starts with an empty store, or an old copy, has forgotten what it promised, and is
-//! refused by them.
+//! The file also records the ID of this node's storage, and the storage IDs of its peers with the point at which each
+//! was last seen. A node that starts with empty storage or a stale copy has lost its promises, so its peers reject it.
 
 mod changes;
 

@@ -1,13 +1,14 @@
-//! The queue of a process's clients: a register handles one operation at a time.
+//! The request queue of one process. It batches client operations, because a register handles one at a time.
 //!
-//! Operations on different keys are independent. Those on one key that come while one is under way wait, and are then
-//! executed as one: if there are writes among them, the value of the last is written; if not, one read serves all.
+//! Operations on different keys are independent. Operations that arrive while another is in flight on the same key
+//! wait, and are then executed as one batch. If the batch contains writes, only the last value is written. Otherwise a
+//! single read serves the whole batch.
 //!
-//! **Why that is linearizable.** All of them were requested before the one operation begins and are answered after it
-//! has ended, so each may take effect at any moment of it. At the moment of the write, first the other writes take
-//! effect, one after the other, and each is replaced by the next; then the last; then the reads, which return it. At
-//! the moment of a read, all reads return what it returns. An operation never joins one that has begun: that one's
-//! moment may have passed.
+//! **Why that is linearizable.** Every operation in a batch is invoked before the register operation begins and returns
+//! after it ends, so each can be linearized at that operation's linearization point. For a write, the order at that
+//! point is: the overwritten writes, the last write, and then the reads, which return the last write's value. For a
+//! read, all reads return the same value. An operation never joins a batch that is in flight, because the batch's
+//! linearization point may already have passed.
 
 use super::{Bytes, Entry, Indication, Key, Request, Version};
 use crate::register;
@@ -15,25 +16,25 @@ use crate::stack::Keyed;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 
-/// A request of a client.
+/// A client operation on one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Operation {
     /// Reads the value of the key.
     Read,
-    /// Sets the value of the key, or deletes it.
+    /// Sets the value of the key, or deletes the key if the value is `None`.
     Write(Option<Bytes>),
 }
 
-/// The answer to a client.
+/// The result of a client operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// The entry of the key; `None` if it was never written.
     Read(Option<Entry>),
-    /// The key has the value, in this version.
+    /// The write has completed, with this version.
     Written(Version),
 }
 
-/// The answer to one caller.
+/// The response to one caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer<C> {
     /// The caller.
@@ -42,7 +43,7 @@ pub struct Answer<C> {
     pub outcome: Outcome,
 }
 
-/// The identity of an operation in the queue.
+/// A handle to a queued operation, used to withdraw it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ticket {
     key: Key,
@@ -52,9 +53,9 @@ pub struct Ticket {
 /// The outcome of an operation that was withdrawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Withdrawn {
-    /// The operation has had no effect, and will have none.
+    /// The operation has not taken effect and never will.
     WithoutEffect,
-    /// The operation may have had its effect, or have it later, or never.
+    /// The outcome is unknown: the operation may have taken effect, may do so later, or may never do so.
     Unknown,
 }
 
@@ -100,7 +101,7 @@ impl<C> Desk<C> {
         Desk { writer, incarnation, submitted: 0, requests: 0, pending: 0, lines: BTreeMap::new() }
     }
 
-    /// Returns the number of operations that are not answered yet.
+    /// Returns the number of operations that have not been answered or withdrawn.
     pub fn pending(&self) -> usize {
         self.pending
     }
@@ -119,8 +120,8 @@ impl<C> Desk<C> {
         (ticket, Some(self.begin(key, vec![waiting])))
     }
 
-    /// Takes an indication of the process; returns the answers to callers, and the next request to be made to the
-    /// process.
+    /// Handles an indication from the replica. Returns the responses for the callers, and the next request to send to
+    /// the replica, if any.
     pub fn take(&mut self, Keyed { key, what }: Indication) -> (Vec<Answer<C>>, Option<Request>) {
         if self.lines.get(&key).is_none_or(|line| line.under_way != what.number()) {
             return (Vec::new(), None);
@@ -142,7 +143,7 @@ impl<C> Desk<C> {
         (answers, next)
     }
 
-    /// Withdraws an operation, whose caller stops waiting. Returns whether it may still take effect.
+    /// Withdraws an operation whose caller has stopped waiting. The result says whether it may still take effect.
     pub fn withdraw(&mut self, Ticket { key, number }: &Ticket) -> Withdrawn {
         let Some(line) = self.lines.get_mut(key) else { return Withdrawn::Unknown };
         if let Some(place) = line.waiting.iter().position(|waiting| waiting.number == *number) {

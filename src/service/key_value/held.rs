@@ -9,7 +9,7 @@ const BESIDE: u64 = 256;
 /// A value and its version.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Held {
-    /// The number of the write that set the value.
+    /// The sequence number of the write that set the value.
     pub version: u64,
     /// The value.
     pub value: Bytes,

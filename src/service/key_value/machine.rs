@@ -1,4 +1,4 @@
-//! The key-value store as a state machine, which consensus replicates.
+//! The key-value store as a state machine for replication by consensus.
 
 use super::held::{Held, weight};
 use super::parts::{Part, Parts};
@@ -8,10 +8,10 @@ use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 
-/// A key-value store as a [`StateMachine`], with conditional writes (compare and set).
+/// A key-value store as a [`StateMachine`], with conditional writes (compare-and-set).
 ///
-/// Writes are numbered, and the version of a value is the number of its write; so no two values of a key ever have the
-/// same version. Clones share their common parts.
+/// Writes are numbered consecutively, and a value's version is the number of the write that set it. A version is
+/// therefore never reused for a key. Clones use structural sharing.
 ///
 /// ```
 /// use synod::consensus::replicated_log::StateMachine;
@@ -48,44 +48,44 @@ pub enum Command {
         key: Key,
         /// The value.
         value: Bytes,
-        /// The condition on what the key holds before.
+        /// The precondition on the key.
         condition: Condition,
     },
     /// Deletes a key.
     Delete {
         /// The key.
         key: Key,
-        /// The condition on what the key holds before.
+        /// The precondition on the key.
         condition: Condition,
     },
 }
 
-/// A condition on a key, without which a command changes nothing.
+/// A precondition on a key. If it does not hold, the command has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Condition {
-    /// There is no condition.
+    /// The write is unconditional.
     Always,
-    /// The key holds nothing.
+    /// The key must not exist.
     Absent,
-    /// The key holds any value.
+    /// The key must exist.
     Present,
-    /// The key holds the value of this version.
+    /// The key must exist and have this version.
     Version(u64),
 }
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Output {
-    /// The result of a get: what the key holds, if it holds anything.
+    /// The result of a get: the value and its version, or `None` if the key does not exist.
     Holds(Option<Held>),
     /// The command was executed.
     Done {
-        /// The number of the write.
+        /// The version assigned to the write.
         version: u64,
     },
-    /// The condition is not met, and nothing was changed.
+    /// The precondition failed, and nothing was changed.
     Differs {
-        /// The version that the key holds, if it holds anything.
+        /// The current version of the key, or `None` if it does not exist.
         version: Option<u64>,
     },
 }
@@ -103,17 +103,17 @@ impl Condition {
 }
 
 impl KeyValue {
-    /// Returns the number of keys that hold a value.
+    /// Returns the number of keys.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Returns whether no key holds a value.
+    /// Returns `true` if the store has no keys.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// Returns what the key holds.
+    /// Returns the value and version of `key`, or `None` if it does not exist.
     pub fn get(&self, key: &str) -> Option<&Held> {
         self.entries.get(key)
     }

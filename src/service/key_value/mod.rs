@@ -1,16 +1,16 @@
-//! A replicated key-value store, in two implementations. In both, reads and writes are linearizable, and go on while a
-//! majority is up.
+//! A replicated key-value store, in two implementations. Both provide linearizable reads and writes, and are available
+//! while a majority of the nodes is up.
 //!
-//! **By consensus**: [`KeyValue`] is a state machine, replicated by [`server`]s, with conditional writes (compare and
-//! set). All requests go through one leader, so none is answered between the failure of a leader and the next election.
-//! A [`Keyspace`](keyspace::Keyspace) is a state machine with more commands: transactions, leases, and requests that
-//! are executed once however often they are sent.
+//! **By consensus**: [`KeyValue`] is a state machine with conditional writes (compare-and-set), replicated by
+//! [`server`]s. All requests go through the leader, so the store is unavailable from a leader's failure until the next
+//! election. [`Keyspace`](keyspace::Keyspace) extends it with transactions, leases and idempotent requests, which are
+//! executed once even if the client retries them.
 //!
-//! **On registers**: each key is a register of its own. There is no leader, so clients do not notice the failure of a
-//! node; but registers have no compare and set, which needs consensus. (The whole store is linearizable, because
-//! linearizability is a local property.) A key holds an [`Entry`]: a value, or the mark of its deletion, under a
-//! [`Version`] that identifies the write. [`replica`] is the actor that keeps the entries, and a [`Desk`] is the queue
-//! of the clients of one process.
+//! **On registers**: each key is a separate atomic register. There is no leader, so a node failure causes no failover
+//! delay. There is also no compare-and-set, which requires consensus. The store as a whole is linearizable because
+//! linearizability is a local property. Each key holds an [`Entry`]: a value or a tombstone, with a [`Version`] that
+//! identifies the write. [`replica`] creates the actor that stores the entries, and a [`Desk`] queues the client
+//! requests of one process.
 
 mod desk;
 mod held;
@@ -39,7 +39,7 @@ use std::sync::Arc;
 /// A key.
 pub type Key = Arc<str>;
 
-/// The content of a key.
+/// The contents of a key's register: a value or a tombstone, and its version.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Entry {
     /// The version, which identifies the write.
@@ -54,10 +54,10 @@ pub type Replica = Many<Key, Stubborn<Entry, Majority>>;
 /// A request to a replica.
 pub type Request = Keyed<Key, crate::register::Request<Entry>>;
 
-/// An indication of a replica.
+/// An indication from a replica.
 pub type Indication = Keyed<Key, crate::register::Indication<Entry>>;
 
-/// Creates a replica of a store with these majorities.
+/// Creates a replica of the register-based store, which uses `majorities` as its quorum system.
 ///
 /// ```
 /// use synod::quorum::Majority;

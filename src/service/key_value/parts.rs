@@ -1,8 +1,8 @@
-//! Divides the snapshot of a store into parts, which are created one by one.
+//! Splits a snapshot of the store into parts, which are created lazily.
 //!
-//! The end of a part depends on its keys, and the number of writes is in the last part alone, which has no keys. So if
-//! few keys are written between two snapshots, most parts of the two are equal, and need not be written to a disk
-//! again.
+//! Part boundaries depend on the keys (content-defined chunking), and only the last part, which has no keys, holds the
+//! write count. If few keys change between two snapshots, most parts are therefore identical and need not be written to
+//! disk again.
 
 use super::held::weight;
 use super::{Held, Key};
@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Bound;
 
-/// The limit on the size of a part in bytes. A part with a single key may be larger.
+/// The maximum size of a snapshot part, in bytes. A part with a single key may be larger.
 pub const PART: u64 = 1 << 20;
 
 /// In a part that is more than half full, one in this number of keys is the last.
 const LAST: u64 = 16;
 
-/// Some keys of a snapshot, of about [`PART`] bytes at most.
+/// One part of a snapshot: a range of keys with their values, of at most about [`PART`] bytes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Part {
     /// The number of writes, if this is the last part. Earlier versions of synod have it in all parts, and read that of

@@ -1,4 +1,4 @@
-//! Servers of the store, with settings for production.
+//! Constructors for key-value servers with production settings.
 
 use super::keyspace::Keyspace;
 use super::{KeyValue, PART};
@@ -10,13 +10,13 @@ use crate::quorum::Majority;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The actor that replicates a store by consensus.
+/// The actor that replicates a key-value store with Raft.
 pub type Server = Raft<KeyValue>;
 
-/// The actor that replicates a [`Keyspace`] by consensus. It can open the store of a [`Server`].
+/// The actor that replicates a [`Keyspace`] with Raft. It can open storage written by a [`Server`].
 pub type KeyspaceServer = Raft<Keyspace>;
 
-/// The actor that replicates a [`Keyspace`] by Multi-Paxos.
+/// The actor that replicates a [`Keyspace`] with Multi-Paxos.
 pub type PaxosServer = MultiPaxos<Keyspace, Majority>;
 
 /// The time that a server waits for a sign of a leader: a leader must survive a sync that takes half a second.
@@ -39,8 +39,8 @@ const KEPT: u64 = 2 * FLIGHT as u64 * MESSAGE;
 
 /// Creates a Raft server for a key-value store replicated on `count` servers.
 ///
-/// A message carries a single command or part of a snapshot, or several of up to about 1 MiB together. The log has at
-/// most some 16 MiB more than a third of the store, or 48 MiB where that is more.
+/// A message carries either a single command or snapshot part, or a batch of up to about 1 MiB. Compaction limits the
+/// log to about a third of the store's size plus 16 MiB, or to 48 MiB if that is larger.
 ///
 /// ```
 /// use synod::consensus::raft::{Indication, Request, Timer};
@@ -69,7 +69,7 @@ pub fn server(count: usize) -> Server {
     with_settings(count, KeyValue::default())
 }
 
-/// Creates a server as [`server`] does, for a store with transactions and leases.
+/// Creates a Raft server for a store with transactions and leases, with the same settings as [`server`].
 ///
 /// # Panics
 ///
@@ -78,7 +78,7 @@ pub fn keyspace_server(count: usize) -> KeyspaceServer {
     with_settings(count, Keyspace::default())
 }
 
-/// Creates a server as [`keyspace_server`] does, with the same times and bounds, on Multi-Paxos.
+/// Creates a Multi-Paxos server with the same timeouts and size limits as [`keyspace_server`].
 ///
 /// # Panics
 ///

@@ -1,18 +1,18 @@
-//! Versions of keys on registers: they identify writes.
+//! Versions for the register-based store.
 
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::fmt;
 
-/// The identity of a write. No two writes have the same, so two equal versions of a key have the same value. Versions
-/// do not tell which of two writes was the later one.
+/// The unique ID of a write. Equal versions of a key therefore have equal values. Comparing two versions does not show
+/// which write came later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Version {
-    /// The process that wrote.
+    /// The process that performed the write.
     pub writer: Id,
     /// The incarnation of that process.
     pub incarnation: u64,
-    /// The number of the write in that incarnation, from 1 on.
+    /// The sequence number of the write within that incarnation, starting at 1.
     pub number: u64,
 }
 

@@ -28,12 +28,12 @@ pub const fn masking_quorum(processes: usize, faulty: usize) -> usize {
     processes / 2 + faulty + 1
 }
 
-/// Returns whether the correct processes alone make a [`byzantine_quorum`]: `n > 3f`.
+/// Returns `true` if the correct processes alone form a [`byzantine_quorum`]: `n > 3f`.
 pub const fn tolerates_lies(processes: usize, faulty: usize) -> bool {
     processes > faulty.saturating_mul(3)
 }
 
-/// Returns whether the correct processes alone make a [`masking_quorum`]: `n > 4f`.
+/// Returns `true` if the correct processes alone form a [`masking_quorum`]: `n > 4f`.
 pub const fn tolerates_unsigned_lies(processes: usize, faulty: usize) -> bool {
     processes > faulty.saturating_mul(4)
 }

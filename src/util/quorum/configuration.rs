@@ -2,12 +2,12 @@
 
 use super::{Operation, ProcessSet, QuorumError, Quorums, checked_size};
 
-/// Returns whether all members of some set of `quorums` are in `answered`.
+/// Returns `true` if `answered` contains every member of at least one of the `quorums`.
 pub fn holds_one_of(quorums: &[ProcessSet], answered: ProcessSet) -> bool {
     quorums.iter().any(|quorum| quorum.is_subset(answered))
 }
 
-/// Returns a read quorum and a write quorum without a common member, if there are such.
+/// Returns a read quorum and a write quorum that are disjoint, or `None` if every pair intersects.
 pub fn disjoint_pair(reads: &[ProcessSet], writes: &[ProcessSet]) -> Option<(ProcessSet, ProcessSet)> {
     reads.iter().find_map(|&read| {
         let apart = writes.iter().find(|write| read.intersection(**write).is_empty())?;
@@ -18,12 +18,12 @@ pub fn disjoint_pair(reads: &[ProcessSet], writes: &[ProcessSet]) -> Option<(Pro
 /// A quorum configuration: explicit lists of read and write quorums, in which each read quorum intersects each write
 /// quorum.
 ///
-/// The most general form: quorums may follow racks, sites or the weights of processes. A set that holds one of the
-/// listed sets holds a quorum, so the least sets suffice.
+/// This is the most general quorum system: quorums can reflect racks, sites or process weights. Every superset of a
+/// listed set is a quorum too, so only the minimal sets need to be listed.
 ///
 /// Source: Lynch, MIT 6.852 (2009), class 23.
 ///
-/// Process 0 is in every write quorum, so it alone answers a read:
+/// In this example process 0 is in every write quorum, so it can serve a read alone:
 ///
 /// ```
 /// use stateright::actor::Id;
@@ -46,7 +46,7 @@ pub struct Configuration {
 }
 
 impl Configuration {
-    /// Creates the configuration with these read quorums and these write quorums, in whatever order.
+    /// Creates a configuration from lists of read and write quorums. The order of the lists does not matter.
     ///
     /// # Errors
     ///

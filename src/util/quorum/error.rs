@@ -1,4 +1,4 @@
-//! The errors of creating a quorum system.
+//! Errors from constructing a quorum system.
 
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
@@ -8,9 +8,9 @@ use super::ProcessSet;
 /// The operation that a quorum is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Operation {
-    /// Reading a value that was written.
+    /// A read.
     Read,
-    /// Writing a value that reads will find.
+    /// A write.
     Write,
 }
 
@@ -27,7 +27,7 @@ impl Display for Operation {
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum QuorumError {
-    /// No process, or more than [`ProcessSet::LIMIT`].
+    /// The number of processes is 0 or exceeds [`ProcessSet::LIMIT`].
     Size {
         /// The requested number of processes.
         processes: usize,
@@ -36,16 +36,16 @@ pub enum QuorumError {
     Unreachable {
         /// The operation that the quorum is for.
         operation: Operation,
-        /// The number of answers that the quorum needs.
+        /// The requested quorum size.
         threshold: usize,
         /// The number of processes.
         processes: usize,
     },
     /// The quorum sizes are too small for read and write quorums to intersect.
     Apart {
-        /// The number of answers to a read.
+        /// The read quorum size.
         read: usize,
-        /// The number of answers to a write.
+        /// The write quorum size.
         write: usize,
         /// The number of processes.
         processes: usize,
@@ -59,19 +59,19 @@ pub enum QuorumError {
         /// The factor of `f` that the number of processes must exceed: 3, or 4 for masking quorums.
         share: usize,
     },
-    /// A configuration without a quorum for one of its operations, which could then never end.
+    /// A configuration lists no quorum for an operation, so that operation could never complete.
     NoQuorum {
         /// The operation without a quorum.
         operation: Operation,
     },
-    /// A quorum with a member outside the system.
+    /// A quorum contains a process outside the system.
     Stranger {
         /// The quorum.
         quorum: ProcessSet,
-        /// The number of processes of the system.
+        /// The number of processes in the system.
         processes: usize,
     },
-    /// A read quorum and a write quorum of a configuration without a common member.
+    /// A configuration has a read quorum and a write quorum that do not intersect.
     Disjoint {
         /// The read quorum.
         read: ProcessSet,

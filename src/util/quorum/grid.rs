@@ -2,11 +2,11 @@
 
 use super::{ProcessSet, QuorumError, Quorums, checked_size};
 
-/// Returns whether all processes of some row are in `answered`.
+/// Returns `true` if `answered` contains a complete row.
 ///
 /// # Panics
 ///
-/// Panics if the grid has more than [`ProcessSet::LIMIT`] places.
+/// Panics if the grid has more than [`ProcessSet::LIMIT`] cells.
 pub const fn holds_row(rows: usize, columns: usize, answered: ProcessSet) -> bool {
     let mut row = 0;
     while row < rows {
@@ -20,11 +20,11 @@ pub const fn holds_row(rows: usize, columns: usize, answered: ProcessSet) -> boo
     false
 }
 
-/// Returns whether all processes of some column are in `answered`.
+/// Returns `true` if `answered` contains a complete column.
 ///
 /// # Panics
 ///
-/// Panics if the grid has more than [`ProcessSet::LIMIT`] places.
+/// Panics if the grid has more than [`ProcessSet::LIMIT`] cells.
 pub const fn holds_column(rows: usize, columns: usize, answered: ProcessSet) -> bool {
     let mut first = ProcessSet::new();
     let mut row = 0;
@@ -48,7 +48,7 @@ pub const fn holds_column(rows: usize, columns: usize, answered: ProcessSet) -> 
 /// and the load per process decreases as the grid grows. The drawback is that one failure in every row blocks reads,
 /// and one in every column blocks writes. Two rows are disjoint, as are two columns.
 ///
-/// Process `row · columns + column` stands in that row and column: with 2 rows and 3 columns, the rows are `{0, 1, 2}`
+/// The process in a cell has the ID `row · columns + column`: with 2 rows and 3 columns, the rows are `{0, 1, 2}`
 /// and `{3, 4, 5}`, the columns `{0, 3}`, `{1, 4}` and `{2, 5}`.
 ///
 /// Source: Cheung, Ammar and Ahamad, *The grid protocol* (ICDE 1990), in its simplest form; as a quorum configuration:
@@ -72,7 +72,7 @@ pub struct Grid {
 }
 
 impl Grid {
-    /// Creates a grid with this number of rows and columns.
+    /// Creates a grid of `rows` by `columns` processes.
     ///
     /// # Errors
     ///

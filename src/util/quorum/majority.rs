@@ -1,8 +1,8 @@
-//! The quorum system of majorities.
+//! Majority quorums.
 
 use super::{ProcessSet, QuorumError, Quorums, at_least, checked_size};
 
-/// Returns the least number of processes that is more than half of `processes`.
+/// Returns the size of the smallest majority of `processes`.
 ///
 /// ```
 /// use synod::quorum::majority;

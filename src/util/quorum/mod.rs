@@ -77,10 +77,10 @@ pub trait Quorums: Clone + Debug + Send + Sync + 'static {
     /// Returns the number of processes, `n`.
     fn processes(&self) -> usize;
 
-    /// Returns whether the processes that answered hold a read quorum.
+    /// Returns `true` if `answered` contains a read quorum.
     fn is_read_quorum(&self, answered: ProcessSet) -> bool;
 
-    /// Returns whether the processes that answered hold a write quorum.
+    /// Returns `true` if `answered` contains a write quorum.
     fn is_write_quorum(&self, answered: ProcessSet) -> bool;
 }
 

@@ -34,12 +34,12 @@ pub struct ReadWrite {
 }
 
 impl ReadWrite {
-    /// Creates thresholds of `read` and `write` answers among this number of processes.
+    /// Creates a quorum system of `processes` with the quorum sizes `read` and `write`.
     ///
     /// # Errors
     ///
     /// - [`QuorumError::Size`] if there is no process or there are more than [`ProcessSet::LIMIT`];
-    /// - [`QuorumError::Unreachable`] if a threshold is more than the number of processes;
+    /// - [`QuorumError::Unreachable`] if a quorum size exceeds the number of processes;
     /// - [`QuorumError::Apart`] if a read quorum and a write quorum can be disjoint.
     pub fn new(processes: usize, read: usize, write: usize) -> Result<Self, QuorumError> {
         checked_size(processes)?;
@@ -54,8 +54,8 @@ impl ReadWrite {
         Ok(Self { processes, read, write })
     }
 
-    /// Creates thresholds for which every process answers a write, so that any one can answer a read. One crash stops
-    /// the writes.
+    /// Creates read-one/write-all (ROWA) quorums: a write needs every process, and a read needs any one. A single crash
+    /// blocks writes.
     ///
     /// # Errors
     ///
@@ -64,8 +64,8 @@ impl ReadWrite {
         Self::new(processes, 1, processes)
     }
 
-    /// Creates thresholds for which every process answers a read, so that any one can answer a write. One crash stops
-    /// the reads.
+    /// Creates read-all/write-one quorums: a read needs every process, and a write needs any one. A single crash blocks
+    /// reads.
     ///
     /// # Errors
     ///

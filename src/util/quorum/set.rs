@@ -7,14 +7,14 @@ use crate::rename::{Rename, Renaming};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 
-/// A set of processes with ids below [`LIMIT`](ProcessSet::LIMIT), kept as the bits of one integer.
+/// A set of process IDs below [`LIMIT`](ProcessSet::LIMIT), stored as a bitset in one integer.
 ///
-/// The state of nearly every algorithm has such sets: of processes that have answered, voted or acknowledged. They are
-/// copied and compared with the state, which one integer makes cheap, for the checker above all. The price is the
-/// limit, which is explicit: [`insert`](ProcessSet::insert) and [`all`](ProcessSet::all) panic beyond it.
+/// Most algorithms track which processes have responded, voted or acknowledged. A bitset makes that state cheap to copy
+/// and compare, which matters most in model checking. In exchange the size is limited: [`insert`](ProcessSet::insert)
+/// and [`all`](ProcessSet::all) panic beyond the limit.
 ///
-/// Prints as `{0, 2}`, on one line even in `{:#?}`. The order (`Ord`) is that of [`bits`](ProcessSet::bits): total, as
-/// maps and canonical states need it, and without further meaning.
+/// A set prints as `{0, 2}`, on one line even with `{:#?}`. `Ord` compares the [`bits`](ProcessSet::bits). It provides
+/// the total order that maps and canonical states need, and has no other meaning.
 ///
 /// ```
 /// use stateright::actor::Id;
@@ -36,7 +36,7 @@ impl Rename for ProcessSet {
 }
 
 impl ProcessSet {
-    /// The number of processes that there can be: the ids go from 0 to 63.
+    /// The maximum number of processes. IDs range from 0 to 63.
     pub const LIMIT: usize = u64::BITS as usize;
 
     /// Creates the empty set.
@@ -57,21 +57,21 @@ impl ProcessSet {
         }
     }
 
-    /// Creates the set whose members are the one bits of `bits`: process `i` is in it when bit `i` is set.
+    /// Creates a set from a bitmask: process `i` is a member if bit `i` is set.
     pub const fn from_bits(bits: u64) -> Self {
         Self(bits)
     }
 
-    /// Returns the members as bits, the inverse of [`from_bits`](Self::from_bits).
+    /// Returns the set as a bitmask. This is the inverse of [`from_bits`](Self::from_bits).
     pub const fn bits(self) -> u64 {
         self.0
     }
 
-    /// Adds a process to the set; returns whether it is new there.
+    /// Adds a process to the set. Returns `true` if it was not already a member.
     ///
     /// # Panics
     ///
-    /// Panics if the id is not below [`LIMIT`](Self::LIMIT).
+    /// Panics if the ID is not below [`LIMIT`](Self::LIMIT).
     pub fn insert(&mut self, process: Id) -> bool {
         let Some(bit) = bit(process) else {
             panic!("process {} cannot be in a ProcessSet: its ids go from 0 to 63", usize::from(process));
@@ -81,14 +81,14 @@ impl ProcessSet {
         new
     }
 
-    /// Removes a process from the set; returns whether it was there.
+    /// Removes a process from the set. Returns `true` if it was a member.
     pub fn remove(&mut self, process: Id) -> bool {
         let there = self.contains(process);
         self.0 &= !bit(process).unwrap_or(0);
         there
     }
 
-    /// Returns whether the process is in the set. A process beyond the limit is in none.
+    /// Returns `true` if `process` is a member. Always returns `false` for an ID beyond the limit.
     pub fn contains(self, process: Id) -> bool {
         bit(process).is_some_and(|bit| self.0 & bit != 0)
     }
@@ -98,7 +98,7 @@ impl ProcessSet {
         self.0.count_ones() as usize
     }
 
-    /// Returns whether the set has no member.
+    /// Returns `true` if the set is empty.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
@@ -118,12 +118,12 @@ impl ProcessSet {
         Self(self.0 & !other.0)
     }
 
-    /// Returns whether every process in this set is in the other too.
+    /// Returns `true` if every member of this set is also in `other`.
     pub const fn is_subset(self, other: Self) -> bool {
         self.difference(other).is_empty()
     }
 
-    /// Returns the members, in ascending order of their ids.
+    /// Returns an iterator over the members, in ascending order of ID.
     pub const fn iter(self) -> Processes {
         Processes(self)
     }
@@ -178,7 +178,7 @@ impl IntoIterator for ProcessSet {
     }
 }
 
-/// The members of a [`ProcessSet`], in ascending order of their ids.
+/// An iterator over the members of a [`ProcessSet`], in ascending order of ID.
 #[derive(Clone, Debug)]
 pub struct Processes(ProcessSet);
 

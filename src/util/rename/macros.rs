@@ -1,8 +1,7 @@
 //! The macro that implements [`Rename`](trait@super::Rename) from a list of fields.
 
-/// Implements [`Rename`](trait@crate::rename::Rename) for a struct or an enum on which [the
-/// derive](derive@crate::rename::Rename) cannot be put: every field is named, and one that is forgotten does not
-/// compile.
+/// Implements [`Rename`](trait@crate::rename::Rename) for a struct or an enum that cannot use [the
+/// derive](derive@crate::rename::Rename). Every field must be listed; omitting one is a compile error.
 ///
 /// A field is renamed by its own implementation unless a function follows its name: `acknowledged: indexed` for a
 /// vector indexed by process ([`indexed`](crate::rename::indexed)), `voters: sorted` for a sorted vector

@@ -52,7 +52,7 @@ mod renaming;
 mod tests;
 
 pub use renaming::Renaming;
-/// Implements [`Rename`](trait@Rename) for a struct or an enum, every field in its order.
+/// Implements [`Rename`](trait@Rename) for a struct or an enum by renaming each field in order.
 ///
 /// A field is renamed by its own implementation unless an attribute selects another function: `#[rename(indexed)]` for
 /// a vector indexed by process ([`indexed`]), `#[rename(sorted)]` for a sorted vector ([`sorted`]),
@@ -74,7 +74,7 @@ pub use renaming::Renaming;
 /// }
 /// ```
 ///
-/// An attribute that does not say how to rename the field is refused, and so is a union:
+/// An unrecognized attribute is a compile error, and so is deriving the trait for a union:
 ///
 /// ```compile_fail
 /// # use synod::rename::Rename;
@@ -115,11 +115,11 @@ pub fn part<T: Rename>(part: &T, to: &Renaming) -> T {
     part.rename(to)
 }
 
-/// Renames a vector that has an entry for each process at the index of its id: the entries change places.
+/// Renames a vector that is indexed by process ID: each entry is renamed and moved to the index of its new ID.
 ///
 /// # Panics
 ///
-/// Panics if it has an entry for only one of two processes that exchange their names.
+/// Panics if the permutation maps an index of the vector to an ID beyond its end.
 pub fn indexed<T: Rename>(entries: &[T], to: &Renaming) -> Vec<T> {
     let renamed = |(place, entry): (usize, &T)| (to.id(Id::from(place)), entry.rename(to));
     let mut entries = to.unordered(entries.iter().enumerate(), renamed);
@@ -129,19 +129,19 @@ pub fn indexed<T: Rename>(entries: &[T], to: &Renaming) -> Vec<T> {
     entries.into_iter().map(|(_, entry)| entry).collect()
 }
 
-/// Renames a vector whose members are in ascending order, like those of a set.
+/// Renames a sorted vector, and sorts the result.
 pub fn sorted<T: Rename + Ord>(members: &[T], to: &Renaming) -> Vec<T> {
     let mut renamed = to.unordered(members, |member| member.rename(to));
     renamed.sort_unstable();
     renamed
 }
 
-/// Renames a map to vectors whose members are in ascending order.
+/// Renames a map whose values are sorted vectors, and sorts each resulting vector.
 pub fn each_sorted<K: Rename + Ord, T: Rename + Ord>(map: &BTreeMap<K, Vec<T>>, to: &Renaming) -> BTreeMap<K, Vec<T>> {
     to.unordered(map, |(key, members)| (key.rename(to), sorted(members, to))).into_iter().collect()
 }
 
-/// Returns a part that has no ids in it as it is.
+/// Returns an unchanged copy of a field that contains no process IDs.
 pub fn unchanged<T: Clone + Hash>(part: &T, to: &Renaming) -> T {
     to.note(part);
     part.clone()

@@ -52,7 +52,7 @@ impl Renaming {
         renaming
     }
 
-    /// Returns the new name of a process.
+    /// Returns the ID that the permutation maps `id` to.
     pub fn id(&self, id: Id) -> Id {
         let place = usize::from(id);
         let mut met = self.met.get();
@@ -64,7 +64,8 @@ impl Renaming {
         self.to.get(place).copied().unwrap_or(id)
     }
 
-    /// Adds a part without ids to the shape.
+    /// Hashes data without process IDs into the *shape*: a digest of the value being renamed, which the checker uses to
+    /// find class representatives faster.
     pub fn note(&self, part: &impl Hash) {
         let mut digest = DefaultHasher::new();
         digest.write_u64(self.shape.get());
@@ -72,7 +73,8 @@ impl Renaming {
         self.shape.set(digest.finish());
     }
 
-    /// Renames parts whose order depends on names, or has no meaning; returns them in the order in which they came.
+    /// Applies `rename` to parts whose order depends on process IDs or is irrelevant. Returns the results in input
+    /// order.
     pub fn unordered<P, R>(&self, parts: impl IntoIterator<Item = P>, rename: impl Fn(P) -> R) -> Vec<R> {
         let outside = self.shape.take();
         let mut sum = 0_u64;

@@ -1,7 +1,7 @@
-//! The bytes that are signed: postcard's encoding, with the entries of hash sets and hash maps sorted.
+//! The canonical encoding that is signed: postcard, with the entries of hash sets and hash maps sorted.
 //!
-//! A verifier has the decoded value and encodes it again, and each hash container iterates in an order of its own. All
-//! other values keep the bytes that postcard gives them, so that signatures of earlier releases stay valid.
+//! A verifier re-encodes the decoded value, and each hash container iterates in a different order. All other values
+//! keep their postcard encoding, so that signatures from earlier releases stay valid.
 
 use postcard::Error;
 use serde::ser::{self, Serialize, Serializer};

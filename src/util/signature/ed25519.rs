@@ -1,4 +1,4 @@
-//! The signatures of nodes. Ed25519 draws no random numbers, so handlers stay pure and records can be replayed.
+//! Ed25519 signatures for nodes. Signing is deterministic, so handlers stay pure and recordings can be replayed.
 
 use super::{Signatures, canonical};
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
@@ -47,7 +47,7 @@ impl Ed25519 {
         Ed25519 { context: context.to_string(), own: Arc::new(pair(secret)), public }
     }
 
-    /// Returns the public key of a secret one.
+    /// Returns the public key that corresponds to `secret`.
     pub fn public_key(secret: &[u8; 32]) -> [u8; 32] {
         pair(secret).public_key().as_ref().try_into().expect("a public key has 32 bytes")
     }

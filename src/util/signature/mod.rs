@@ -22,10 +22,10 @@ pub trait Signatures<M>: Send + Sync + 'static {
     /// A signature.
     type Signature: Data;
 
-    /// Signs a message in the name of this process.
+    /// Signs a message with this process's key.
     fn sign(&self, message: &M) -> Self::Signature;
 
-    /// Returns whether `signer` has made this signature of this message.
+    /// Returns `true` if `signature` is a valid signature of `message` by `signer`.
     fn verify(&self, signer: Id, message: &M, signature: &Self::Signature) -> bool;
 }
 

@@ -1,12 +1,12 @@
-//! Expands the states of systems without faults, from the row of a state directly to the rows of its successors.
+//! The fast path for fault-free systems: computes successor rows directly from a state's row.
 //!
-//! Where the network is unordered, timing is asynchronous, and neither processes nor links fail, every step is an
-//! [ordinary](super::ordinary) one: nothing has to be decoded, copied and encoded again. Most systems that are checked
-//! for guarantees without faults are of this kind, and so are stateright's own examples.
+//! If the network is unordered, timing is asynchronous, and neither processes nor links fail, every step is
+//! [ordinary](super::ordinary), so no state needs to be decoded, copied and re-encoded. Most fault-free systems
+//! qualify, as do stateright's own examples.
 //!
-//! The semantics of all steps is defined once, in [`system`](crate::system); this module repeats it for ordinary steps.
-//! Other steps (a number that takes more than a word, a panic) are left to the general code, one by one. With debug
-//! assertions, as in all tests, some states are expanded by both, and the results compared.
+//! [`system`](crate::system) defines the semantics of all steps; this module duplicates it for ordinary steps.
+//! Individual exceptions (a number wider than a word, a panic) fall back to the general code. With debug assertions, as
+//! in all tests, some states are expanded both ways and the results are compared.
 
 use super::interned::Interned;
 use super::ordinary::{BITS, Ordinary, Taken};

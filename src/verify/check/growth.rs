@@ -1,7 +1,7 @@
 //! Detects values that grow without bound and make a system infinite, such as a round, term or log.
 //!
-//! New values keep coming for a long time in finite systems too. In an infinite one a number in them, or their length,
-//! becomes larger and larger in the order in which they were found.
+//! Finite systems also produce new values for a long time. What marks an infinite system is that a number in those
+//! values, or their length, keeps increasing in discovery order.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

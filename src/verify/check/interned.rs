@@ -1,12 +1,12 @@
 //! Interned processes, messages and histories, with a cache of every reaction.
 //!
-//! A step of an actor depends on one process and one event, so a system with millions of states has only a few thousand
-//! different local steps. Each thread remembers those it has met: handlers, observers and properties run only for new
+//! An actor's step depends on one process and one event, so a system with millions of states has only a few thousand
+//! distinct local steps. Each thread caches those it has seen: handlers, observers and properties run only for new
 //! ones.
 //!
-//! The memory consists of a few flat vectors, and a reaction is a place in one of them: an enabled step is performed
-//! without another look-up. Facts about a single process or message are found by its number. Only reactions, which
-//! depend on two numbers, need a table.
+//! The cache consists of a few flat vectors, and a reaction is an index into one of them, so an enabled step is
+//! performed without another lookup. Data about a single process or message is indexed by its ID. Only reactions, which
+//! depend on two IDs, need a hash table.
 
 use super::memo::{Memo, Pairs};
 use super::rows::Word;

@@ -1,4 +1,4 @@
-//! Tables for look-ups that every step makes several times: from keys of one word to small numbers, and sets of pairs.
+//! Lookup tables on the hot path of every step: maps from one-word keys to small integers, and sets of pairs.
 
 use super::hash;
 use super::rows::Word;

@@ -1,4 +1,4 @@
-//! A pool of values, shared by all threads, in which each value has a number.
+//! An interner that all threads share: assigns a numeric ID to each value.
 
 use super::hash::Mix;
 use std::collections::HashMap;

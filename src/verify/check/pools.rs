@@ -1,8 +1,8 @@
 //! The checker's interface to a [`System`](crate::system::System): maps interned IDs to values.
 //!
-//! Each process, message and history has a number, in pools that all threads share. The engine passes numbers to this
-//! module, which calls handlers, observers and properties with the values, and returns numbers. Only the system knows
-//! the types of the values, so the engine is compiled once, and not for each type of system.
+//! Each process, message and history has an ID, in pools that all threads share. The engine passes IDs to this module,
+//! which calls handlers, observers and properties with the values, and returns IDs. Only the system knows the value
+//! types, so the engine is compiled once instead of once per type of system.
 
 use super::conditions::Conditions;
 use super::pool::Pool;

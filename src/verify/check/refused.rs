@@ -1,7 +1,7 @@
 //! Errors for systems that cannot be checked, because their settings conflict or a declaration is false.
 //!
-//! A declaration is tested deep inside the search, by any of its threads. So a refusal unwinds from there to the caller
-//! of the check, past all code that would take a panic for a finding.
+//! Any search thread may find a false declaration, deep in its call stack. The error therefore unwinds to the caller of
+//! the check, bypassing the code that would report a panic as a violation.
 
 use std::any::Any;
 use std::error::Error;

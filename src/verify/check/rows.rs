@@ -1,4 +1,4 @@
-//! Rows: states as sequences of small numbers, four of them to a word of memory.
+//! Rows: states encoded as sequences of small integers, packed four to a machine word.
 
 use super::hash;
 use std::ops::{Deref, DerefMut};

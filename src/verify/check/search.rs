@@ -1,24 +1,23 @@
-//! The search: breadth first, level by level, by several threads.
+//! The search: parallel, level-synchronous and breadth-first.
 //!
-//! All threads share one set of visited states. Each thread claims blocks of a level, its own rows first and then those
-//! of others, expands them, and inserts the successors. All threads meet at the end of each level. So the states of a
-//! level, their number and the violations do not depend on the number or the speed of the threads. When the table is
-//! full, all threads stop, the table grows, and they go on.
+//! All threads share one visited set. Each thread claims blocks of a level, its own rows first and then those of
+//! others, expands them, and inserts the successors. The threads synchronize at the end of each level, so the states of
+//! a level, their count and the violations do not depend on the number or speed of the threads. When the table is full,
+//! all threads pause while it grows.
 //!
 //! # Where the time goes
 //!
-//! In a system with tens of millions of states, nearly half of the time goes into the set of visited states, whose
-//! accesses miss the cache (see [`visited`](super::visited)); with a million states, a quarter. Finding the enabled
-//! steps, writing the rows of successors and looking up reactions take a twentieth to a tenth each, and a tenth goes to
-//! the kernel, for fresh pages.
+//! With tens of millions of states, nearly half of the time is spent on cache misses in the visited set (see
+//! [`visited`](super::visited)); with a million states, a quarter. Finding enabled steps, writing successor rows and
+//! looking up reactions each take a twentieth to a tenth, and the kernel takes a tenth to supply new pages.
 //!
-//! These measures made the rest small. Reactions are remembered. Most messages in flight are ignored in most states,
-//! which is known by a bit for each pair of a process and a message ([`Pairs`](super::memo::Pairs)). Steps that change
-//! nothing are dropped before they are looked up. The rows of ordinary steps are copied from the state's row, with a
-//! few words changed ([`ordinary`](super::ordinary)); in systems without faults, that happens without decoding the
-//! state ([`direct`](super::direct)), which saves a quarter to a third of the time unless a property reads more than
-//! the history. A row is written as it is stored ([`Row`](super::rows::Row)), so it is never packed or unpacked. Large
-//! pages for the table and the rows gained nothing.
+//! Several optimizations keep the rest small. Reactions are cached. Most messages in flight are ignored in most states,
+//! which one bit per process and message records ([`Pairs`](super::memo::Pairs)). Steps that change nothing are dropped
+//! before the lookup. The rows of ordinary steps are copied from the state's row, with a few words changed
+//! ([`ordinary`](super::ordinary)). In fault-free systems this happens without decoding the state
+//! ([`direct`](super::direct)), which saves a quarter to a third of the time unless a property reads more than the
+//! history. A row is built in its storage format ([`Row`](super::rows::Row)), so it is never packed or unpacked. Huge
+//! pages for the table and the rows give no speedup.
 
 use super::claims::Claims;
 use super::common::Common;

@@ -1,8 +1,8 @@
-//! The interface between the engine, which knows numbers alone, and the values behind them.
+//! The interface between the engine, which sees only interned IDs, and the values behind them.
 //!
 //! Read this file first: the rest of the engine is built on its declarations. [`pools`](super::pools) implements the
 //! interface for systems, and [`stateright`](super::stateright) for stateright's models. [`interned`](super::interned)
-//! remembers the answers, and [`search`](super::search) goes from state to state.
+//! caches the results, and [`search`](super::search) explores the states.
 
 use super::conditions::Conditions;
 use crate::rename::Renaming;

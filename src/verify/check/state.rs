@@ -1,4 +1,4 @@
-//! Encodes states in numbers as rows, and decodes them.
+//! Encodes interned states as rows, and decodes them.
 
 use super::interned::Interned;
 use super::rows::{Row, Word};

@@ -1,19 +1,19 @@
-//! The set of visited states: an exact hash table that all threads share.
+//! The visited set: an exact hash table that all threads share.
 //!
-//! Each thread writes the rows that it finds into an arena of its own, in the order in which it finds them, so a level
-//! of the search is a range of each arena. A row is identified by its place. Nothing else is stored of it, not even its
-//! predecessor: counterexamples, which are rare, are found by walking the levels backward, and memory is always scarce.
+//! Each thread appends the rows that it finds to its own arena, so a search level is one range of each arena. A row is
+//! identified by its offset. Nothing else is stored, not even its predecessor: memory is the bottleneck, and
+//! counterexamples are rare and can be found by walking the levels backward.
 //!
-//! A row is written first, and then entered into the table by an atomic exchange of an empty slot; so a thread that
-//! finds the slot can read the row. If another thread was faster, the row is taken back. No thread waits for a lock.
-//! The table grows while all threads have stopped.
+//! A row is written first and then published by a compare-and-swap on an empty slot, so a thread that finds the slot
+//! can read the row. If another thread wins the race, the row is discarded. Insertion takes no lock. The table grows
+//! only while all threads are paused.
 //!
 //! # Where the time goes
 //!
-//! A look-up in a table that is larger than the cache waits for memory twice: for the slot, and for the row of the
-//! slot. A tag in the slot saves most of the second waits. Rows are inserted in batches whose slots are all touched
-//! first, so that the waits overlap. (With a table for each thread, four of five rows sent to their owners were known
-//! already, and two threads took half as much processor time again as one.)
+//! A lookup in a table larger than the CPU cache misses twice: for the slot, and for the slot's row. A tag in the slot
+//! avoids most of the second misses. Rows are inserted in batches whose slots are all prefetched, so that the misses
+//! overlap. (With one table per thread, four of five rows sent to their owners were duplicates, and two threads used
+//! 50% more CPU time than one.)
 
 use super::arena::{Apart, Arena, OFFSET_BITS};
 use super::hash;

@@ -1,13 +1,13 @@
-//! Random walks, for systems that are too large to be explored: they find violations, and prove nothing.
+//! Random walks, for systems too large to explore exhaustively. They can find violations, but prove nothing.
 //!
-//! A walk begins in the initial state. Each of its steps is drawn at random, with equal probability, from the steps
-//! that change something. It ends when there is none, or when it is long enough. Each new state is judged, and the
-//! first violation ends the walks. All visited states are kept, and arranged in levels in the end, as if there were no
-//! others. So the run in the report is the shortest among the visited states, and mostly much shorter than the walk
-//! that found it.
+//! A walk starts in the initial state, and picks each step uniformly at random from those that change the state. It
+//! ends when there is no such step, or at the length limit. Properties are checked on each new state, and the first
+//! violation stops all walks. The visited states are kept and finally arranged in breadth-first levels. The reported
+//! counterexample is therefore the shortest within the visited states, and usually much shorter than the walk that
+//! found it.
 //!
-//! A walk depends on its seed alone, not on the walks before it. So it goes through the states themselves, not through
-//! representatives, and draws among steps in the order of their values, not of their numbers.
+//! A walk depends only on its seed, not on earlier walks. To ensure this, it visits concrete states instead of class
+//! representatives, and orders candidate steps by value instead of by interned ID.
 
 use super::common::Common;
 use super::expander::Expander;

@@ -3,9 +3,9 @@
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 7.2; Herlihy and Wing, *Linearizability: A
 //! Correctness Condition for Concurrent Objects* (1990).
 //!
-//! Cost: with k open operations there are at most k! · e ways in which they may have happened so far, each with one
-//! object; usually far fewer, because ways that leave the same object and the same answers are one. An answer or a
-//! crash visits each way once.
+//! Cost: k pending operations have at most k! · e partial linearizations, each with its own copy of the object. There
+//! are usually far fewer, because linearizations with the same object state and responses are merged. A response or a
+//! crash visits each one once.
 
 use super::{Call, Judge, Object};
 use crate::rename::{self, Rename, Renaming};

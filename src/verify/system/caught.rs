@@ -1,8 +1,8 @@
-//! Panics of handlers, observers and properties: they are caught and kept, and not printed.
+//! Catches and records panics in handlers, observers and properties, without printing them.
 //!
-//! A search goes through many branches, and such a panic ends one of them; so it does with a run of the simulation, or
-//! of a record. The verdict shows one panic, with the run that leads to it. The hook that this module installs keeps
-//! the others from being printed above it; every other panic goes on to the hook that the program had before.
+//! Such a panic ends one branch of a search, one simulation run, or one replay of a recording. The verdict shows one
+//! panic, with the run that leads to it. This module installs a panic hook that suppresses the output of the rest. All
+//! unrelated panics are passed to the previous hook.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};

@@ -1,8 +1,8 @@
-//! The time of each step of a run, in a synchronous system, or in ticks.
+//! The time of each step of a run, in a synchronous or tick-based system.
 //!
-//! A timeout is known to come within an interval after the step before. Sums of such intervals become wider and wider,
-//! so the clock keeps for each armed timer when it will fire, counted from the start of the run: its timeout makes the
-//! time precise again.
+//! A timeout occurs within a known interval after the previous step. Summing these intervals would make the bounds ever
+//! wider, so the clock tracks each armed timer's deadline from the start of the run. When the timer fires, the time is
+//! precise again.
 
 use super::format;
 use super::global::{Cells, StateIn, Step, StepIn};

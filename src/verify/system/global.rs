@@ -1,8 +1,8 @@
-//! States and steps of the system as a whole, and the interface to the storage of their parts.
+//! Global states and steps, and the interface to the storage of their parts.
 //!
-//! The rules by which steps are [enabled](super::enabled) and [performed](super::perform) are written once, generic
-//! over the storage of cells: as shared plain values for stateright and its Explorer ([`plain`](super::plain)), as
-//! small interned numbers with a memory of every reaction for the engine ([`check`](crate::check)).
+//! The rules for [enabling](super::enabled) and [performing](super::perform) steps are written once, generic over how
+//! cells are stored: as shared plain values for stateright and its Explorer ([`plain`](super::plain)), or as interned
+//! IDs with cached reactions for the engine ([`check`](crate::check)).
 
 use super::aged::{Aged, MESSAGES_MAX, TOO_MANY};
 use super::fault::{CrashKind, Death, Spent};

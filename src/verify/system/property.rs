@@ -1,8 +1,7 @@
 //! Properties, and the parts of a state that they read.
 //!
-//! A property names what it reads, so that a checker can remember its answer: one that reads the history is evaluated
-//! once for each history that occurs, not once for each state. The type of its argument sees to it that it reads no
-//! more.
+//! A property declares what it reads, so that a checker can cache its result. One that reads the history is evaluated
+//! once per distinct history, not once per state. Its argument type ensures that it reads nothing else.
 
 use super::fault::Spent;
 use super::probability::Probability;

@@ -1,7 +1,7 @@
 //! The non-generic part of a [`System`](super::System): its network, faults and timing.
 //!
-//! Code that is compiled anew for each actor stays out of this module, and out of the engine: a search is the same code
-//! for every system.
+//! Neither this module nor the engine contains code that is monomorphized per actor, so every system uses the same
+//! search code.
 
 use super::fairness::{Fair, FairAction, FairStep, Fairness, Stated};
 use super::fault::{CrashKind, Faults};

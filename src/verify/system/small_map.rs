@@ -1,8 +1,7 @@
-//! A map with few entries: the timers of a process.
+//! A map for a few entries, used for the timers of a process.
 //!
-//! The standard library's map is good at many entries, and is several thousand lines of code that are compiled anew for
-//! each type of key: with an actor for each mutant that was a tenth of all that the models are. A process has a handful
-//! of timers.
+//! The standard library's map is optimized for many entries, and monomorphizes several thousand lines of code per key
+//! type. With one actor type per mutant, that would be a tenth of the models' code. A process has only a few timers.
 
 use crate::rename::{Rename, Renaming};
 use std::fmt;

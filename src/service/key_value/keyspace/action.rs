@@ -1,8 +1,8 @@
 //! The commands of a [`Keyspace`](super::Keyspace), and its replies.
 //!
-//! Both are stored in logs and sent between nodes, so existing variants never change, and new ones are added at the
-//! end. The first three actions serialise as the [`Command`]s of the same name, and the first three replies as the
-//! [`Output`](super::super::Output)s.
+//! Both are stored in logs and sent between nodes, so existing variants must not change, and new ones must be added at
+//! the end. The first three actions serialize like the [`Command`]s of the same name, and the first three replies like
+//! the [`Output`](super::super::Output)s.
 
 use super::super::{Bytes, Command, Condition, Held, Key};
 use serde::{Deserialize, Serialize};
@@ -23,43 +23,43 @@ pub enum Action {
         key: Key,
         /// The value.
         value: Bytes,
-        /// The condition on what the key holds before.
+        /// The precondition on the key.
         condition: Condition,
     },
     /// Deletes a key.
     Delete {
         /// The key.
         key: Key,
-        /// The condition on what the key holds before.
+        /// The precondition on the key.
         condition: Condition,
     },
     /// Compares and changes several keys atomically.
     Transact(Transaction),
     /// Grants a lease.
     Grant {
-        /// The identity of the request, if it has one.
+        /// The idempotency key of the request, if any.
         identity: Option<Identity>,
         /// The time to live (TTL), counted from each renewal, in milliseconds.
         ttl: u64,
     },
     /// Renews a lease.
     Renew {
-        /// The lease.
+        /// The lease ID.
         lease: u64,
     },
-    /// Ends a lease, and deletes the keys that are attached to it.
+    /// Revokes or expires a lease, and deletes the keys attached to it.
     End {
-        /// The lease.
+        /// The lease ID.
         lease: u64,
         /// If set, the lease ends only if its renewal count equals this value.
         renewals: Option<u64>,
     },
 }
 
-/// Conditions on keys, with one branch for the case that all of them are met, and one for the other case.
+/// An atomic if-then-else: executes one branch if all conditions hold, and the other if any fails.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction {
-    /// The identity of the request, if it has one.
+    /// The idempotency key of the request, if any.
     pub identity: Option<Identity>,
     /// The conditions, each on one key.
     pub conditions: Vec<(Key, Requirement)>,
@@ -72,20 +72,20 @@ pub struct Transaction {
 /// A condition on a key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Requirement {
-    /// The key holds one of these versions, where `None` stands for a key that holds nothing.
+    /// The key's version is one of these. `None` matches a key that does not exist.
     OneOf(Vec<Option<u64>>),
-    /// The key holds none of these versions, where `None` stands for a key that holds nothing.
+    /// The key's version is none of these. `None` matches a key that does not exist.
     NoneOf(Vec<Option<u64>>),
-    /// The key holds this value, in any version.
+    /// The key has this value, regardless of its version.
     Value(Bytes),
 }
 
 /// Changes and reads that are executed atomically.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Branch {
-    /// The changes. Of several changes of the same key, the last one counts.
+    /// The changes to apply. If a key is changed more than once, the last change wins.
     pub changes: Vec<Change>,
-    /// The keys that are read. The reply has what they held before the changes.
+    /// The keys to read. The reply contains their values from before the changes.
     pub gets: Vec<Key>,
 }
 
@@ -96,18 +96,19 @@ pub struct Change {
     pub key: Key,
     /// The new value, or `None` for a deletion.
     pub value: Option<Bytes>,
-    /// The lease to which the key is attached: it is deleted when the lease ends.
+    /// The lease to attach the key to, if any. The key is deleted when the lease ends.
     pub lease: Option<u64>,
 }
 
 /// An idempotency key: identifies a request, so that a retry is recognized.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Identity {
-    /// The name of the request, which is unique.
+    /// The name of the request, which must be unique.
     pub name: Arc<str>,
-    /// A checksum of the request, which shows whether another request has used the same name.
+    /// A checksum of the request, used to detect a different request with the same name.
     pub checksum: u32,
-    /// A version that the store had reached before the first attempt, if the client has named one.
+    /// A version that the store had reached before the first attempt, if the client supplied one. It lets the store
+    /// reject a retry whose cached reply may have been evicted.
     pub since: Option<u64>,
 }
 
@@ -115,40 +116,40 @@ pub struct Identity {
 #[non_exhaustive]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Reply {
-    /// The reply to a get: what the key holds, if it holds anything.
+    /// The reply to a get: the value and its version, or `None` if the key does not exist.
     Holds(Option<Held>),
-    /// The action was carried out.
+    /// The action was executed.
     Done {
-        /// The number of the write.
+        /// The version assigned to the write, or the store's current version if a lease without keys was ended.
         version: u64,
     },
-    /// The condition was not met, and nothing was changed.
+    /// The precondition failed, and nothing was changed.
     Differs {
-        /// The version of what it holds, if it holds anything.
+        /// The current version of the key, or `None` if it does not exist.
         version: Option<u64>,
     },
     /// The reply to a transaction.
     Transacted(Transacted),
-    /// The lease was granted or renewed.
+    /// The lease was granted or renewed, or was not ended because its renewal count did not match.
     Leased {
-        /// The number of the lease.
+        /// The lease ID.
         lease: u64,
-        /// The time until it ends, in milliseconds.
+        /// The time to live (TTL) of the lease, in milliseconds.
         ttl: u64,
     },
     /// The lease does not exist or has ended, and nothing was changed.
     NoLease {
-        /// The number of the lease.
+        /// The lease ID.
         lease: u64,
     },
-    /// A limit was reached, and nothing was changed: of leases, or of keys that are attached to one.
+    /// The limit on leases, or on keys per lease, was reached. Nothing was changed.
     Full {
-        /// The lease that has too many keys; `None` if there are too many leases.
+        /// The lease that would have too many keys, or `None` if there are too many leases.
         lease: Option<u64>,
     },
-    /// Another request has the same name, and nothing was done.
+    /// A different request has used the same idempotency key. This request was not executed.
     Reused,
-    /// The reply to an earlier attempt may have been forgotten, and nothing was done now.
+    /// The reply to an earlier attempt may have been evicted from the cache. This attempt was not executed.
     Forgotten,
 }
 
@@ -157,18 +158,18 @@ pub enum Reply {
 pub struct Transacted {
     /// The first condition that was not met, or `None` if all were.
     pub unmet: Option<Unmet>,
-    /// The version of all changes of the transaction. If it has none, the version that the store had reached.
+    /// The version assigned to the transaction's changes, or the store's current version if it made none.
     pub version: u64,
-    /// What the keys of `gets` held. The reply to a retry leaves this out.
+    /// The values of the keys in `gets`, in order. Empty in the reply to a retry.
     pub found: Vec<Option<Held>>,
 }
 
 /// A condition that was not met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Unmet {
-    /// The position of the condition in the transaction, counted from 0.
+    /// The zero-based index of the condition in the transaction.
     pub place: u64,
-    /// The version that its key holds, if it holds anything.
+    /// The version of the condition's key, or `None` if the key does not exist.
     pub version: Option<u64>,
 }
 
@@ -202,7 +203,7 @@ impl From<Command> for Action {
 }
 
 impl Requirement {
-    /// Returns `true` if a key that holds `held` meets the condition.
+    /// Returns `true` if a key whose current value is `held` meets the condition.
     pub fn is_met(&self, held: Option<&Held>) -> bool {
         let version = held.map(|held| held.version);
         match self {

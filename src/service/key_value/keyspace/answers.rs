@@ -1,15 +1,15 @@
-//! The last replies to requests with an identity. A retry gets the reply to the first attempt, and is not executed.
+//! The reply cache for requests with an idempotency key. A retry gets the first attempt's reply and is not executed.
 //!
-//! A client that gets no answer does not know whether its request was executed, and sends it again, perhaps to another
-//! node. The store keeps the last [`ANSWERS`] replies. Once a reply is forgotten, a retry looks like a new request. It
-//! is refused all the same if the client has named a version that the store had reached before the first attempt.
+//! A client that gets no response cannot know whether its request was executed, so it retries, possibly at another
+//! node. The store caches the last [`ANSWERS`] replies. Once a reply is evicted, a retry looks like a new request. The
+//! store still rejects it if the client supplied a version that the store had reached before the first attempt.
 
 use super::action::{Identity, Reply};
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The number of replies that are kept.
+/// The number of replies that are cached for deduplication.
 pub const ANSWERS: usize = 10_000;
 
 /// The replies, by the names of their requests.
@@ -22,7 +22,7 @@ pub struct Answers {
     forgotten: Option<u64>,
 }
 
-/// A reply that was given.
+/// A cached reply to a request with an idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answer {
     /// The position of the reply in the order of all replies.

@@ -1,7 +1,7 @@
-//! The last changes of the store, for clients that watch keys, and for reads of an earlier version.
+//! The store's recent changes, for watches and for reads at an earlier version.
 //!
-//! The history does not belong to the replicated state: snapshots leave it out, and two stores that differ in it alone
-//! are equal. Its values are shared with the log, which keeps the last commands anyway.
+//! The history is not part of the replicated state: snapshots omit it, and comparisons of stores ignore it. It shares
+//! its values with the log, which retains the recent commands anyway.
 
 use super::super::held::weight;
 use super::super::{Held, Key};
@@ -11,17 +11,17 @@ use std::hash::{Hash, Hasher};
 use std::ops::Bound;
 use std::sync::Arc;
 
-/// The limit on the size of the history, in bytes, with about 256 for each change beside its key and its values.
+/// The maximum size of the history, in bytes. Each change counts as its key and values plus 256 bytes.
 pub const HISTORY: u64 = 8 << 20;
 
-/// A change of one key.
+/// A change to one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Changed {
     /// The key.
     pub key: Key,
-    /// What the key held before.
+    /// The value before the change, or `None` if the key did not exist.
     pub before: Option<Held>,
-    /// What the key has held since.
+    /// The value after the change, or `None` if the key was deleted.
     pub after: Option<Held>,
 }
 

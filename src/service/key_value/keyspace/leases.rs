@@ -1,19 +1,19 @@
 //! Leases, and the keys that are attached to them.
 //!
-//! The state machine has no clock. A lease ends through an entry of the log. The leader proposes that entry when it has
-//! measured the time of the lease since the last renewal, and the entry has no effect if the lease was renewed
-//! meanwhile. So all servers end a lease at the same position of the log. A new leader starts to measure when it is
-//! elected, and ends no lease early.
+//! The state machine has no clock, so a lease expires through a log entry. The leader proposes that entry once the TTL
+//! has elapsed since the last renewal, and the entry has no effect if the lease was renewed in the meantime. All
+//! servers therefore expire a lease at the same log index. A new leader restarts the TTL when it is elected, so no
+//! lease expires early.
 
 use super::super::Key;
 use super::action::{Change, Reply};
 use imbl::{OrdMap, OrdSet};
 use serde::{Deserialize, Serialize};
 
-/// The limit on the number of leases.
+/// The maximum number of active leases.
 pub const LEASES: usize = 10_000;
 
-/// The limit on the number of keys that are attached to one lease.
+/// The maximum number of keys attached to one lease.
 pub const KEYS: usize = 1_000;
 
 /// A lease.
@@ -23,14 +23,14 @@ pub struct Lease {
     pub ttl: u64,
     /// The number of renewals.
     pub renewals: u64,
-    /// The keys that are attached to it.
+    /// The keys attached to the lease.
     pub keys: OrdSet<Key>,
 }
 
 /// A lease in a snapshot, without its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Term {
-    /// The number of the lease.
+    /// The lease ID.
     pub lease: u64,
     /// The time to live (TTL), counted from each renewal, in milliseconds.
     pub ttl: u64,

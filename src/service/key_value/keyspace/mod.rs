@@ -1,5 +1,5 @@
-//! The state machine of `synod serve`: a [`KeyValue`] with transactions, leases, requests that are executed once
-//! however often they are sent, and a history of its last changes.
+//! The state machine of `synod serve`: a [`KeyValue`] with transactions, leases, idempotent requests and a history of
+//! recent changes.
 
 mod action;
 mod answers;
@@ -25,10 +25,10 @@ use leases::Leases;
 /// The number of replies, leases or attached keys in one part of a snapshot. A name or a key may have a thousand bytes.
 const CHUNK: usize = 512;
 
-/// A key-value store as a [`StateMachine`], with atomic transactions on several keys.
+/// A key-value store as a [`StateMachine`], with atomic multi-key transactions.
 ///
-/// All changes of a transaction have the same version. The commands of a [`KeyValue`] are [`Action`]s too, with the
-/// same effects. Clones share their common parts.
+/// All changes in a transaction get the same version. Every [`KeyValue`] command converts to one of the [`Action`]s,
+/// with the same effect. Clones use structural sharing.
 ///
 /// ```
 /// use synod::consensus::replicated_log::StateMachine;
@@ -109,8 +109,8 @@ impl Keyspace {
         self.leases.get(number)
     }
 
-    /// Returns `true` if an action has been applied that older builds cannot decode. They cannot read the store
-    /// either.
+    /// Returns `true` if an action has been applied that older releases cannot decode. Those releases cannot read the
+    /// store either.
     pub fn is_extended(&self) -> bool {
         self.is_extended
     }

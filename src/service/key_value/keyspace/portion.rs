@@ -1,9 +1,8 @@
 //! The parts of a snapshot of a [`Keyspace`](super::Keyspace), and their format.
 //!
-//! A part with keys serialises as a [`Part`] of a [`KeyValue`](super::super::KeyValue), so earlier versions of synod
-//! can read the snapshot of a store that never had a transaction, a lease or a request with an identity. Any other part
-//! begins with a key that is not valid UTF-8. So an earlier version fails to read it, and does not take it for
-//! something else.
+//! A part with keys serializes like a [`Part`] of a [`KeyValue`](super::super::KeyValue), so older releases can read
+//! the snapshot of a store that has never used a transaction, a lease or an idempotency key. Every other part begins
+//! with a key that is not valid UTF-8, so that an older release rejects it instead of misreading it.
 
 use super::super::Key;
 use super::super::Part;
@@ -15,26 +14,26 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::sync::Arc;
 
-/// A part of a snapshot, of about [`PART`](super::super::PART) bytes at most.
+/// One part of a snapshot, of at most about [`PART`](super::super::PART) bytes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Portion {
     /// Keys with their values.
     Keys(Part),
-    /// Other state.
+    /// Cached replies or leases.
     Beside(Beside),
 }
 
-/// The state of a store beside its keys. New variants are added at the end.
+/// Snapshot state other than keys and values. New variants must be added at the end.
 #[non_exhaustive]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Beside {
-    /// The latest version at which a reply was given that is forgotten.
+    /// The newest version whose cached reply has been evicted, if any.
     Forgotten(Option<u64>),
-    /// Replies, by the names of their requests.
+    /// Cached replies, by idempotency key.
     Answers(Vec<(Arc<str>, Answer)>),
     /// Leases.
     Leases(Vec<Term>),
-    /// Keys with the leases to which they are attached. The leases come before.
+    /// Keys with the IDs of the leases that they are attached to. In a snapshot, these parts follow the leases.
     Ends(Vec<(Key, u64)>),
 }
 

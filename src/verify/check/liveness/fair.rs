@@ -1,13 +1,12 @@
-//! Finds the states that a fair run can visit for ever.
+//! Finds the states that a fair run can visit infinitely often.
 //!
-//! A run that never leaves a part of the graph visits some of its states again and again; these lie in one strongly
-//! connected component. The fairest run in a component visits all its states and takes all its steps again and again.
-//! If a weakly fair action is possible in all states of the component and never taken inside, no run inside is fair. If
-//! a strongly fair action is possible in some states and never taken inside, a fair run avoids these states from some
-//! moment on: they are removed, and the rest is divided into components again (after Streett; Emerson and Lei).
+//! The states that a run visits infinitely often lie in one strongly connected component. The fairest run in a
+//! component visits all its states and takes all its steps infinitely often. If a weakly fair action is enabled in
+//! every state of the component and never taken inside it, no run inside is fair. If a strongly fair action is enabled
+//! in some states and never taken inside, a fair run must eventually avoid those states. They are removed, and the rest
+//! is split into components again (after Streett; Emerson and Lei).
 //!
-//! The possible actions are found by expanding the states of a component again, which only components of several states
-//! need.
+//! Enabled actions are found by expanding a component's states again. Only components with several states need this.
 
 use super::bits::Bits;
 use super::components::Components;

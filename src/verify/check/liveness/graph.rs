@@ -1,4 +1,4 @@
-//! The graph of states and steps on which liveness is judged.
+//! The state graph on which liveness is checked.
 
 use crate::check::source::Promise;
 use std::cmp::Ordering;

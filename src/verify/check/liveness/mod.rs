@@ -1,29 +1,29 @@
 //! Checks liveness properties under fairness, on the complete state graph.
 //!
-//! A run may do nothing for ever in any state, unless fairness forbids it. So a liveness property is violated if a fair
-//! run stays for ever in states that do not satisfy it: if a way leads into a strongly connected component in which a
-//! run can go on for ever without neglecting a fair action ([`fair`]). The counterexample is a lasso: the least of the
-//! shortest ways into such a component ([`route`]), and a short fair cycle in it ([`circle`]). Fairness is defined by
-//! [`System::fairness`](crate::system::System::fairness).
+//! A run may stutter forever in any state, unless fairness forbids it. A liveness property is therefore violated if a
+//! fair run stays forever in states that do not satisfy it: that is, if a path leads into a strongly connected
+//! component in which a run can continue forever without starving a fair action ([`fair`]). The counterexample is a
+//! lasso: the least of the shortest paths into such a component ([`route`]), and a short fair cycle in it ([`circle`]).
+//! Fairness is defined by [`System::fairness`](crate::system::System::fairness).
 //!
 //! `always possibly` needs no fairness: it is violated by a state from which the goal is unreachable ([`question`]).
 //!
-//! A claim with a probability is no question about one run: [`odds`] weighs all of them.
+//! A probabilistic property depends on all runs together, and is computed by [`odds`].
 //!
-//! The algorithms work on any [`Graph`] and know no systems, so they are tested on small graphs.
+//! The algorithms work on any [`Graph`] and do not depend on systems, so they are tested on small graphs.
 //!
-//! Where the graph is one of normal forms, fairness is judged on the original states ([`unrolled`]).
+//! If the graph consists of normal forms, fairness is checked on the original states ([`unrolled`]).
 //!
 //! # Cost
 //!
-//! Memory: four bytes for each step and about fourteen for each state, in addition to the search's, while the judgement
-//! lasts. Time: every state is expanded once more, by as many threads as the search had; and the states in components
-//! of several states once more for each property, by one thread.
+//! Memory: four bytes per step and about fourteen per state during the check, in addition to the search's memory. Time:
+//! every state is expanded once more, by as many threads as the search used. States in components of several states are
+//! also expanded once per property, by one thread.
 //!
 //! # Limits
 //!
-//! If a limit ended the search or is reached here, nothing is proven. If a cut has left states out, a lasso is still a
-//! run of the system, but the absence of one proves nothing, and the verdict is `Incomplete`.
+//! If the search or this check reaches a limit, nothing is proven. If a state constraint has excluded states, a lasso
+//! is still a run of the system, but the absence of one proves nothing, and the verdict is `Incomplete`.
 //!
 //! The limits with [normal forms](crate::system::System::normalise) are described in `unrolled`.
 

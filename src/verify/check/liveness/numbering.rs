@@ -1,8 +1,8 @@
-//! Numbers the rows of a thread without gaps, in the order of their places.
+//! Numbers a thread's rows consecutively, in the order of their arena offsets.
 //!
-//! A bit for each quad of the arena marks the beginnings of rows, and there is a count for every 64 quads. So a number
-//! takes two look-ups, and the memory is three sixteenths of a byte for each quad. A table of places would take eight
-//! bytes for each row, and a search.
+//! One bit per quad of the arena marks the start of each row, with a running count every 64 quads. Finding a row's
+//! number takes two lookups, and the index uses three sixteenths of a byte per quad. A table of offsets would need
+//! eight bytes per row, and a search.
 
 use crate::check::visited::{Place, Visited, parts};
 

@@ -1,8 +1,8 @@
-//! Finds the least probability with which a run reaches a goal, whatever the scheduler does.
+//! Computes the minimum probability, over all schedulers, that a run reaches a goal.
 //!
-//! In each state the scheduler takes a step, or has a pending choice made, whose value it does not choose. So the least
-//! probability is the least over the steps and the choices, and of a choice the mean over its values. Where runs end,
-//! one pass from their ends backwards finds it for all states.
+//! In each state the scheduler either takes a step or resolves a pending random choice, whose value it does not
+//! control. A state's probability is therefore the minimum over its steps and choices, where a choice counts as the
+//! mean over its values. If all runs terminate, one backward pass from their final states computes it for every state.
 
 use super::bits::Bits;
 use super::components::Components;

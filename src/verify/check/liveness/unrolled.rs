@@ -1,13 +1,13 @@
-//! Judges fairness on the original states, where the graph is one of normal forms.
+//! Checks fairness on the original states when the graph consists of normal forms.
 //!
-//! A step between normal forms represents steps between original states, and data have other names there: a message
-//! that is starved for ever may be a different one in each normal form of the cycle, or one message in the normal forms
-//! may be many. So the fairness of actions that are identified by data cannot be read off the normal forms. (That of
-//! actions that are identified by their processes can: a normal form does not exchange processes.)
+//! A step between normal forms represents steps between original states, in which data have different names. A message
+//! that is starved forever may look different in each normal form of the cycle, and one message in the normal forms may
+//! stand for many. The fairness of actions identified by data therefore cannot be decided from the normal forms. (It
+//! can for actions identified by process, because a normal form does not permute processes.)
 //!
-//! Therefore a cycle that seems fair is unrolled: it is followed round after round through original states, until each
-//! action that was possible in the first round was taken, or was not possible. And the absence of a lasso counts only
-//! if there is none even when such actions are unfair, except that a run does not rest where one is possible.
+//! A cycle that appears fair is therefore unrolled: it is followed repeatedly through original states, until each
+//! action enabled in the first iteration has been taken or disabled. The absence of a lasso counts as a proof only if
+//! there is none even when such actions are unfair, assuming only that a run does not stutter while one is enabled.
 
 use super::graph::{Graph, Leg, State};
 use super::question::Lasso;

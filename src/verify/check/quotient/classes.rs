@@ -1,21 +1,20 @@
-//! Orbits: classes of states that differ by the names of interchangeable processes.
+//! Orbits: classes of states that differ only by a permutation of interchangeable processes.
 //!
 //! # How the representative is found
 //!
-//! Each member (interchangeable process) has a colour: a digest of the ways in which the parts of the state name it,
-//! its own cell among them. Members that a permutation maps to one another have equal colours, so a state and its
-//! images have the same set of colours. If no two members have the same colour, names are assigned in the order of
-//! colours, which maps all images to one state.
+//! Each member (interchangeable process) has a color: a digest of how the parts of the state refer to it, including its
+//! own cell. Members that a permutation maps to one another have equal colors, so a state and its images have the same
+//! set of colors. If all colors are distinct, IDs are assigned in color order, which maps all images to one state.
 //!
-//! Members with equal colours are mostly interchangeable in this very state: swapping them leaves it as it is, so their
-//! order does not matter. That is tested. Otherwise colours are refined by the colours of the members that are named
-//! together with them. If that does not help, each member of the first class of equal colours is singled out in turn,
-//! and the least of all resulting states is taken. Nothing here depends on names, so all states of an orbit have the
-//! same representative; and the representative is an image of the state, so different orbits have different ones.
-//! Colliding digests cost time, and nothing else.
+//! Members with equal colors are usually symmetric in the state itself: swapping them leaves it unchanged, so their
+//! order does not matter. The algorithm tests this first. Otherwise it refines each color with the colors of the
+//! members that occur together with it. If ties remain, it individualizes each member of the first tied class in turn,
+//! and takes the least resulting state. No step depends on IDs, so all states of an orbit have the same representative.
+//! The representative is an image of the state, so different orbits have different ones. Digest collisions only cost
+//! time.
 //!
-//! The number of permutations that lead to the least state is the number of those that leave the state as it is (they
-//! are a coset of them). It is counted on the way, so the size of the orbit is known exactly.
+//! The permutations that lead to the least state are a coset of the state's stabilizer, so there are equally many of
+//! both. They are counted along the way, which gives the exact size of the orbit.
 
 use super::parts::{Part, Parts, Traits};
 use super::permutation::{Members, Permutation, factorial};

@@ -1,9 +1,9 @@
-//! Equivalence classes of states, of which the search visits one state each: states that differ by the names of
-//! interchangeable processes, or states with the same normal form.
+//! Equivalence classes of states: states that differ by a permutation of interchangeable processes, or that have the
+//! same normal form. The search visits one state per class.
 //!
-//! `classes` and `normal` find the representative of a class, exactly: all states of a class have the same one. The
-//! system declares that equivalent states have equivalent futures. `guard` tests that on every state that the search
-//! meets, and refuses the system when it is false.
+//! `classes` and `normal` compute a canonical representative, which is the same for all states of a class. The system
+//! declares that equivalent states have equivalent futures. `guard` tests this on every state that the search reaches,
+//! and rejects the system if it is false.
 
 mod classes;
 mod guard;

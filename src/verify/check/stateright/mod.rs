@@ -41,22 +41,22 @@
 //!
 //! # Differences from stateright
 //!
-//! The steps are those of `ActorModel`: all that its `actions` offers, as its `next_state` performs it. So the counts
-//! are the same as stateright's, unless its hash takes different states for equal ones (for example, two actors of
-//! which either has a timer armed): here, equality decides.
+//! The steps are those of `ActorModel`: every action that its `actions` returns, with the effect of its `next_state`.
+//! State counts therefore match stateright's, unless its hash conflates different states (for example, two states that
+//! differ in which of two actors has a timer set). This checker compares states by equality.
 //!
-//! A verdict means the same as for a [`System`](crate::system::System). A search that was cut short proves nothing. A
-//! handler, hook or property that panics violates "no panic", by a shortest run.
+//! A verdict means the same as for a [`System`](crate::system::System). An incomplete search proves nothing. A handler,
+//! hook or property that panics violates "no panic", with a shortest counterexample.
 //!
-//! `Eventually` is judged on the graph of all states, so it is right where runs join or go in cycles: it is violated by
-//! a run that ends, or repeats itself for ever, in states where the property has never held. The only fairness assumed
-//! is that a run goes on while it can. So a run in which messages arrive again and again, or actors crash and recover
-//! for ever, is a counterexample too.
+//! `Eventually` is checked on the complete state graph, so it is correct even where runs merge or cycle. It is violated
+//! by a run that terminates or loops forever without the property ever holding. The only fairness assumption is that a
+//! run continues while it can. A run in which messages are redelivered forever, or actors crash and recover forever, is
+//! therefore a counterexample too.
 //!
 //! # Cost
 //!
-//! Handlers and hooks run once for each local step, not once for each state. A property is a function of the whole
-//! state, which has to be rebuilt in every state for it; [`Check::reads`] avoids most of that.
+//! Handlers and hooks run once per distinct local step, not once per state. A property is a function of the whole
+//! state, so every state must be rebuilt to evaluate it. [`Check::reads`] avoids most of that work.
 
 mod cell;
 mod desks;

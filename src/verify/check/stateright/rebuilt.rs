@@ -1,7 +1,7 @@
-//! Rebuilds stateright's states from numbers, because a model's properties are functions of them.
+//! Rebuilds stateright's states from interned IDs, because a model's properties take those states.
 //!
-//! Building a state from nothing costs more than a whole step of stateright, but the successive states of a thread have
-//! most of their parts in common. So the last state is kept, and its differing parts are replaced.
+//! Building a state from scratch costs more than a whole stateright step, but a thread's successive states share most
+//! of their parts. The last state is therefore kept, and only the parts that differ are replaced.
 
 use super::Shareable;
 use super::cell::{CellOf, Life};

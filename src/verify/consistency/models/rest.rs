@@ -1,4 +1,4 @@
-//! Numbers in their order, which are taken out, and put back in the reverse order: Knuth's dancing links.
+//! An ordered list of numbers that can be removed and then restored in reverse order: Knuth's dancing links.
 
 /// The numbers from 0 on that are left.
 pub(super) struct Rest {

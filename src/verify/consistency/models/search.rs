@@ -1,16 +1,16 @@
 //! Searches for an order of operations that produces the recorded responses.
 //!
-//! The search puts one operation after the other, and goes back where it cannot go on (Wing and Gong, *Testing and
-//! Verifying Concurrent Objects*, 1993). It remembers the positions that it has seen: which operations have happened,
-//! and what became of the object (Lowe, *Testing for linearizability*, 2017). Five rules keep it from most of its ways,
-//! and none of them loses an order:
+//! The search appends one operation at a time and backtracks at dead ends (Wing and Gong, *Testing and Verifying
+//! Concurrent Objects*, 1993). It memoizes the positions that it has visited: the set of applied operations and the
+//! object's state (Lowe, *Testing for linearizability*, 2017). Five rules prune most branches without losing any valid
+//! order:
 //!
-//! - an operation that changes nothing happens as soon as it is answered as it was;
-//! - where an answer of such an operation is out of reach, whatever may happen before it, nothing is tried further.
-//!   Looked at are the next such answer, and the first that tells of what has just happened;
-//! - in time, of equal operations with equal answers the one that was answered first happens first;
-//! - an operation that was never answered happens only where the next one would do something else without it;
-//! - states of the object that are of no use to any later operation are one.
+//! - a read-only operation is applied as soon as it would return its recorded response;
+//! - a branch is abandoned if a read-only operation's response is unreachable, whatever is applied before it. The
+//!   search tests the next such response, and the first that observes the operation just applied;
+//! - under real-time order, equal operations with equal responses are applied in response order;
+//! - an operation without a response is applied only where it changes the behavior of the next one;
+//! - object states that are of no use to any later operation are merged.
 
 use super::Known;
 use super::rest::Rest;

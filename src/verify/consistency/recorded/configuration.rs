@@ -1,4 +1,4 @@
-//! Configurations of the search, and sets of them in which none is worse than another.
+//! Search configurations, and sets of them in which none dominates another.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! Explanations of violations: the place where the records of one key first become inconsistent, and the few operations
-//! that show it.
+//! Explains a violation: finds the point where one key's records first become inconsistent, and a few operations that
+//! demonstrate it.
 
 use super::numbered::Numbered;
 use super::problem::Problem;

@@ -1,5 +1,5 @@
-//! The records of one key in small numbers: keys by record, values and versions by number, moments by their place in
-//! the order of the key's events. Records that are judged many times over are translated once.
+//! One key's records, encoded as small integers: keys by record, values and versions by ID, and timestamps by their
+//! rank among the key's events. Records that are checked repeatedly are encoded only once.
 
 use super::{Access, Expected, Outcome, Record};
 use std::collections::HashMap;

@@ -1,8 +1,8 @@
-//! The problem of explaining the records of one key, reduced to the differences that answers can show.
+//! The linearization problem for one key, reduced to the differences that responses can reveal.
 //!
-//! A state of the key is the set of those *patterns* that it matches and that some operation asks for: that it is
-//! absent, holds a value, has a version. So all states that are never observed are one. Operations that ask for the
-//! same and leave the same are one *class*.
+//! A key's state is represented by the *patterns* that it matches, among those that some operation tests: that the key
+//! is absent, has a given value, or has a given version. All states that are never observed are therefore merged.
+//! Operations with the same precondition and effect form one *class*.
 
 use super::numbered::Numbered;
 use super::{Access, Expected, Outcome};

@@ -1,4 +1,4 @@
-//! Records of clients: their operations on a store, with the times of call and answer, and the answers.
+//! Client records: operations on a store, with their invocation times, response times and responses.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -1,22 +1,22 @@
-//! The search for an order of operations that explains the answers on one key.
+//! Searches for a linearization of the operations on one key.
 //!
-//! The search follows the events, and keeps every possible configuration: the state of the key, and the open operations
-//! that have happened. An operation happens no earlier than an answer asks for it (Lowe, *Testing for linearizability*,
-//! 2017: just-in-time linearization); configurations are remembered (Wing and Gong 1993, with Lowe's cache); none is
-//! left when there is no explanation. These rules make the usual histories cheap. None loses an explanation, because an
-//! explanation that breaks one can be turned into one that follows it:
+//! The search processes events in order, and keeps every possible configuration: the key's state, and the open
+//! operations that have been linearized. An operation is linearized only when a response requires it (Lowe, *Testing
+//! for linearizability*, 2017: just-in-time linearization), and configurations are memoized (Wing and Gong 1993, with
+//! Lowe's cache). If no configuration remains, the history is not linearizable. The following rules make typical
+//! histories cheap. None loses a linearization, because one that breaks a rule can be transformed into one that follows
+//! it:
 //!
-//! - an operation that changes nothing happens as soon as it can;
-//! - of the open operations of a class the one that is answered first happens first, those that never are answered
-//!   last;
-//! - a value for which no operation will ask is overwritten as soon as there is an operation to overwrite it;
-//! - a value that is still needed is not overwritten when no operation can bring it back. Where values are unique, this
-//!   leaves hardly any choice: the search is then the classic one for registers whose reads name their writes (Gibbons
+//! - a read-only operation is linearized as early as possible;
+//! - the open operations of a class are linearized in response order, and those without a response come last;
+//! - a value that no operation will observe is overwritten as soon as an operation can overwrite it;
+//! - a value that is still needed is not overwritten if no operation can restore it. With unique values this leaves
+//!   almost no choice, and the search becomes the classic one for registers whose reads identify their writes (Gibbons
 //!   and Korach 1997);
-//! - a pending operation happens only where another one waits for its effect, and a configuration that has used fewer
-//!   pending operations is better.
+//! - a pending operation is linearized only where another operation needs its effect, and a configuration that has used
+//!   fewer pending operations dominates.
 //!
-//! The search looks among few configurations first.
+//! The search first tries a small set of configurations.
 
 use super::configuration::{Configuration, Frontier};
 use super::problem::{Class, Effect, Event, Problem, UNSEEN};

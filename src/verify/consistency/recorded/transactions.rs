@@ -1,8 +1,8 @@
-//! Checking of recorded transactions, on several keys at a time.
+//! Checks recorded multi-key transactions.
 //!
-//! A history can be linearizable for each key although keys that are changed together are seen apart. The check relies
-//! on a store that numbers its changes: the numbers give the order, so no order has to be searched for. The values that
-//! a transaction has read must all have been there at one moment between its call and its answer.
+//! A history can be linearizable for each key and still expose part of a transaction's changes. This check requires a
+//! store that assigns versions to its changes: the versions give the order, so no search is needed. The values that a
+//! transaction reads must all have been current at one moment between its invocation and response.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,8 +1,7 @@
-//! A system whose actors, messages and history each have one type, whatever they were: for the simulation, which runs
-//! the actors themselves.
+//! A system with type-erased actors, messages and history, for the simulation, which runs the actors directly.
 //!
-//! Handlers run unchanged. The parts of a state that a property reads besides the history have to be copied for it, so
-//! this form is for uses where speed does not matter.
+//! Handlers run unchanged. Any state that a property reads besides the history must be copied for it, so use this form
+//! only where speed does not matter.
 
 use super::value::{Value, known, shared};
 use crate::event::{Data, Event, Module};

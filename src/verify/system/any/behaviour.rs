@@ -1,4 +1,4 @@
-//! The behaviour of a system on its own values: the only part of a search that is compiled anew for each type of actor.
+//! A system's behavior on its concrete types: the only part of a search that is monomorphized for each actor type.
 
 #[cfg(feature = "runtime")]
 use super::actor::AnyActor;

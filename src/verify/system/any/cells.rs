@@ -1,4 +1,4 @@
-//! Cells kept as [`Digested`] values, for all that takes single steps of a system: compiled once.
+//! Cells stored as [`Digested`] values, for code that steps through a system. This code is compiled once.
 
 use super::behaviour::{Behaviour, Untyped};
 use super::digested::{Digested, Kept};

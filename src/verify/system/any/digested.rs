@@ -1,5 +1,5 @@
-//! Values with their digests: a checker hashes every state that it reaches, and most parts of a state were in the one
-//! before.
+//! Values with cached digests. A checker hashes every state that it reaches, and most parts of a state are unchanged
+//! from its predecessor.
 
 use super::behaviour::Untyped;
 use super::value::Value;

@@ -1,10 +1,10 @@
-//! Systems of any types as one type: code that works on them is compiled once.
+//! Type-erased systems, so that code that works on them is compiled once.
 //!
-//! Code that is generic over a [`System`] is compiled anew for each type of actor and history. Little code needs to be:
-//! a search computes each local step once and then works on numbers; the Explorer, stateright's checkers and a
-//! comparison with a specification spend their time elsewhere. They take a system as [`AnySystem`], whose processes,
-//! messages and histories are values behind pointers. Only the reaction of one process is compiled for each type:
-//! [`Behaviour`].
+//! Code that is generic over a [`System`] is monomorphized for each actor and history type, and little code needs that.
+//! A search computes each local step once and then works on interned IDs. The Explorer, stateright's checkers and
+//! conformance checks spend their time elsewhere. They all take a system as [`AnySystem`], whose processes, messages
+//! and histories are values behind pointers. Only the reaction of one process, [`Behaviour`], is compiled for each
+//! type.
 
 #[cfg(feature = "runtime")]
 mod actor;

@@ -1,4 +1,4 @@
-//! A system of any types as a [`stateright::Model`].
+//! A type-erased system as a [`stateright::Model`].
 
 use super::behaviour::{Behaviour, Claimed, Untyped, seen, typed};
 use super::cells::{AnyCells, Lately, in_words};

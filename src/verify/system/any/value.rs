@@ -1,7 +1,7 @@
 //! Type-erased values.
 //!
-//! A search compares, hashes and shows processes, messages and histories, and looks no further into them. Behind a
-//! pointer they have one type, so code that does no more than that is compiled once, and not anew for each system.
+//! A search only compares, hashes and formats processes, messages and histories. Behind a pointer they all have one
+//! type, so that code is compiled once instead of once per system.
 
 use crate::event::Data;
 use std::any::Any;

@@ -1,4 +1,4 @@
-//! How wide everything is: the column of words, and the column of each process.
+//! Column widths: the text column, and the column of each process.
 
 use super::layout::{Column, Style};
 use super::text;

@@ -1,4 +1,4 @@
-//! The layout of a diagram: the positions and sizes of all its parts, and nothing about their looks.
+//! The layout of a diagram: the positions and sizes of its parts, without styling.
 
 use super::geometry::{Point, Rect};
 use super::text;

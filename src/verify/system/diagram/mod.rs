@@ -1,11 +1,10 @@
-//! Space-time diagrams: a line for each process, time downwards, a row for each step, an arrow for each message.
+//! Space-time diagrams: a line for each process, a row for each step and an arrow for each message. Time runs downward.
 //!
-//! A diagram is read in two columns. On the left stands each step in words; on the right, in the same row, its picture.
-//! Arrows carry no text, so that none can lie across a word: the content of a message stands in the row where it
-//! arrives, and in the row where it was sent.
+//! A diagram has two columns: each row describes a step on the left and draws it on the right. Arrows have no labels,
+//! so they never cross text. A message's content appears in the rows where it is sent and delivered.
 //!
-//! [`words`] and [`frame`] choose the text and measure it, [`place`] decides all positions, [`route`] leads the arrows
-//! around obstacles, and [`draw`] writes the result. The [`layout`] between them is plain positions and sizes, so tests
+//! [`words`] and [`frame`] choose and measure the text, [`place`] computes all positions, [`route`] routes the arrows
+//! around obstacles, and [`draw`] writes the result. The intermediate [`layout`] is plain positions and sizes, so tests
 //! can check that nothing overlaps.
 
 mod draw;

@@ -1,4 +1,4 @@
-//! Places the rows of a diagram beneath one another, and in each row its words and its marks.
+//! Stacks the rows of a diagram, and positions the text and marks in each row.
 
 use super::frame::{Frame, MARGIN, process_of};
 use super::geometry::{Point, Rect, point};

@@ -1,9 +1,9 @@
-//! Leads arrows around obstacles.
+//! Routes arrows around obstacles.
 //!
-//! There is always a way, because of how rows are made: in a row, marks stand in the columns of the processes that take
-//! part in it, and messages leave beneath everything else in theirs. So the way that leaves its column sideways, passes
-//! each column in between at a free height, and enters the last one sideways touches nothing. It is the last resort:
-//! most arrows can be straight, or need only a bend where they pass a column.
+//! The row layout guarantees that a route exists: marks appear only in the columns of the processes involved, and
+//! messages leave below everything else in their row. A route that leaves its column sideways, crosses each
+//! intermediate column at a free height, and enters the last one sideways therefore touches nothing. It is the
+//! fallback: most arrows are straight, or bend only where they cross a column.
 
 use super::frame::CLEARANCE;
 use super::geometry::{Point, Rect, point};

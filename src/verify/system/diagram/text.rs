@@ -1,7 +1,7 @@
-//! The text of a diagram: measured, broken into lines, escaped.
+//! Measures, wraps and escapes the text of a diagram.
 //!
-//! All text is set in a monospace font, and every line is drawn with its computed width as `textLength`: whichever font
-//! a reader's machine has, a line takes the room that the layout gave to it.
+//! All text uses a monospace font, and every line has its computed width as `textLength`. A line therefore fills the
+//! space that the layout gave it, whichever font the viewer has.
 
 /// The size of the letters.
 pub(super) const FONT: f64 = 12.0;

@@ -1,4 +1,4 @@
-//! The words of a diagram: the text beside each row, and the text in the boxes.
+//! The labels of a diagram: the text beside each row, and the text in the boxes.
 
 use super::layout::Style;
 use crate::system::{InFlight, Mark, Trace, TraceStep};
