@@ -10,20 +10,21 @@ use super::linearizable::{Judged, judged};
 use super::live::{first_leads, in_step};
 use super::reads::{one_after_the_other, propose, read};
 use super::{Answers, FIRST, Known, Replica, answered, contested, properties, proposing};
-use crate::Case;
 use crate::live::over_fair_links;
 use synod::consensus::raft::Timer;
 use synod::event::Data;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, View};
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("commands_after_a_crash", 26_346, commands_after_a_crash(beside_a_learner())),
-        Case::verified("commands_after_a_snapshot", 16_842, commands_after_a_snapshot(with_a_learner())),
-        Case::verified("answered_after_a_crash", 44_351, answered_after_a_crash(first_leads(beside_a_learner()))),
-        Case::verified("reads_after_a_crash", 43_156, reads_after_a_crash(beside_a_learner())),
-    ]
+systems! {
+    /// a learner receives two commands and may crash between them, then learn the result of the first (candidates: 0)
+    commands_after_a_crash: verified(26_346, commands_after_a_crash(beside_a_learner()));
+    /// `commands_after_a_crash`, where the learner may receive only a snapshot (candidates: 0)
+    commands_after_a_snapshot: verified(16_842, commands_after_a_snapshot(with_a_learner()));
+    /// synchronous; a learner responds to every request that it has received since its crash (candidates: 0)
+    answered_after_a_crash: verified(44_351, answered_after_a_crash(first_leads(beside_a_learner())));
+    /// a learner receives a read before a crash and another after it, while a command is proposed (candidates: 0)
+    reads_after_a_crash: verified(43_156, reads_after_a_crash(beside_a_learner()));
 }
 
 /// The learner is asked for two commands, and may crash before, between and after them.

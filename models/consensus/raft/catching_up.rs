@@ -10,12 +10,14 @@ use crate::live::over_fair_links;
 use synod::consensus::raft::snapshot::Arrival;
 use synod::system::Faults;
 
-pub(super) fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("catching_up", 263_710, catching_up(with_a_learner())),
-        Case::verified("asked_again", 29_246, asked_again(with_a_learner())),
-        Case::verified("a_snapshot_is_overtaken", 619, a_snapshot_is_overtaken(compacting_each_entry())),
-    ]
+systems! {
+    /// a learner that lags or was down eventually catches up with the leader, by snapshot if necessary (candidates: 0)
+    catching_up: verified(263_710, catching_up(with_a_learner()));
+    /// a learner receives a command or a read, and responds despite message loss (candidates: 0)
+    asked_again: verified(29_246, asked_again(with_a_learner()));
+    /// synchronous; the leader takes a new snapshot while sending the previous one in parts to a learner (candidates:
+    /// 0)
+    a_snapshot_is_overtaken: verified(619, a_snapshot_is_overtaken(compacting_each_entry()));
 }
 
 /// A voter, which forgets what a snapshot stands for, and a learner.

@@ -1,17 +1,17 @@
 //! CheckQuorum: a leader steps down when it loses contact with a quorum.
 
 use super::{FIRST, Known, Replica, Server, THE_SAME_TWO, contested, live, properties, servers, without_earlier_terms};
-use crate::Case;
 use synod::consensus::raft::{Raft, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Processes, System, processes};
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("check_quorum", 1_628, check_quorum()),
-        Case::verified("check_quorum_in_two_terms", 113_082, check_quorum_in_two_terms()).slow(),
-        Case::verified("a_majority_stops", 29_329, a_majority_stops(careful(live::servers()))),
-    ]
+systems! {
+    /// a leader steps down when it loses contact with a quorum (candidates: 0)
+    check_quorum: verified(1_628, check_quorum());
+    /// two servers campaign in each of two terms, and a leader may step down (candidates: 0 and 1, 0 and 1)
+    check_quorum_in_two_terms: verified(113_082, check_quorum_in_two_terms()).slow();
+    /// synchronous; two of three servers may crash, and an isolated leader steps down (candidates: any)
+    a_majority_stops: verified(29_329, a_majority_stops(careful(live::servers())));
 }
 
 /// One server stands, leads, and may find itself alone.

@@ -10,7 +10,6 @@ use super::{
     Answers, Configuration, IN_TURN, Journal, MessageOf, ProcessSet, Raft, Replica, Request, Server, THE_SAME_TWO,
     answered, contested, following, properties, proposing, servers, votes_with_a_crash, without_earlier_terms,
 };
-use crate::Case;
 use synod::consensus::raft::{DurableOf, Indication};
 use synod::event::Data;
 use synod::stateright::actor::Id;
@@ -22,15 +21,23 @@ pub(super) type Declaration = fn(Option<&DurableOf<Journal>>, &MessageOf<Journal
 /// What the library says.
 const DECLARED: Declaration = Server::may_precede_save;
 
-pub(super) fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("sent_early", 8_585, sent_early(servers(2))),
-        Case::verified("sent_early_by_two", 6_561, sent_early_by_two(servers(3))),
-        Case::verified("sent_early_to_a_learner", 19_614, sent_early_to_a_learner(beside_a_learner())),
-        Case::verified("votes_wait", 23_198, votes_wait(servers(3), DECLARED)),
-        Case::verified("a_change_is_sent_early", 54_888, a_change_is_sent_early(one_of_three(), DECLARED)),
-        Case::verified("a_voter_learns_early", 228_298, a_voter_learns_early(servers(2), DECLARED)),
-    ]
+systems! {
+    /// either of two servers leads, and may send a command before persisting it and then crash (candidates: 0 and 1, 0
+    /// and 1)
+    sent_early: verified(8_585, sent_early(servers(2)));
+    /// two successive leaders of three servers send their no-op entries before persisting them, and the first crashes
+    /// (candidates: 0, 1)
+    sent_early_by_two: verified(6_561, sent_early_by_two(servers(3)));
+    /// a sole voter sends a command before persisting it, crashes, and leads again (candidates: 0, 0)
+    sent_early_to_a_learner: verified(19_614, sent_early_to_a_learner(beside_a_learner()));
+    /// `votes_with_a_crash`, where some messages may be sent before state is persisted, but votes may not (candidates:
+    /// all)
+    votes_wait: verified(23_198, votes_wait(servers(3), DECLARED));
+    /// a sole voter sends the joint and the final configuration together, and crashes (candidates: 0, 0)
+    a_change_is_sent_early: verified(54_888, a_change_is_sent_early(one_of_three(), DECLARED));
+    /// one of two voters is demoted to learner, and the other leads alone before the demoted server knows it
+    /// (candidates: 0, 0 and 1)
+    a_voter_learns_early: verified(228_298, a_voter_learns_early(servers(2), DECLARED));
 }
 
 /// What is declared leaves early, and it does happen that nothing else is left of the step.

@@ -11,12 +11,13 @@ use synod::system::Faults;
 /// Less than two entries, and less than one part of a snapshot.
 const BATCH_BYTES: u64 = 40;
 
-pub(super) fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("entries_are_probed", 637, entries_are_probed()),
-        Case::verified("parts_are_probed", 1_644, parts_are_probed()),
-        Case::verified("proposals_are_held_back", 410, proposals_are_held_back()),
-    ]
+systems! {
+    /// synchronous; heartbeats repeat no entry, and three messages are lost (candidates: 0)
+    entries_are_probed: verified(637, entries_are_probed());
+    /// synchronous; a window of snapshot parts is in flight, and two messages are lost (candidates: 0)
+    parts_are_probed: verified(1_644, parts_are_probed());
+    /// synchronous; a learner forwards one command at a time, and a message is lost (candidates: 0)
+    proposals_are_held_back: verified(410, proposals_are_held_back());
 }
 
 /// A leader that needs nobody to commit, and a learner.

@@ -4,7 +4,6 @@ use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};
 use super::reads::read;
 use super::{FIRST, HEAVY, Journal, Known, Replica, Server, contested, servers};
-use crate::Case;
 use synod::consensus::raft::{Body, Flow, Indication, Payload, Piece, PieceOf, Refusal, Request, Role, StateMachine};
 use synod::system::{Messages, Script, System};
 
@@ -21,12 +20,13 @@ pub(super) const AFTER: u64 = 4;
 /// How much of what a snapshot stands for is kept.
 const KEEP: u64 = 3;
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("limits", 17_653, limits(limited())),
-        Case::verified("limits_of_reads", 2_625, limits_of_reads(one_waits())),
-        Case::verified("sessions_make_room", 65, sessions_make_room(two_sessions())),
-    ]
+systems! {
+    /// limits on batch size, in-flight messages, pending requests and retained log entries (candidates: 0)
+    limits: verified(17_653, limits(limited()));
+    /// the limit on pending requests, for reads (candidates: 0)
+    limits_of_reads: verified(2_625, limits_of_reads(one_waits()));
+    /// three sessions are opened on a server that keeps at most two (candidates: 0)
+    sessions_make_room: verified(65, sessions_make_room(two_sessions()));
 }
 
 /// A leader that needs nobody to commit something, and a learner.

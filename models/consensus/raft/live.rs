@@ -11,14 +11,19 @@ use synod::system::{Fair, Fairness, Processes, Timing, processes};
 /// What a message takes at most.
 pub(super) const DELAY: Duration = Duration::from_millis(1);
 
-pub(super) fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("one_server_eventually", 5, properties::applies(one_server(super::servers(1)))),
-        Case::verified("two_eventually", 232, two_eventually(first_leads(super::servers(2)))),
-        Case::verified("eventually", 553_668, eventually(servers())).slow(),
-        Case::violated("pre_votes_lost", 10_893, "eventually there is a leader", 8, pre_votes_lost()),
-        Case::violated("heartbeats_stop", 104_226, "what a leader has is applied everywhere", 13, heartbeats_stop()),
-    ]
+systems! {
+    /// a single server eventually leads and applies the commands that it receives (candidates: 0)
+    one_server_eventually: verified(5, properties::applies(one_server(super::servers(1))));
+    /// synchronous, two servers, no crashes; eventually there is a stable leader and every proposal is applied
+    /// everywhere (candidates: any)
+    two_eventually: verified(232, two_eventually(first_leads(super::servers(2))));
+    /// `two_eventually` with three servers, one of which may crash (candidates: any)
+    eventually: verified(553_668, eventually(servers())).slow();
+    /// links may lose every retransmission; expected violation: a leader may never be elected (candidates: any)
+    pre_votes_lost: violated(10_893, "eventually there is a leader", 8, pre_votes_lost());
+    /// leaders may stop sending heartbeats; expected violation: some servers never apply a committed entry (candidates:
+    /// any)
+    heartbeats_stop: violated(104_226, "what a leader has is applied everywhere", 13, heartbeats_stop());
 }
 
 /// Three servers, whose time-outs are long against what messages take.

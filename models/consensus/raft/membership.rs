@@ -8,37 +8,47 @@ use super::{
     FIRST, IN_TURN, Journal, Known, Replica, Server, Standing, THREE_TURNS, contested, decided_by_others, following,
     properties, without_earlier_terms,
 };
-use crate::Case;
 use synod::consensus::raft::{Configuration, Indication, Raft, Refusal, Request};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Processes, Script, System, View, processes};
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("one_becomes_three", 1_244, one_becomes_three()),
-        Case::verified("one_becomes_two_by_a_snapshot", 1_125, one_becomes_two_by_a_snapshot(compacting_each_entry())),
-        Case::verified("three_become_two", 29_662, three_become_two(members(3, &[0, 1, 2]))),
-        Case::verified("three_become_two_with_a_crash", 328_311, three_become_two_with_a_crash()),
-        Case::verified("three_become_two_in_two_terms", 49_364, three_become_two_in_two_terms()),
-        Case::verified(
-            "three_become_two_in_two_terms_with_a_crash",
-            4_878_789,
-            three_become_two_in_two_terms_with_a_crash(),
-        )
-        .slow(),
-        Case::verified("one_of_three_is_replaced", 148_226, one_of_three_is_replaced(members(4, &[0, 1, 2]))),
-        Case::verified("one_of_three_is_replaced_with_a_crash", 2_028_709, one_of_three_is_replaced_with_a_crash())
-            .slow(),
-        Case::verified("one_of_three_is_replaced_in_two_terms", 23_095_394, one_of_three_is_replaced_in_two_terms())
-            .slow(),
-        Case::verified("rivals_in_a_change", 837_545, rivals_in_a_change(members(4, &[0, 1, 2]))).slow(),
-        Case::verified("changes_of_two_leaders", 362_156, changes_of_two_leaders(members(4, &[0, 1, 2, 3]))).slow(),
-        Case::verified("a_change_ends", 10_310, a_change_ends(first_leads(members(3, &[0, 1, 2])))),
-        Case::verified("changes_refused", 63_546, changes_refused(in_turn(members(3, &[0, 1])))),
-        Case::verified("a_removed_leader_is_needed", 10_011, a_removed_leader_is_needed(two_of_which_one_is_removed())),
-        Case::violated("a_newcomer_stops", 230, "a change that is asked for ends", 4, a_newcomer_stops()),
-    ]
+systems! {
+    /// a single server adds two voters (candidates: 0)
+    one_becomes_three: verified(1_244, one_becomes_three());
+    /// a joining server may learn the membership only from snapshots; one server crashes and recovers (candidates: 0,
+    /// 0)
+    one_becomes_two_by_a_snapshot: verified(1_125, one_becomes_two_by_a_snapshot(compacting_each_entry()));
+    /// a membership change removes the leader (candidates: 0)
+    three_become_two: verified(29_662, three_become_two(members(3, &[0, 1, 2])));
+    /// one server crashes and recovers during the membership change (candidates: 0)
+    three_become_two_with_a_crash: verified(328_311, three_become_two_with_a_crash());
+    /// another server campaigns during the membership change (candidates: 0, 1)
+    three_become_two_in_two_terms: verified(49_364, three_become_two_in_two_terms());
+    /// another server campaigns during the membership change, and one server crashes and recovers (candidates: 0, 1)
+    three_become_two_in_two_terms_with_a_crash:
+        verified(4_878_789, three_become_two_in_two_terms_with_a_crash()).slow();
+    /// a server with an empty log replaces a voter (candidates: 0)
+    one_of_three_is_replaced: verified(148_226, one_of_three_is_replaced(members(4, &[0, 1, 2])));
+    /// one server crashes and recovers during the membership change (candidates: 0)
+    one_of_three_is_replaced_with_a_crash: verified(2_028_709, one_of_three_is_replaced_with_a_crash()).slow();
+    /// another server campaigns during the membership change (candidates: 0, 1)
+    one_of_three_is_replaced_in_two_terms: verified(23_095_394, one_of_three_is_replaced_in_two_terms()).slow();
+    /// a voter and its replacement both campaign, each with the latest configuration in its own log (candidates: 0, 2
+    /// and 3)
+    rivals_in_a_change: verified(837_545, rivals_in_a_change(members(4, &[0, 1, 2]))).slow();
+    /// two of four voters lead in turn and each starts to remove a server; then the first leads again (candidates: 0,
+    /// 1, 0)
+    changes_of_two_leaders: verified(362_156, changes_of_two_leaders(members(4, &[0, 1, 2, 3]))).slow();
+    /// synchronous; the leader is being removed and may crash, and its successor completes the change (candidates: any)
+    a_change_ends: verified(10_310, a_change_ends(first_leads(members(3, &[0, 1, 2]))));
+    /// synchronous; the leader receives membership changes, some of which it must reject (candidates: 0)
+    changes_refused: verified(63_546, changes_refused(in_turn(members(3, &[0, 1]))));
+    /// synchronous; the leader of two servers is being removed and may step down before the other learns of the change;
+    /// a leader is eventually elected again (candidates: any)
+    a_removed_leader_is_needed: verified(10_011, a_removed_leader_is_needed(two_of_which_one_is_removed()));
+    /// synchronous; a joining voter may crash; expected violation: the change may never complete (candidates: any)
+    a_newcomer_stops: violated(230, "a change that is asked for ends", 4, a_newcomer_stops());
 }
 
 fn voters(voters: &[usize]) -> Configuration {

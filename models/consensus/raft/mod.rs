@@ -1,121 +1,8 @@
 //! Model-checked systems for [`synod::consensus::raft`]: leader election, log replication, and each further feature in
 //! its own module.
 //!
-//! Each entry gives a system's purpose and, in parentheses, the servers that may be candidates in terms 1, 2, 3 and so
-//! on.
-//!
-//! Safety:
-//!
-//! - one_server: a single server elects itself and keeps its applied state across a crash (0, 0)
-//! - first_term: three servers, any of which may campaign in the first term (all)
-//! - votes_with_a_crash: elections only; any of three servers may campaign, and one crashes and recovers (all)
-//! - split_votes: elections only; a second election follows a split vote (all, all)
-//! - split_votes_in_three_terms: elections only; split votes over three terms (0 and 1, 1 and 2, 2 and 0)
-//! - three_terms_with_a_crash: elections only, over three terms; one server crashes and recovers (0, 1, 0)
-//! - elections: contested elections, including the messages that the winners send (0 and 1, 0 and 1)
-//! - leaders: a new leader takes over the log entries of its predecessor (0, 1)
-//! - leaders_with_a_crash: two successive leaders; one server crashes and recovers (0, 1)
-//! - leaders_in_three_terms: successive leaders over three terms, with no crash (0, 1, 0)
-//! - figure_8: two leaders alternate over four terms, and one replicates an entry from an old term (0, 1, 0, 1)
-//! - replication: one command is proposed to the leader (0)
-//! - replication_with_a_crash: one command is proposed to the leader; one server crashes and recovers (0)
-//! - forwarding: one command is proposed to a follower, which forwards it to the leader (0)
-//! - in_order: two commands are proposed to a follower; each timer fires once (0)
-//! - together: two commands are proposed to a follower in one batch; each timer fires once (0)
-//! - two_commands: one command is proposed to the leader and one to a follower; each timer fires once (0)
-//! - succession: a command is proposed to the first of two leaders; each timer fires once (0, 1)
-//! - succession_with_a_crash: `succession`, and one server crashes and recovers (0, 1)
-//! - succession_in_three_terms: a command is proposed to the first of three leaders; each timer fires once (0, 1, 2)
-//! - succession_in_three_terms_with_a_crash: `succession_in_three_terms`, and one server crashes and recovers; each
-//!   server follows only its predecessor (0, 1, 2)
-//! - succession_of_two_commands: two commands are proposed to the first of two leaders; each timer fires once (0, 1)
-//! - five_servers: five servers, one command, two leaders and two crashes; too large to search exhaustively (0, 1)
-//! - check_quorum: a leader steps down when it loses contact with a quorum (0)
-//! - check_quorum_in_two_terms: two servers campaign in each of two terms, and a leader may step down (0 and 1, 0 and
-//!   1)
-//! - reads: the leader receives two reads (0)
-//! - reads_of_a_follower: a follower receives a read while a command is proposed to the leader (0)
-//! - reads_of_a_deposed_leader: a leader receives two reads, unaware of a successor that commits a command (0, 1)
-//! - reads_of_the_next_leader: a new leader receives a read before it knows what its crashed predecessor committed (0,
-//!   1)
-//! - sessions: a client sends the same command to two servers, and it is applied once (0)
-//! - sessions_with_a_crash: `sessions`, and one server crashes and recovers (0)
-//! - sessions_by_a_snapshot: a client sends a command to two servers, and one may learn the result from a snapshot (0)
-//! - sessions_in_a_snapshot: a client retries, possibly after its server has recovered from a snapshot (0, 0)
-//! - snapshots: the leader compacts log entries that a follower still needs (0)
-//! - snapshots_with_a_crash: `snapshots`, and one server crashes and recovers (0)
-//! - snapshots_in_parts: a snapshot of two commands is sent in two parts; each timer fires once (0)
-//! - snapshots_one_after_another: the leader takes a snapshot after every entry, and they may arrive out of order (0)
-//! - snapshots_ahead: two commands; a background snapshot takes effect one applied entry later; each timer fires once
-//!   (0)
-//! - one_becomes_three: a single server adds two voters (0)
-//! - three_become_two: a membership change removes the leader (0)
-//! - one_of_three_is_replaced: a server with an empty log replaces a voter (0)
-//! - one_becomes_two_by_a_snapshot: a joining server may learn the membership only from snapshots; one server crashes
-//!   and recovers (0, 0)
-//! - three_become_two_with_a_crash, one_of_three_is_replaced_with_a_crash: one server crashes and recovers during the
-//!   membership change (0)
-//! - three_become_two_in_two_terms, one_of_three_is_replaced_in_two_terms: another server campaigns during the
-//!   membership change (0, 1)
-//! - three_become_two_in_two_terms_with_a_crash: another server campaigns during the membership change, and one server
-//!   crashes and recovers (0, 1)
-//! - rivals_in_a_change: a voter and its replacement both campaign, each with the latest configuration in its own log
-//!   (0, 2 and 3)
-//! - changes_of_two_leaders: two of four voters lead in turn and each starts to remove a server; then the first leads
-//!   again (0, 1, 0)
-//! - transfer: leadership transfer (0, and the transfer target)
-//! - transfer_with_a_command: a command is proposed during a leadership transfer; each timer fires once (0, and the
-//!   transfer target)
-//! - commands_after_a_crash: a learner receives two commands and may crash between them, then learn the result of the
-//!   first (0)
-//! - commands_after_a_snapshot: `commands_after_a_crash`, where the learner may receive only a snapshot (0)
-//! - reads_after_a_crash: a learner receives a read before a crash and another after it, while a command is proposed
-//!   (0)
-//! - limits, limits_of_reads: limits on batch size, in-flight messages, pending requests and retained log entries (0)
-//! - sessions_make_room: three sessions are opened on a server that keeps at most two (0)
-//! - sent_early: either of two servers leads, and may send a command before persisting it and then crash (0 and 1, 0
-//!   and 1)
-//! - sent_early_by_two: two successive leaders of three servers send their no-op entries before persisting them, and
-//!   the first crashes (0, 1)
-//! - sent_early_to_a_learner: a sole voter sends a command before persisting it, crashes, and leads again (0, 0)
-//! - votes_wait: `votes_with_a_crash`, where some messages may be sent before state is persisted, but votes may not
-//!   (all)
-//! - a_change_is_sent_early: a sole voter sends the joint and the final configuration together, and crashes (0, 0)
-//! - a_voter_learns_early: one of two voters is demoted to learner, and the other leads alone before the demoted server
-//!   knows it (0, 0 and 1)
-//!
-//! Liveness (*synchronous* means that message delays are bounded and timers follow a shared clock):
-//!
-//! - one_server_eventually: a single server eventually leads and applies the commands that it receives (0)
-//! - two_eventually: synchronous, two servers, no crashes; eventually there is a stable leader and every proposal is
-//!   applied everywhere (any)
-//! - eventually: `two_eventually` with three servers, one of which may crash (any)
-//! - pre_votes_lost: links may lose every retransmission; expected violation: a leader may never be elected (any)
-//! - heartbeats_stop: leaders may stop sending heartbeats; expected violation: some servers never apply a committed
-//!   entry (any)
-//! - a_majority_stops: synchronous; two of three servers may crash, and an isolated leader steps down (any)
-//! - a_change_ends: synchronous; the leader is being removed and may crash, and its successor completes the change
-//!   (any)
-//! - a_removed_leader_is_needed: synchronous; the leader of two servers is being removed and may step down before the
-//!   other learns of the change; a leader is eventually elected again (any)
-//! - a_newcomer_stops: synchronous; a joining voter may crash; expected violation: the change may never complete (any)
-//! - catching_up: a learner that lags or was down eventually catches up with the leader, by snapshot if necessary (0)
-//! - asked_again: a learner receives a command or a read, and responds despite message loss (0)
-//! - a_snapshot_is_overtaken: synchronous; the leader takes a new snapshot while sending the previous one in parts to a
-//!   learner (0)
-//! - one_is_cut_off: synchronous; one of three servers may lose any message, and the leader is never deposed (0)
-//! - answered_after_a_crash: synchronous; a learner responds to every request that it has received since its crash (0)
-//! - changes_refused: synchronous; the leader receives membership changes, some of which it must reject (0)
-//! - transfers_refused: synchronous; the leader receives leadership transfers, some of which it must reject (0, 1)
-//! - one_message_is_lost: synchronous; two servers receive reads and a command, and respond although a message is lost
-//!   (0)
-//! - asked_before_an_election: synchronous; a server receives a command or a read, and responds although the leader
-//!   crashes (0, 1 or 2)
-//! - handed_over_or_not: synchronous; the transfer target may crash, and the leader then reports the failure and
-//!   continues to lead (0, 1 or 2)
-//! - entries_are_probed: synchronous; heartbeats repeat no entry, and three messages are lost (0)
-//! - parts_are_probed: synchronous; a window of snapshot parts is in flight, and two messages are lost (0)
-//! - proposals_are_held_back: synchronous; a learner forwards one command at a time, and a message is lost (0)
+//! Each description ends with the servers that may be candidates in terms 1, 2, 3 and so on. *Synchronous* means that
+//! message delays are bounded and timers follow a shared clock.
 //!
 //! In the safety systems, messages may be lost, duplicated any number of times and reordered. A server may crash in the
 //! middle of a step, before or after the step is persisted. The search is pruned when a server campaigns in a term for
@@ -348,49 +235,75 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
     ("everything, once time passes in step", "eventually", "everyone has applied both commands"),
 ];
 
+systems! {
+    /// a single server elects itself and keeps its applied state across a crash (candidates: 0, 0)
+    one_server: verified(ONE_SERVER, one_server(servers(1)));
+    /// three servers, any of which may campaign in the first term (candidates: all)
+    first_term: verified(40_202, first_term(servers(3)));
+    /// elections only; any of three servers may campaign, and one crashes and recovers (candidates: all)
+    votes_with_a_crash: verified(21_308, votes_with_a_crash(servers(3)));
+    /// elections only; a second election follows a split vote (candidates: all, all)
+    split_votes: verified(3_251_024, split_votes(servers(3), ANYONE_TWICE)).slow();
+    /// elections only; split votes over three terms (candidates: 0 and 1, 1 and 2, 2 and 0)
+    split_votes_in_three_terms: verified(4_877_578, split_votes(servers(3), TWO_OF_THREE)).slow();
+    /// elections only, over three terms; one server crashes and recovers (candidates: 0, 1, 0)
+    three_terms_with_a_crash: verified(28_161, three_terms_with_a_crash(servers(3)));
+    /// contested elections, including the messages that the winners send (candidates: 0 and 1, 0 and 1)
+    elections: verified(10_906, without_earlier_terms(leaders(servers(3), THE_SAME_TWO)));
+    /// a new leader takes over the log entries of its predecessor (candidates: 0, 1)
+    leaders: verified(84_167, leaders(servers(3), IN_TURN));
+    /// two successive leaders; one server crashes and recovers (candidates: 0, 1)
+    leaders_with_a_crash: verified(708_615, leaders_with_a_crash(servers(3)));
+    /// successive leaders over three terms, with no crash (candidates: 0, 1, 0)
+    leaders_in_three_terms: verified(36_725, without_earlier_terms(leaders(servers(3), THREE_TURNS))).slow();
+    /// two leaders alternate over four terms, and one replicates an entry from an old term (candidates: 0, 1, 0, 1)
+    figure_8: verified(1_416, figure_8(one_at_a_time()));
+    /// one command is proposed to the leader (candidates: 0)
+    replication: verified(24_505, replication(servers(3)));
+    /// one command is proposed to the leader; one server crashes and recovers (candidates: 0)
+    replication_with_a_crash: verified(196_776, replication_with_a_crash(servers(3)));
+    /// one command is proposed to a follower, which forwards it to the leader (candidates: 0)
+    forwarding: verified(19_978, forwarding(servers(3)));
+    /// two commands are proposed to a follower; each timer fires once (candidates: 0)
+    in_order: verified(176_919, in_order(servers(3)));
+    /// two commands are proposed to a follower in one batch; each timer fires once (candidates: 0)
+    together: verified(28_582, together(servers(3)));
+    /// one command is proposed to the leader and one to a follower; each timer fires once (candidates: 0)
+    two_commands: verified(205_178, two_commands(servers(3)));
+    /// a command is proposed to the first of two leaders; each timer fires once (candidates: 0, 1)
+    succession: verified(1_411_060, succession(servers(3))).slow();
+    /// `succession`, and one server crashes and recovers (candidates: 0, 1)
+    succession_with_a_crash: verified(767_693, succession_with_a_crash(servers(3))).slow();
+    /// a command is proposed to the first of three leaders; each timer fires once (candidates: 0, 1, 2)
+    succession_in_three_terms: verified(917_500, succession_in_three_terms(servers(3))).slow();
+    /// `succession_in_three_terms`, and one server crashes and recovers; each server follows only its predecessor
+    /// (candidates: 0, 1, 2)
+    succession_in_three_terms_with_a_crash: verified(14_531_586, succession_in_three_terms_with_a_crash()).slow();
+    /// two commands are proposed to the first of two leaders; each timer fires once (candidates: 0, 1)
+    succession_of_two_commands: verified(1_282_824, succession_of_two_commands(servers(3))).slow();
+    /// five servers, one command, two leaders and two crashes; too large to search exhaustively (candidates: 0, 1)
+    five_servers: endless(five_servers());
+}
+
 /// Returns all Raft systems.
 pub fn systems() -> Vec<Case> {
-    let mut systems = vec![
-        Case::verified("one_server", ONE_SERVER, one_server(servers(1))),
-        Case::verified("first_term", 40_202, first_term(servers(3))),
-        Case::verified("votes_with_a_crash", 21_308, votes_with_a_crash(servers(3))),
-        Case::verified("split_votes", 3_251_024, split_votes(servers(3), ANYONE_TWICE)).slow(),
-        Case::verified("split_votes_in_three_terms", 4_877_578, split_votes(servers(3), TWO_OF_THREE)).slow(),
-        Case::verified("three_terms_with_a_crash", 28_161, three_terms_with_a_crash(servers(3))),
-        Case::verified("elections", 10_906, without_earlier_terms(leaders(servers(3), THE_SAME_TWO))),
-        Case::verified("leaders", 84_167, leaders(servers(3), IN_TURN)),
-        Case::verified("leaders_with_a_crash", 708_615, leaders_with_a_crash(servers(3))),
-        Case::verified("leaders_in_three_terms", 36_725, without_earlier_terms(leaders(servers(3), THREE_TURNS)))
-            .slow(),
-        Case::verified("figure_8", 1_416, figure_8(one_at_a_time())),
-        Case::verified("replication", 24_505, replication(servers(3))),
-        Case::verified("replication_with_a_crash", 196_776, replication_with_a_crash(servers(3))),
-        Case::verified("forwarding", 19_978, forwarding(servers(3))),
-        Case::verified("in_order", 176_919, in_order(servers(3))),
-        Case::verified("together", 28_582, together(servers(3))),
-        Case::verified("two_commands", 205_178, two_commands(servers(3))),
-        Case::verified("succession", 1_411_060, succession(servers(3))).slow(),
-        Case::verified("succession_with_a_crash", 767_693, succession_with_a_crash(servers(3))).slow(),
-        Case::verified("succession_in_three_terms", 917_500, succession_in_three_terms(servers(3))).slow(),
-        Case::verified("succession_in_three_terms_with_a_crash", 14_531_586, succession_in_three_terms_with_a_crash())
-            .slow(),
-        Case::verified("succession_of_two_commands", 1_282_824, succession_of_two_commands(servers(3))).slow(),
+    let groups = [
+        Systems::all(),
+        check_quorum::Systems::all(),
+        reads::Systems::all(),
+        sessions::Systems::all(),
+        snapshots::Systems::all(),
+        membership::Systems::all(),
+        transfer::Systems::all(),
+        again::Systems::all(),
+        limits::Systems::all(),
+        early::Systems::all(),
+        live::Systems::all(),
+        catching_up::Systems::all(),
+        stable::Systems::all(),
+        flow_control::Systems::all(),
     ];
-    systems.push(Case::endless("five_servers", five_servers()));
-    systems.extend(check_quorum::systems());
-    systems.extend(reads::systems());
-    systems.extend(sessions::systems());
-    systems.extend(snapshots::systems());
-    systems.extend(membership::systems());
-    systems.extend(transfer::systems());
-    systems.extend(again::systems());
-    systems.extend(limits::systems());
-    systems.extend(early::systems());
-    systems.extend(live::systems());
-    systems.extend(catching_up::systems());
-    systems.extend(stable::systems());
-    systems.extend(flow_control::systems());
-    systems
+    groups.into_iter().flatten().collect()
 }
 
 /// Servers that send two entries at a time, in one message after the other.

@@ -2,18 +2,19 @@
 
 use super::linearizable::{Judged, judged};
 use super::{FIRST, IN_TURN, Replica, Server, contested, decided_by_others, following, servers};
-use crate::Case;
 use synod::consensus::raft::{Indication, Request};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, View};
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("reads", 17_313, reads()),
-        Case::verified("reads_of_a_follower", 1_029_758, reads_of_a_follower()).slow(),
-        Case::verified("reads_of_a_deposed_leader", 123_240, reads_of_a_deposed_leader(servers(3))),
-        Case::verified("reads_of_the_next_leader", 31_238, reads_of_the_next_leader(servers(2))),
-    ]
+systems! {
+    /// the leader receives two reads (candidates: 0)
+    reads: verified(17_313, reads());
+    /// a follower receives a read while a command is proposed to the leader (candidates: 0)
+    reads_of_a_follower: verified(1_029_758, reads_of_a_follower()).slow();
+    /// a leader receives two reads, unaware of a successor that commits a command (candidates: 0, 1)
+    reads_of_a_deposed_leader: verified(123_240, reads_of_a_deposed_leader(servers(3)));
+    /// a new leader receives a read before it knows what its crashed predecessor committed (candidates: 0, 1)
+    reads_of_the_next_leader: verified(31_238, reads_of_the_next_leader(servers(2)));
 }
 
 pub(super) fn propose() -> Request<u8> {

@@ -3,7 +3,6 @@
 use super::catching_up::with_a_learner;
 use super::outcomes::{Outcomes, keeping};
 use super::{FIRST, Known, Replica, Server, contested, properties, servers};
-use crate::Case;
 use synod::consensus::raft::{Indication, Operation, Payload, Proposal, Refusal, Request};
 use synod::stateright::actor::Id;
 use synod::system::{Script, System, View};
@@ -15,13 +14,15 @@ const OPEN: u64 = 1;
 const ONCE: u64 = 2;
 const AGAIN: u64 = 3;
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("sessions", 11_622, sessions(servers(2))),
-        Case::verified("sessions_with_a_crash", 138_276, sessions_with_a_crash()),
-        Case::verified("sessions_by_a_snapshot", 13_810, sessions_by_a_snapshot(with_a_learner())),
-        Case::verified("sessions_in_a_snapshot", 103, sessions_in_a_snapshot(compacting())),
-    ]
+systems! {
+    /// a client sends the same command to two servers, and it is applied once (candidates: 0)
+    sessions: verified(11_622, sessions(servers(2)));
+    /// `sessions`, and one server crashes and recovers (candidates: 0)
+    sessions_with_a_crash: verified(138_276, sessions_with_a_crash());
+    /// a client sends a command to two servers, and one may learn the result from a snapshot (candidates: 0)
+    sessions_by_a_snapshot: verified(13_810, sessions_by_a_snapshot(with_a_learner()));
+    /// a client retries, possibly after its server has recovered from a snapshot (candidates: 0, 0)
+    sessions_in_a_snapshot: verified(103, sessions_in_a_snapshot(compacting()));
 }
 
 fn once(number: u64) -> Request<u8> {

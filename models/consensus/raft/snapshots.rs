@@ -2,19 +2,21 @@
 //! follower came from the leader.
 
 use super::{Answers, FIRST, Known, Replica, Server, answered, contested, properties, proposing, servers};
-use crate::Case;
 use synod::consensus::raft::snapshot::Arrival;
 use synod::stateright::actor::Id;
 use synod::system::System;
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("snapshots", 35_742, snapshots(compacting(2), [1])),
-        Case::verified("snapshots_with_a_crash", 319_018, snapshots_with_a_crash()),
-        Case::verified("snapshots_in_parts", 49_290, snapshots_in_parts()),
-        Case::verified("snapshots_one_after_another", 35_094, snapshots_one_after_another(compacting(1))),
-        Case::verified("snapshots_ahead", 44_358, snapshots_ahead()),
-    ]
+systems! {
+    /// the leader compacts log entries that a follower still needs (candidates: 0)
+    snapshots: verified(35_742, snapshots(compacting(2), [1]));
+    /// `snapshots`, and one server crashes and recovers (candidates: 0)
+    snapshots_with_a_crash: verified(319_018, snapshots_with_a_crash());
+    /// a snapshot of two commands is sent in two parts; each timer fires once (candidates: 0)
+    snapshots_in_parts: verified(49_290, snapshots_in_parts());
+    /// the leader takes a snapshot after every entry, and they may arrive out of order (candidates: 0)
+    snapshots_one_after_another: verified(35_094, snapshots_one_after_another(compacting(1)));
+    /// two commands; a background snapshot takes effect one applied entry later; each timer fires once (candidates: 0)
+    snapshots_ahead: verified(44_358, snapshots_ahead());
 }
 
 /// Three servers, the first of which takes a snapshot when it has applied so many entries.

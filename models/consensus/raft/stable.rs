@@ -5,18 +5,21 @@ use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};
 use super::reads::read;
 use super::{Answers, Known, Replica, answered, proposing, servers};
-use crate::Case;
 use synod::consensus::raft::Request;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, history};
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("one_is_cut_off", 19_949, one_is_cut_off(in_turn(servers(3)))),
-        Case::verified("one_message_is_lost", 70_162, one_message_is_lost(in_turn(servers(2)))),
-        Case::verified("asked_before_an_election", 16_651, asked_before_an_election(in_turn(servers(3)))),
-        Case::verified("handed_over_or_not", 90_993, handed_over_or_not(in_turn(servers(3)))),
-    ]
+systems! {
+    /// synchronous; one of three servers may lose any message, and the leader is never deposed (candidates: 0)
+    one_is_cut_off: verified(19_949, one_is_cut_off(in_turn(servers(3))));
+    /// synchronous; two servers receive reads and a command, and respond although a message is lost (candidates: 0)
+    one_message_is_lost: verified(70_162, one_message_is_lost(in_turn(servers(2))));
+    /// synchronous; a server receives a command or a read, and responds although the leader crashes (candidates: 0, 1
+    /// or 2)
+    asked_before_an_election: verified(16_651, asked_before_an_election(in_turn(servers(3))));
+    /// synchronous; the transfer target may crash, and the leader then reports the failure and continues to lead
+    /// (candidates: 0, 1 or 2)
+    handed_over_or_not: verified(90_993, handed_over_or_not(in_turn(servers(3))));
 }
 
 /// The third server may miss whatever it is sent, and what it sends may get lost, as often as it likes.

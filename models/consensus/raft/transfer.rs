@@ -6,18 +6,19 @@ use super::outcomes::{Outcomes, keeping};
 use super::{
     Answers, FIRST, Journal, Replica, Server, answered, contested, properties, servers, without_earlier_terms,
 };
-use crate::Case;
 use synod::consensus::raft::{Body, Configuration, Indication, Raft, Refusal, Request};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 use synod::system::{Script, System, history};
 
-pub fn systems() -> Vec<Case> {
-    vec![
-        Case::verified("transfer", 47_734, transfer(servers(3))),
-        Case::verified("transfer_with_a_command", 34_948, transfer_with_a_command()),
-        Case::verified("transfers_refused", 16_008, transfers_refused(two_and_a_learner())),
-    ]
+systems! {
+    /// leadership transfer (candidates: 0, and the transfer target)
+    transfer: verified(47_734, transfer(servers(3)));
+    /// a command is proposed during a leadership transfer; each timer fires once (candidates: 0, and the transfer
+    /// target)
+    transfer_with_a_command: verified(34_948, transfer_with_a_command());
+    /// synchronous; the leader receives leadership transfers, some of which it must reject (candidates: 0, 1)
+    transfers_refused: verified(16_008, transfers_refused(two_and_a_learner()));
 }
 
 /// The only server that stands by itself hands over to another.
