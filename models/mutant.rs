@@ -1,32 +1,32 @@
-//! Known-wrong variants of algorithms as data.
+//! Mutants: deliberately broken variants of algorithms, and their expected counterexamples.
 
 use synod::check::{Options, Report};
 use synod::event::{Data, Module};
 use synod::system::{AnySystem, System};
 
-/// A known-wrong variant of an algorithm, which the check must catch.
+/// A deliberately broken variant of an algorithm, which model checking must catch.
 pub struct Mutant {
-    /// Its name within the algorithm: "promise_not_saved".
+    /// The mutant's name, unique within the algorithm: "promise_not_saved".
     pub name: &'static str,
-    /// What is wrong with it, in one line.
+    /// A one-line description of the bug.
     pub about: &'static str,
-    /// The system that it alters, within the algorithm: "two_ballots".
+    /// The name of the algorithm's system that the mutant alters: "two_ballots".
     pub alters: &'static str,
-    /// The property that must fall first.
+    /// The property that must be violated first.
     pub property: &'static str,
-    /// The length of the shortest run that violates it, in steps.
+    /// The length of the shortest counterexample, in steps.
     pub steps: usize,
-    /// What its last step is, in one word ("deliver"), and the process that takes it.
+    /// The kind of the counterexample's last step ("deliver"), and the process that takes it.
     pub last: (&'static str, Option<usize>),
-    /// The system of the variant.
+    /// The mutated system.
     pub system: Wrong,
 }
 
-/// The system of a known-wrong variant.
+/// A mutant's system, or the reason why it could not be built.
 pub enum Wrong {
-    /// It is there.
+    /// The mutated system.
     System(AnySystem),
-    /// The variant could not be made: why, in a line that names its file.
+    /// The mutant could not be built. Contains a one-line reason that names its file.
     Unmade(String),
 }
 
@@ -37,11 +37,11 @@ impl<A: Module, H: Data> From<System<A, H>> for Wrong {
 }
 
 impl Mutant {
-    /// The system of the variant.
+    /// Returns the mutated system.
     ///
     /// # Errors
     ///
-    /// When the variant could not be made: why, in a line.
+    /// Returns a one-line reason if the mutant could not be built.
     pub fn system(&self) -> Result<&AnySystem, &str> {
         match &self.system {
             Wrong::System(system) => Ok(system),
@@ -51,13 +51,13 @@ impl Mutant {
 }
 
 impl Mutant {
-    /// The options, and that the run is wanted that violates the property.
+    /// Returns `options`, set to report the counterexample of the mutant's property.
     pub fn tracing(&self, options: &Options) -> Options {
         Options { trace: Some(self.property.to_string()), ..options.clone() }
     }
 
-    /// Whether a report shows that the variant was caught as pinned: by its property first, with a shortest run of its
-    /// length, which ends with its last step.
+    /// Returns `true` if `report` shows that the mutant was caught as expected: its property is violated first, by a
+    /// shortest counterexample with the expected length and last step.
     pub fn is_caught_by(&self, report: &Report) -> bool {
         let property = report.properties.iter().find(|property| property.name == self.property);
         let last = property.and_then(|property| property.trace.as_ref());

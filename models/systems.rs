@@ -22,7 +22,7 @@ macro_rules! systems {
                 }
             )*
 
-            /// All of them, in their order.
+            /// Returns all systems, in declaration order.
             pub fn all() -> Vec<$crate::Case> {
                 vec![$(Self::$name()),*]
             }

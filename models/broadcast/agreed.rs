@@ -13,7 +13,7 @@ use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, Timing};
 
-/// Total order by Raft in all its places.
+/// Returns the registry entry for total order broadcast over Raft.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "agreed",
@@ -48,7 +48,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let asked = |processes, scripts| {
         let system = in_step(delivery::asking(group(processes), Network::unordered(), scripts));
@@ -62,18 +62,18 @@ pub fn suite() -> Suite {
     }
 }
 
-/// One of so many processes.
+/// Creates one process of a group of `processes`.
 pub fn process<P: Data>(processes: usize) -> Agreed<P> {
     Agreed::new(processes)
 }
 
-/// One of so many processes, over perfect links.
+/// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Agreed<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
-/// and any `stops` stop.
+/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

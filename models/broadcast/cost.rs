@@ -1,4 +1,4 @@
-//! What a broadcast costs where nothing fails: the figures that the algorithms' own documentation gives.
+//! Tests the failure-free cost of each broadcast against the figures in its documentation.
 
 use super::{Broadcasting, Payload};
 use stateright::actor::Id;

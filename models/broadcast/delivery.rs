@@ -1,7 +1,7 @@
 //! Conformance of any broadcast to the problem specification `tla/broadcast/Delivery.tla`.
 //!
-//! An algorithm brings nothing but a system. In which order it has to deliver, a run of `Delivery` in the manifest
-//! says; how many processes there are, the system.
+//! An algorithm only has to provide a system, which determines the number of processes. The TLC configuration of
+//! `Delivery` (a run in the manifest) determines the required delivery order.
 //!
 //! ```
 //! use synod::broadcast::eager::Eager;
@@ -14,8 +14,8 @@
 //! assert!(delivery::conformance("MCDeliverySender", system).explore().is_refused("deliver", "Deliver"));
 //! ```
 //!
-//! A step of a process is one of the spec's, whatever it delivers in it. That it delivers this in order, the runs show
-//! in which the process dies in the middle of the step: so let somebody stop.
+//! One step of a process is one step of the specification, however many messages it delivers. The order of deliveries
+//! within a step shows only in runs where the process crashes mid-step, so the system should allow a crash.
 
 use super::{Broadcasting, Deliveries, Payload};
 use crate::conformance::value::*;
@@ -30,20 +30,20 @@ use tla_eval::{State, Value};
 
 type Message = (Id, Payload);
 
-/// Holds a system against `Delivery`, with the order of this run: "none" or "sender". What a process broadcasts later
-/// has a larger payload, or the same.
+/// Returns a check that `system` conforms to `Delivery`, with the delivery order of the TLC configuration `run`: "none"
+/// or "sender". Each process must broadcast its payloads in non-decreasing order.
 ///
 /// # Panics
 ///
-/// When the run has another order, which [`Deliveries`] do not tell: for that, see [`ordered`].
+/// Panics if `run` has another order, which [`Deliveries`] does not record. Use [`ordered`] for those.
 pub fn conformance<A: Broadcasting>(run: &'static str, system: System<A, Deliveries>) -> Conformance {
     let order = order_of(run);
     assert!(["none", "sender"].contains(&&*order), "{run} has {order} order, of which `Deliveries` know too little");
     held(run, system, |deliveries| state(deliveries, &BTreeSet::new()))
 }
 
-/// Holds a system that keeps no history yet against `Delivery`, with the order of this run, whatever it is. What a
-/// process broadcasts later has a larger payload.
+/// Returns a check that `system`, which has no history yet, conforms to `Delivery`. The TLC configuration `run` may
+/// have any delivery order. Each process must broadcast its payloads in increasing order.
 pub fn ordered<A: Broadcasting>(run: &'static str, system: System<A>) -> Conformance {
     let order = order_of(run);
     let first = Ordered { deliveries: Deliveries::among(system.process_count()), before: BTreeSet::new() };
@@ -51,7 +51,7 @@ pub fn ordered<A: Broadcasting>(run: &'static str, system: System<A>) -> Conform
     held(run, system, |ordered| state(&ordered.deliveries, &ordered.before))
 }
 
-/// Processes of which each is asked for the broadcasts of its script, on such a network.
+/// Builds a system on `network` in which process `p` broadcasts the payloads in `scripts[p]`.
 pub fn asking<A: Broadcasting>(actors: Vec<A>, network: Network, scripts: &[&[Payload]]) -> System<A> {
     let system = System::new(actors).network(network);
     scripts.iter().enumerate().fold(system, |system, (process, payloads)| {
@@ -59,8 +59,9 @@ pub fn asking<A: Broadcasting>(actors: Vec<A>, network: Network, scripts: &[&[Pa
     })
 }
 
-/// Holds what processes do, whatever the network does, against `Delivery` with the order of this run: process p is
-/// asked for the broadcasts of `scripts[p]`, and any `stops` stop.
+/// Returns a check that `actors` conform to `Delivery` under unlimited loss, duplication and reordering, with the
+/// delivery order of the TLC configuration `run`. Process `p` broadcasts the payloads in `scripts[p]`, and any `stops`
+/// processes may crash.
 pub fn broadcasting<A: Broadcasting>(
     run: &'static str,
     actors: Vec<A>,
@@ -116,7 +117,7 @@ fn state(deliveries: &Deliveries, before: &BTreeSet<(Message, Message)>) -> Stat
     ])
 }
 
-/// What `Delivery` knows of a run: besides [`Deliveries`], which message comes before which.
+/// The history that `Delivery` refers to: [`Deliveries`], and the required order between messages.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ordered {
     deliveries: Deliveries,

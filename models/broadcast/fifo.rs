@@ -12,7 +12,7 @@ use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, Stack, linked};
 use synod::system::{Limit, Network, System};
 
-/// FIFO order in all its places.
+/// Returns the registry entry for FIFO broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "fifo",
@@ -47,7 +47,7 @@ systems! {
     reply: violated(128, "causal order", 4, three_messages(super::ordered_system(over(Eager::new(3), 3))));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![
@@ -61,18 +61,18 @@ pub fn suite() -> Suite {
     }
 }
 
-/// One of so many processes, over eager broadcast.
+/// Creates one process of a group of `processes`, over eager broadcast.
 pub fn process<P: Data>(processes: usize) -> Over<P, Eager<Numbered<P>>> {
     Stack::new(Fifo::new(), Eager::new(processes))
 }
 
-/// One of so many processes, over eager broadcast over perfect links.
+/// Creates one process of a group of `processes`, over eager broadcast and perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Over<P, Linked<Eager<Numbered<P>>>> {
     Stack::new(Fifo::new(), linked(Eager::new(processes), PerfectLinks::new()))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
-/// and any `stops` stop.
+/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliverySender", actors, stops, scripts)
 }

@@ -8,7 +8,7 @@ use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Faults, Network, Processes, System};
 
-/// Gossip in all its places.
+/// Returns the registry entry for gossip (epidemic) broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "gossip",
@@ -54,7 +54,7 @@ systems! {
     overrated: violated(7_769, "everyone delivers it", 13, everyone_delivers(one_message(group(4, 2)), (9, 10)));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![
@@ -66,18 +66,18 @@ pub fn suite() -> Suite {
     }
 }
 
-/// One of so many processes, which tells two others.
+/// Creates one process of a group of `processes`, with a fanout of two.
 pub fn process<P: Data>(processes: usize) -> Gossip<P> {
     Gossip::new(processes, 2)
 }
 
-/// One of so many processes, over perfect links.
+/// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Gossip<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
-/// and any `stops` stop.
+/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDelivery", actors, stops, scripts)
 }

@@ -4,7 +4,7 @@ use super::{Broadcasting, Deliveries, Order, Relaying};
 use synod::quorum::ProcessSet;
 use synod::system::{System, View};
 
-/// All `messages` of the scripts are broadcast, and every process delivers every one.
+/// Requires a run in which all `messages` scripted messages are broadcast, and every process delivers all of them.
 pub fn everything_arrives<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system.sometimes("everyone delivers everything").history(move |d: &Deliveries| arrived(d, messages))
 }
@@ -14,7 +14,7 @@ fn arrived(deliveries: &Deliveries, messages: u8) -> bool {
         && deliveries.delivered.iter().all(|delivered| *delivered == deliveries.broadcast)
 }
 
-/// Processes stop: a sender too, and before it has delivered its own message, which others deliver all the same.
+/// Requires a run in which a sender crashes before delivering its own message, and a correct process still delivers it.
 pub fn stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a message of a sender that stopped without delivering it").history(|d: &Deliveries| {
         d.correct().any(|process| {
@@ -23,7 +23,8 @@ pub fn stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Delive
     })
 }
 
-/// As many senders as may have stopped, and a correct process has the messages of all of them.
+/// Requires a run in which a correct process delivers `senders` messages from crashed senders: one from each sender
+/// that may crash.
 pub fn senders_stop<A: Broadcasting>(system: System<A, Deliveries>, senders: u8) -> System<A, Deliveries> {
     system.sometimes("the messages of all senders that may stop").history(move |d: &Deliveries| {
         let of_the_stopped = |process| d.by(process).keys().filter(|(sender, _)| d.crashed.contains(*sender)).count();
@@ -31,8 +32,8 @@ pub fn senders_stop<A: Broadcasting>(system: System<A, Deliveries>, senders: u8)
     })
 }
 
-/// A process delivers a message while the copies that the sender and others, `stopped` in all, had sent to it before
-/// they stopped are still in flight: it has it from somebody else.
+/// Requires a run in which a process delivers a relayed message, while the copies from at least `stopped` crashed
+/// processes, including the sender, are still in flight to it.
 pub fn relays<A: Relaying>(system: System<A, Deliveries>, stopped: usize) -> System<A, Deliveries> {
     system.sometimes("a relay stands in for who has stopped").everything(move |view: View<'_, A, Deliveries>| {
         view.messages.iter().any(|awaited| {
@@ -47,7 +48,8 @@ pub fn relays<A: Relaying>(system: System<A, Deliveries>, stopped: usize) -> Sys
     })
 }
 
-/// A sender stops in its broadcast, which has reached one correct process and not another.
+/// Requires a run in which a sender crashes mid-broadcast, and its message has reached one correct process but not
+/// another.
 pub fn broadcast_is_cut_off<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a broadcast that is cut off").history(|d: &Deliveries| {
         d.broadcast.keys().filter(|(sender, _)| d.crashed.contains(*sender)).any(|message| {
@@ -57,7 +59,7 @@ pub fn broadcast_is_cut_off<A: Broadcasting>(system: System<A, Deliveries>) -> S
     })
 }
 
-/// A process delivers a message before its own sender does, who still lives and waits.
+/// Requires a run in which a process delivers a message before its sender does, while the sender is still up.
 pub fn sender_waits<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a sender waits for what others have delivered").history(|d: &Deliveries| {
         d.delivered.iter().flat_map(|delivered| delivered.keys()).any(|message| {
@@ -67,8 +69,8 @@ pub fn sender_waits<A: Broadcasting>(system: System<A, Deliveries>) -> System<A,
     })
 }
 
-/// A process stops that has delivered a message, and a correct one has yet to deliver it: what uniform agreement is
-/// about.
+/// Requires a run in which a process crashes after delivering a message that a correct process has yet to deliver. This
+/// is the case that uniform agreement covers.
 pub fn who_delivered_stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("who has delivered stops before all others have").history(|d: &Deliveries| {
         let of_the_stopped = d.crashed.iter().flat_map(|process| d.by(process).keys());
@@ -76,33 +78,34 @@ pub fn who_delivered_stops<A: Broadcasting>(system: System<A, Deliveries>) -> Sy
     })
 }
 
-/// A later message of a sender is delivered before an earlier one.
+/// Requires a run in which a message is delivered before an earlier one from the same sender.
 pub fn overtaking<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a message overtakes another").history(|d: &Deliveries| !d.is_in_order())
 }
 
-/// The network is cut and heals, and all `messages` arrive.
+/// Requires a run in which the network partitions and heals, and all `messages` messages are delivered.
 pub fn cuts<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system.sometimes("everything arrives after a heal").everything(move |view: View<'_, A, Deliveries>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && arrived(view.history, messages)
     })
 }
 
-/// A message is lost, and all `messages` arrive nevertheless.
+/// Requires a run in which a message is lost, and all `messages` messages are still delivered.
 pub fn losses<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
         .sometimes("everything arrives after a loss")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.losses > 0 && arrived(view.history, messages))
 }
 
-/// A message is duplicated, and all `messages` arrive.
+/// Requires a run in which a message is duplicated, and all `messages` messages are delivered.
 pub fn duplications<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
         .sometimes("everything arrives after a duplication")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.duplications > 0 && arrived(view.history, messages))
 }
 
-/// A process broadcasts a message after it has delivered another's, and both are still under way to somebody.
+/// Requires a run in which a process broadcasts after delivering another process's message, and some process has yet to
+/// deliver either message.
 pub fn replies<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system
         .sometimes("a message follows another's")

@@ -12,7 +12,7 @@ use synod::broadcast::{Broadcast, Deliver};
 use synod::stack::{Layer, Outputs, Stack};
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System};
 
-/// The logged broadcast in all its places.
+/// Returns the registry entry for crash-recovery causal broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "logged",
@@ -53,7 +53,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |actors, scripts, intervals| {
         delivery::ordered(

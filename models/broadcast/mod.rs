@@ -29,9 +29,9 @@ pub mod uniform;
 
 pub use order::{Order, Sequence};
 
-/// Calls a macro with the names of all broadcasts that need no snapshots of an application, in the order of the
-/// library's table. That a name stands here is all that is needed for its systems to be listed, checked, simulated,
-/// explored and benched, and for records of it to be judged.
+/// Calls a macro with the names of all broadcasts that need no application snapshots, in the order of the library's
+/// table. Adding a name here is enough for its systems to be listed, checked, simulated, explored and benchmarked, and
+/// for its recordings to be checked.
 #[macro_export]
 macro_rules! broadcasts {
     ($then:ident) => {
@@ -39,7 +39,7 @@ macro_rules! broadcasts {
     };
 }
 
-/// The algorithms of the family.
+/// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     macro_rules! algorithms {
         ($($name:ident)*) => { vec![$($name::algorithm(),)* logged::algorithm()] };
@@ -47,39 +47,38 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     broadcasts!(algorithms)
 }
 
-/// The payloads of the systems: small numbers.
+/// The payload type of the systems: a small integer.
 pub type Payload = u8;
 
-/// Messages, each given by its sender and its payload, and how many there are of each: a sender may broadcast a payload
-/// twice, and then it is to be delivered twice.
+/// A multiset of messages, keyed by sender and payload. A payload that is broadcast twice must be delivered twice.
 pub type Messages = BTreeMap<(Id, Payload), u8>;
 
-/// An actor that broadcasts: one of the library's, or a mutant of it.
+/// An actor that implements a broadcast: one of the library's, or a mutant.
 pub trait Broadcasting: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>> {}
 impl<A: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>>> Broadcasting for A {}
 
-/// An actor that broadcasts, and relays what others broadcast.
+/// A broadcast actor that also relays the messages of other processes.
 pub trait Relaying: Broadcasting + Module<Wire = Message<Payload>> {}
 impl<A: Broadcasting + Module<Wire = Message<Payload>>> Relaying for A {}
 
-/// What the properties of broadcast read of a run.
+/// The history that the properties of broadcast are checked against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Deliveries {
-    /// What was broadcast.
+    /// The messages broadcast.
     pub broadcast: Messages,
-    /// What each process has delivered, by its id.
+    /// The messages that each process has delivered, indexed by ID.
     #[rename(indexed)]
     pub delivered: Vec<Messages>,
-    /// Who has crashed: the others are correct so far.
+    /// The crashed processes. The others are correct so far.
     pub crashed: ProcessSet,
-    /// What happened before what, where causal order is claimed.
+    /// The happened-before relation, if the system checks causal order.
     pub order: Option<Order>,
-    /// In which order messages were delivered, where total order is claimed.
+    /// The delivery sequence, if the system checks total order.
     pub sequence: Option<Sequence>,
 }
 
 impl Deliveries {
-    /// Of a group of `processes`, before anything happens.
+    /// Creates an empty history for `processes` processes.
     pub fn among(processes: usize) -> Self {
         Deliveries {
             broadcast: Messages::new(),
@@ -90,7 +89,7 @@ impl Deliveries {
         }
     }
 
-    /// Adds what an observer sees.
+    /// Records an observed event.
     pub fn observe<A: Broadcasting>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request: Broadcast(payload) } => {
@@ -126,18 +125,19 @@ impl Deliveries {
         }
     }
 
-    /// What a process has delivered.
+    /// Returns the messages that `process` has delivered.
     pub fn by(&self, process: Id) -> &Messages {
         &self.delivered[usize::from(process)]
     }
 
-    /// The processes that have not crashed. In a quiescent state they are the correct ones of a run that ends there.
+    /// Returns the processes that have not crashed. In a quiescent state, these are the correct processes of a run that
+    /// ends there.
     pub fn correct(&self) -> impl Iterator<Item = Id> + Clone + use<> {
         let crashed = self.crashed;
         processes(self.delivered.len()).filter(move |process| !crashed.contains(*process))
     }
 
-    /// Whether every correct process has delivered all of `messages`.
+    /// Returns `true` if every correct process has delivered all of `messages`.
     pub fn delivered_by_the_correct(&self, messages: &Messages) -> bool {
         self.correct().all(|process| contains(self.by(process), messages))
     }
@@ -171,7 +171,7 @@ impl Deliveries {
         self.broadcast.keys().filter(move |(by, other)| *by == sender && *other < payload)
     }
 
-    /// Whether no process has delivered a message before an earlier one of the same sender.
+    /// Returns `true` if no process has delivered a message before an earlier one from the same sender.
     pub fn is_in_order(&self) -> bool {
         self.delivered.iter().all(|delivered| {
             delivered.keys().all(|later| self.before(*later).all(|message| delivered.contains_key(message)))
@@ -200,13 +200,13 @@ fn contains(all: &Messages, some: &Messages) -> bool {
     some.iter().all(|(message, copies)| all.get(message) >= Some(copies))
 }
 
-/// Closes actors off and states what every broadcast promises always: no message is delivered twice, and none that was
-/// not broadcast.
+/// Builds a system of `actors` with the safety properties common to all broadcasts: no duplication and no creation.
 pub fn system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     observed(Deliveries::among(actors.len()), actors)
 }
 
-/// The same, and that who delivers a message has delivered all that happened before it.
+/// Builds a system with no duplication, no creation and causal order: a process delivers a message only after all
+/// messages that happened before it.
 pub fn ordered_system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     let first = Deliveries { order: Some(Order::default()), ..Deliveries::among(actors.len()) };
     let in_order = |deliveries: &Deliveries| deliveries.order.as_ref().is_some_and(Order::is_kept);
@@ -214,7 +214,8 @@ pub fn ordered_system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> 
     observed(first, actors).always("causal order").given(some).history(in_order)
 }
 
-/// The same, and that all deliver the same messages in the same order: some are further than others, and that is all.
+/// Builds a system with no duplication, no creation and total order: of any two processes' delivery sequences, one is a
+/// prefix of the other.
 pub fn totally_ordered_system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     let first = Deliveries { sequence: Some(Sequence::among(actors.len())), ..Deliveries::among(actors.len()) };
     let is_one = |deliveries: &Deliveries| deliveries.sequence.as_ref().is_some_and(Sequence::is_one);
@@ -222,7 +223,8 @@ pub fn totally_ordered_system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deli
     observed(first, actors).always("total order").given(some).history(is_one)
 }
 
-/// The same, and what total order promises while everyone is up who has to be.
+/// Builds a system like `totally_ordered_system`, and adds validity and uniform agreement. These hold only while the
+/// processes that the algorithm depends on are up.
 pub fn in_total_order<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     uniform_agreement(validity(totally_ordered_system(actors)))
 }
@@ -238,39 +240,41 @@ fn observed<A: Broadcasting>(first: Deliveries, actors: Vec<A>) -> System<A, Del
         .history(Deliveries::is_without_creation)
 }
 
-/// Claims: what a correct process broadcasts, every correct process delivers.
+/// Adds validity: every correct process delivers every message that a correct process broadcasts.
 pub fn validity<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.finally("validity").history(Deliveries::is_valid)
 }
 
-/// Claims: what one correct process delivers, every correct process delivers.
+/// Adds agreement: if a correct process delivers a message, every correct process does.
 pub fn agreement<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.finally("agreement").history(Deliveries::is_agreed)
 }
 
-/// Claims: what any process delivers, one that crashes later too, every correct process delivers.
+/// Adds uniform agreement: if any process delivers a message, even one that later crashes, every correct process does.
 pub fn uniform_agreement<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.finally("uniform agreement").history(Deliveries::is_uniformly_agreed)
 }
 
-/// Claims validity of whole runs: from some moment on, whatever correct processes have broadcast, every correct process
-/// has delivered.
+/// Adds validity as a liveness property: from some point on, every correct process has delivered every message that
+/// correct processes have broadcast.
 pub fn validity_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("validity eventually").history(Deliveries::is_valid)
 }
 
-/// Claims agreement of whole runs.
+/// Adds agreement as a liveness property.
 pub fn agreement_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("agreement eventually").history(Deliveries::is_agreed)
 }
 
-/// Claims uniform agreement of whole runs.
+/// Adds uniform agreement as a liveness property.
 pub fn uniform_agreement_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("uniform agreement eventually").history(Deliveries::is_uniformly_agreed)
 }
 
-/// Claims that in every run each of these processes stops, or broadcasts so many messages, which are delivered by all
-/// that are correct: that messages are delivered, and not merely that none is missing.
+/// Adds the liveness property that each sender either crashes, or broadcasts its messages and every correct process
+/// delivers them. `senders` pairs each process with its number of messages.
+///
+/// Unlike validity, this does not hold vacuously when nothing is broadcast.
 pub fn everything_arrives_eventually<A: Broadcasting>(
     system: System<A, Deliveries>,
     senders: impl IntoIterator<Item = (usize, u8)>,
@@ -284,12 +288,13 @@ pub fn everything_arrives_eventually<A: Broadcasting>(
     })
 }
 
-/// Claims: what a process broadcasts later, nobody delivers earlier. For systems in which somebody broadcasts twice.
+/// Adds FIFO order: each sender's messages are delivered in the order broadcast. Some process in the system must
+/// broadcast at least twice.
 pub fn fifo_order<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.always("FIFO order").given(history(Deliveries::has_followers)).history(Deliveries::is_in_order)
 }
 
-/// The process broadcasts these payloads, in this order, each at any time.
+/// Scripts `process` to broadcast `payloads`, in order and at arbitrary times.
 pub fn broadcasting<A: Broadcasting>(
     system: System<A, Deliveries>,
     process: usize,

@@ -8,10 +8,10 @@ use synod::rename::Rename;
 
 type Message = (Id, Payload);
 
-/// What happened before what, as long as it matters, and whether somebody has delivered two messages the other way
-/// round.
+/// An observer that checks causal order. It tracks the happened-before relation for as long as it matters, and records
+/// whether a process has delivered two messages against it.
 ///
-/// Nobody broadcasts the same payload twice.
+/// A process must not broadcast the same payload twice.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct Order {
     /// Pairs of messages, of which the first happened before the second, and of which some process that is up has
@@ -43,20 +43,21 @@ impl Order {
         });
     }
 
-    /// Whether everybody has delivered in causal order.
+    /// Returns `true` if every process has delivered in causal order.
     pub fn is_kept(&self) -> bool {
         !self.is_violated
     }
 
-    /// Whether a message of one process happened before a message of another, and somebody has yet to deliver both.
+    /// Returns `true` if a message from one process happened before a message from another, and some live process has
+    /// delivered neither.
     pub fn has_reply(&self) -> bool {
         self.before.iter().any(|((asker, _), (replier, _))| asker != replier)
     }
 }
 
-/// What was delivered, one after the other, by whoever is furthest, and how far the others have come with that.
+/// An observer that checks total order. It tracks the longest delivery sequence, and each process's position in it.
 ///
-/// What all who are up have delivered is forgotten: nobody can deliver it in another order any more.
+/// The prefix that all live processes have delivered is discarded, because its order can no longer be violated.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Sequence {
     /// What the furthest have delivered and others have not.
@@ -68,7 +69,7 @@ pub struct Sequence {
 }
 
 impl Sequence {
-    /// Among so many processes, before anything happens.
+    /// Creates an empty sequence for `processes` processes.
     pub fn among(processes: usize) -> Self {
         Sequence { rest: Vec::new(), progress: vec![0; processes], is_violated: false }
     }
@@ -93,7 +94,7 @@ impl Sequence {
         }
     }
 
-    /// Whether of what any two have delivered, one sequence begins with the other.
+    /// Returns `true` if, of any two processes' delivery sequences, one is a prefix of the other.
     pub fn is_one(&self) -> bool {
         !self.is_violated
     }

@@ -14,7 +14,7 @@ use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Linked, Many, Stack};
 use synod::system::{Faults, Network, System};
 
-/// Total order in rounds in all its places.
+/// Returns the registry entry for consensus-based total order broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "rounds",
@@ -48,7 +48,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let asked = |processes, scripts| {
         let system = delivery::asking(group(processes), Network::unordered(), scripts);
@@ -62,26 +62,26 @@ pub fn suite() -> Suite {
     }
 }
 
-/// The layer on eager broadcast and the consensus `C`.
+/// The layer, stacked on eager broadcast and the consensus algorithm `C`.
 pub type On<P, C> = Stack<Rounds<P>, Both<Eager<Message<P>>, Forgetting<u64, C>>>;
 
-/// The process that nodes run.
+/// The stack over Paxos, which nodes run.
 pub type OnPaxos<P> = On<P, Stack<Impatient<Batch<P>>, Paxos<Batch<P>, Majority>>>;
 
-/// One of so many processes, on Paxos.
+/// Creates one process of a group of `processes`, over Paxos.
 pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
     let patience = Duration::from_millis(100)..Duration::from_millis(300);
     let consensus = Stack::new(Impatient::new(patience), Paxos::new(Majority::new(processes)));
     Stack::new(Rounds::new(processes), Both::new(Eager::new(processes), Many::new(consensus).forgetting()))
 }
 
-/// One of so many processes, over perfect links.
+/// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<OnPaxos<P>> {
     runs::over_perfect_links(process(processes))
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
-/// and any `stops` stop.
+/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

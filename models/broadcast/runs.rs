@@ -1,6 +1,7 @@
 //! Workloads shared by the systems of broadcast.
 //!
-//! Each takes a system of which the algorithm's guarantees are claimed, and adds what must be seen to happen.
+//! Each takes a system that already has the algorithm's guarantees as properties, and adds scripts, faults and
+//! reachability properties.
 
 use super::{Broadcasting, Deliveries, broadcasting, everything_arrives_eventually, happens};
 use crate::live;
@@ -9,107 +10,112 @@ use synod::link::perfect::PerfectLinks;
 use synod::stack::{self, Linked};
 use synod::system::{Faults, Network, System};
 
-/// Two processes, of which one broadcasts and both may stop.
+/// Adds a workload for two processes: one broadcasts, and both may crash.
 pub fn pair<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(system.crash_stop(2), 0, [1]);
     happens::everything_arrives(happens::stops(system), 1)
 }
 
-/// Two of three processes broadcast, and any `stops` stop: one, or two.
+/// Adds a workload for three processes: two broadcast, and any `stops` (one or two) may crash.
 pub fn two_senders<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     let system = broadcasting(broadcasting(system.crash_stop(stops), 0, [1]), 1, [2]);
     let system = happens::senders_stop(happens::broadcast_is_cut_off(happens::stops(system)), stops);
     happens::everything_arrives(system, 2)
 }
 
-/// Three of four processes broadcast, and any three stop.
+/// Adds a workload for four processes: three broadcast, and any three may crash.
 pub fn three_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(broadcasting(system.crash_stop(3), 0, [1]), 1, [2]);
     let system = happens::senders_stop(happens::stops(broadcasting(system, 2, [3])), 3);
     happens::everything_arrives(system, 3)
 }
 
-/// One of three processes broadcasts twice, and any `stops` stop.
+/// Adds a workload for three processes: one broadcasts twice, and any `stops` may crash.
 pub fn two_messages<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     let system = broadcasting(system.crash_stop(stops), 0, [1, 2]);
     happens::everything_arrives(happens::broadcast_is_cut_off(happens::stops(system)), 2)
 }
 
-/// As [`two_messages`], on FIFO channels: no message overtakes another.
+/// Adds the workload of [`two_messages`] on FIFO channels, and checks FIFO order.
 pub fn fifo<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     super::fifo_order(two_messages(system.network(Network::fifo()), stops))
 }
 
-/// One process broadcasts the same payload twice, and any one stops.
+/// Adds a workload in which one process broadcasts the same payload twice, and any one may crash.
 pub fn equal_payloads<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(system.crash_stop(1), 0, [1, 1]);
     happens::everything_arrives(happens::stops(system), 2)
 }
 
-/// Two of three processes broadcast, and nobody stops: then what one process delivers, all deliver.
+/// Adds a workload for three processes: two broadcast, and none crashes. Also checks uniform agreement, which then
+/// holds.
 pub fn faultless<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(broadcasting(super::uniform_agreement(system), 0, [1]), 1, [2]);
     happens::everything_arrives(system, 2)
 }
 
-/// A process over perfect links.
+/// Stacks `process` on perfect links.
 pub fn over_perfect_links<A: Module>(process: A) -> Linked<A> {
     stack::linked(process, PerfectLinks::new())
 }
 
-/// A group over perfect links.
+/// Stacks each process of `group` on perfect links.
 pub fn linked<A: Broadcasting>(group: Vec<A>) -> Vec<Linked<A>> {
     group.into_iter().map(over_perfect_links).collect()
 }
 
-/// One of three processes broadcasts, any one stops, and the network loses a message, duplicates one, and holds at most
-/// one copy of each. For actors over perfect links, which send again whatever is not acknowledged.
+/// Adds a workload for three processes: one broadcasts, and any one may crash. The network may lose one message and
+/// duplicate one, and holds at most one copy of each. Intended for actors over perfect links, which retransmit
+/// unacknowledged messages.
 pub fn over_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let system = broadcasting(system.network(network).crash_stop(1), 0, [1]);
     happens::duplications(happens::losses(happens::stops(system), 1), 1)
 }
 
-/// As [`two_senders`], of whole runs: what the senders broadcast arrives, unless they stop.
+/// Adds the workload of [`two_senders`] with a liveness property: each sender's message is eventually delivered, unless
+/// the sender crashes.
 pub fn eventually<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     everything_arrives_eventually(two_senders(system, stops), [(0, 1), (1, 1)])
 }
 
-/// One of the processes broadcasts, over links that are fair, and what it broadcasts arrives.
+/// Adds a workload in which one process broadcasts over fair-loss links. Its message must eventually be delivered.
 pub fn over_fair_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(live::over_fair_links(system), 0, [1]);
     everything_arrives_eventually(happens::everything_arrives(system, 1), [(0, 1)])
 }
 
-/// Outside the model: one of the processes broadcasts, over links that lose each copy of a message.
+/// Adds a workload outside the fault model: one process broadcasts over links that may lose every copy of a message.
 pub fn over_unfair_links<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(live::over_unfair_links(system), 0, [1])
 }
 
-/// One of three processes broadcasts twice, and a message is lost, for which a relay makes up.
+/// Adds a workload for three processes: one broadcasts twice, and one message may be lost, which a relay makes up for.
 pub fn one_loss<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::losses(broadcasting(system.network(Network::unordered().loss(1)), 0, [1, 2]), 2)
 }
 
-/// p0 and p1 stand on one side of the cut, and one process may stop.
+/// Adds a workload in which process 0 broadcasts, a partition separates processes 0 and 1 from process 2, and one
+/// process may crash.
 pub fn partition<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let network = Network::unordered().partition([0, 1], [2]);
     let system = broadcasting(system.network(network).crash_stop(1), 0, [1]);
     happens::cuts(happens::stops(system), 1)
 }
 
-/// Outside the model: links that lose a message on every way.
+/// Adds a workload outside the fault model: two losses, enough to drop a message on every path.
 pub fn two_losses<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(system.network(Network::unordered().loss(2)), 0, [1])
 }
 
-/// Outside the model: a loss, for which a relay makes up in [`one_loss`], matters when the sender stops.
+/// Adds a workload outside the fault model: one loss and a crash of the sender. Unlike in [`one_loss`], a relay may not
+/// make up for the loss.
 pub fn loss_and_stop<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let sender = Faults::at_most(1).among([0]);
     broadcasting(system.network(Network::unordered().loss(1)).crash_stop(sender), 0, [1])
 }
 
-/// Outside the model: links that are down for ever.
+/// Adds a workload outside the fault model: a permanent partition.
 pub fn lasting_partition<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     broadcasting(system.network(Network::unordered().partition([0, 1], [2]).lasting()), 0, [1])
 }

@@ -11,7 +11,7 @@ use synod::stack::{Linked, linked};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, System};
 
-/// Total order by a sequencer in all its places.
+/// Returns the registry entry for total order broadcast with a fixed sequencer.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "sequencer",
@@ -45,12 +45,13 @@ systems! {
     two_sequencers: violated(55, "total order", 3, three_senders(super::in_total_order(of_two_minds())));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     suite_of(group)
 }
 
-/// How groups are held against the specification that deliver in the order of process 0.
+/// Returns the conformance suite for a broadcast in which process 0 determines the order. `group` creates a given
+/// number of processes.
 pub fn suite_of<A: Broadcasting>(group: fn(usize) -> Vec<A>) -> Suite {
     let asked = |processes, scripts| {
         let system = delivery::asking(group(processes), Network::fifo(), scripts);
@@ -64,18 +65,18 @@ pub fn suite_of<A: Broadcasting>(group: fn(usize) -> Vec<A>) -> Suite {
     }
 }
 
-/// One of so many processes, on links that keep the order.
+/// Creates one process of a group of `processes`. It requires FIFO links.
 pub fn process<P: Data>(processes: usize) -> Sequencer<P> {
     Sequencer::new(processes)
 }
 
-/// One of so many processes, over perfect links that keep the order.
+/// Creates one process of a group of `processes`, over FIFO perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Sequencer<P>, OrderedLinks<Message<P>>> {
     linked(process(processes), PerfectLinks::new().in_order())
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
-/// and any `stops` stop.
+/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

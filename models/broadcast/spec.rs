@@ -10,7 +10,7 @@ use synod::event::Module;
 use synod::system::{Envelope, Limit, Network, Observation, ObservationOf, Process, Script, System, View};
 use tla_eval::Value;
 
-/// What the specs know of the applications.
+/// The history of requests and deliveries that the specifications refer to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Applications {
     /// How many requests each has made.
@@ -32,20 +32,20 @@ impl Applications {
         }
     }
 
-    /// `asked` of the specs.
+    /// Returns the specifications' variable `asked`.
     pub fn asked(&self) -> Value {
         by_process(self.asked.iter().copied().map(number))
     }
 
-    /// `delivered` of the specs.
+    /// Returns the specifications' variable `delivered`.
     pub fn delivered(&self) -> Value {
         let delivery = |(sender, payload): &(Id, Payload)| tuple([process(*sender), letters(*payload)]);
         by_process(self.delivered.iter().map(|deliveries| set(deliveries.iter().map(delivery))))
     }
 }
 
-/// Actors on a network that keeps every message in flight, of which some may stop for good. Process p is asked for the
-/// broadcasts of `scripts[p]`.
+/// Builds a system on a network that keeps every message in flight. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash permanently.
 pub fn system<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> System<A, Applications> {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     let first = Applications { asked: vec![0; actors.len()], delivered: vec![BTreeSet::new(); actors.len()] };
@@ -56,23 +56,23 @@ pub fn system<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]
     })
 }
 
-/// The constant `Script`.
+/// Returns the specifications' constant `Script`.
 pub fn script(scripts: &[&[Payload]]) -> Value {
     by_process(scripts.iter().map(|payloads| tuple(payloads.iter().copied().map(letters))))
 }
 
-/// `crashed` of the specs.
+/// Returns the specifications' variable `crashed`.
 pub fn crashed<A: Module, H>(view: &View<'_, A, H>) -> Value {
     let has_stopped = |(_, process): &(Id, &Process<A>)| !process.is_up();
     set(view.processes.iter().filter(has_stopped).map(|(id, _)| process(id)))
 }
 
-/// What tells a message of a sender from all others.
+/// Returns a message's identifier: its sender and sequence number.
 pub fn identity((sender, sequence): &(Id, u64)) -> Value {
     tuple([process(*sender), number(*sequence)])
 }
 
-/// `msgs` of the specs of broadcasts that relay.
+/// Returns the variable `msgs` of the specifications of relaying broadcasts.
 pub fn relayed<'a>(messages: impl Iterator<Item = &'a Envelope<Message<Payload>>>) -> Value {
     set(messages.map(|Envelope { from, to, message }| {
         record([

@@ -10,7 +10,7 @@ use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::system::{Faults, Network, System};
 
-/// Total order by Lamport stamps in all its places.
+/// Returns the registry entry for total order broadcast with Lamport timestamps.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "stamped",
@@ -42,7 +42,7 @@ systems! {
     stops: violated(1_529, "validity", 7, two_senders(guarantees(group(3)).crash_stop(Faults::at_most(1).among([2]))));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let asked = |processes, scripts| {
         let system = delivery::asking(group(processes), Network::fifo(), scripts);
@@ -56,18 +56,18 @@ pub fn suite() -> Suite {
     }
 }
 
-/// One of so many processes, on links that keep the order.
+/// Creates one process of a group of `processes`. It requires FIFO links.
 pub fn process<P: Data>(processes: usize) -> Stamped<P> {
     Stamped::new(processes)
 }
 
-/// One of so many processes, over perfect links that keep the order.
+/// Creates one process of a group of `processes`, over FIFO perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Stamped<P>, OrderedLinks<Message<P>>> {
     linked(process(processes), PerfectLinks::new().in_order())
 }
 
-/// Holds what processes do against the specification of the problem: process p broadcasts the payloads of `scripts[p]`,
-/// and any `stops` stop.
+/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
+/// `scripts[p]`, and any `stops` processes may crash.
 pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }

@@ -8,7 +8,7 @@ use crate::conformance::Suite;
 use synod::crdt::last_writer::LastWriter;
 use synod::system::Network;
 
-/// The map of the last writer in all its places.
+/// Returns the registry entry for the last-writer-wins (LWW) map.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "last_writer",
@@ -40,7 +40,7 @@ systems! {
     lost_write: violated(13, "nothing is lost", 3, lossless(map(unordered(2, empty()), putting(&["a", "b"]))));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let writing =
         |words: &[&str]| held(LOSSY, map(unordered(words.len(), empty()), putting(words)).network(Network::fifo()));

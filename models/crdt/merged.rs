@@ -13,7 +13,7 @@ use synod::system::System;
 use synod::time::lamport::Timestamp;
 use synod::time::vector::VectorClock;
 
-/// State-based replication in all its places.
+/// Returns the registry entry for state-based CRDT replication.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "merged",
@@ -41,7 +41,7 @@ systems! {
     wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |words| held(LOSSY, lossy(writing(Map::default(), words)));
     Suite::of(held(&["a-", "b"]).taking(51), held(&["a-", "b-", "c"]))

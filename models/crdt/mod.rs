@@ -1,7 +1,7 @@
 //! The properties of CRDTs, over a history that all algorithms of the family share.
 //!
-//! To an observer each value is a list of letters, none of which is added twice. A map has two keys: the capitals, and
-//! the small letters.
+//! The history models each value as a list of letters, none of which is added twice. A map has two keys: one for
+//! uppercase letters and one for lowercase letters.
 
 use std::collections::BTreeSet;
 use synod::crdt::{Indication, Put, Request, Splice};
@@ -17,7 +17,7 @@ pub mod spec;
 pub mod text;
 pub mod transformation;
 
-/// The algorithms of the family.
+/// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![
         last_writer::algorithm(),
@@ -28,9 +28,9 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     ]
 }
 
-/// An edit or a change, by what it does to a plain list.
+/// An edit or a change that can be applied to a plain list of letters.
 pub trait Effect: Data {
-    /// Makes it; returns whether it fits the list.
+    /// Applies the effect to `letters`. Returns `false` if it is not valid for that list.
     fn on(&self, letters: &mut Vec<char>) -> bool;
 }
 
@@ -55,7 +55,7 @@ impl Effect for Put<bool, char> {
     }
 }
 
-/// What the properties of replicated data read of a run.
+/// The history that the properties of CRDTs are checked against: each replica's edits and value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Copies {
     first: Vec<char>,
@@ -120,7 +120,7 @@ impl Copies {
         }
     }
 
-    /// The copies, as texts.
+    /// Returns each replica's value as a string.
     pub fn texts(&self) -> impl Iterator<Item = String> {
         self.editors.iter().map(|editor| editor.letters.iter().collect())
     }
@@ -166,10 +166,10 @@ fn neighbours_in(letters: &[char]) -> impl Iterator<Item = (char, char)> {
     letters.windows(2).map(|pair| (pair[0], pair[1]))
 }
 
-/// For each process, the edits among which it chooses at each place of its script.
+/// A script for each process. Each step of a script lists the edits from which the process chooses one.
 pub type Edits<E> = Vec<Vec<Vec<E>>>;
 
-/// Closes the replicas of a map off, and claims what every type promises.
+/// Builds a system of map replicas with the properties common to all CRDTs, such as convergence.
 pub fn map<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, char>>) -> System<A, Copies>
 where
     A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
@@ -177,7 +177,8 @@ where
     converging(actors, None, edits)
 }
 
-/// Closes the replicas of a text off, and claims that too; and that nothing is lost, and one order.
+/// Builds a system of text replicas that start as `first`. Besides the properties common to all CRDTs, no insertion may
+/// be lost, and all replicas must be consistent with one order of the characters.
 pub fn list<A, T>(actors: Vec<A>, first: &str, edits: Edits<Splice>) -> System<A, Copies>
 where
     A: Module<Request = Request<Splice>, Indication = Indication<T, Splice>>,
@@ -185,7 +186,7 @@ where
     lossless(converging(actors, Some(first), edits)).always("one order").history(Copies::has_one_order)
 }
 
-/// Claims that a copy has all that was added, and not removed.
+/// Adds the invariant that a replica contains every element that the edits it has seen added and did not remove.
 pub fn lossless<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
     system.always("nothing is lost").history(|copies| {
         copies.up().all(|editor| copies.left_by(&editor.version).iter().all(|letter| editor.letters.contains(letter)))

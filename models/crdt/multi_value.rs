@@ -7,7 +7,7 @@ use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::crdt::multi_value::MultiValue;
 
-/// The map of several values in all its places.
+/// Returns the registry entry for the multi-value register (MVR) map.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "multi_value",
@@ -29,7 +29,7 @@ systems! {
     any_order: violated(45, "nothing comes back", 5, map(unordered(3, empty()), putting(&["a", "b"])));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let writing = |words: &[&str]| held(LOSSLESS, map(causal(words.len(), empty()), putting(words)));
     Suite::of(writing(&["a-", "b"]).taking(50), writing(&["a-", "b-", "c"]))

@@ -11,12 +11,12 @@ use synod::event::Module;
 use synod::stack::Stack;
 use synod::system::{Limit, Network, System};
 
-/// Replicas on a broadcast without order, among which nobody may stop.
+/// Returns `n` replicas of `first` over unordered best-effort broadcast. No process may crash.
 pub fn unordered<T: Crdt>(n: usize, first: T) -> Vec<Stack<Replica<T, OnBroadcast>, BestEffort<T::Update>>> {
     vec![Stack::new(Replica::on_broadcast(first), BestEffort::new(n)); n]
 }
 
-/// The same in causal order.
+/// Returns `n` replicas of `first` over causal broadcast. No process may crash.
 pub fn causal<T: Crdt>(
     n: usize,
     first: T,
@@ -24,38 +24,40 @@ pub fn causal<T: Crdt>(
     vec![Stack::new(Replica::on_broadcast(first), Stack::new(Causal::new(), BestEffort::new(n))); n]
 }
 
-/// Two replicas on a log that takes a snapshot after each update.
+/// Returns two replicas of `first` over a log that takes a snapshot after each update.
 pub fn logged<T: Mergeable>(first: T) -> Vec<Stack<Replica<T>, Logged<T::Update, T::Part>>> {
     vec![Stack::new(Replica::on_log(first), Logged::new(2).period(1)); 2]
 }
 
-/// Two processes that send whole states.
+/// Returns two state-based replicas of `first`, which exchange full states.
 pub fn whole<T: Mergeable>(first: T) -> Vec<Merged<T>> {
     vec![Merged::new(2, first, Duration::from_millis(10)); 2]
 }
 
-/// Links lose and duplicate, but not every copy of what is sent again and again.
+/// Uses fair-loss links, which lose and duplicate messages but eventually deliver one that is retransmitted forever.
 pub fn lossy<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
     system.network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
 }
 
-/// The same, and a process crashes and recovers.
+/// Uses fair-loss links, as `lossy` does, and lets one process crash and recover.
 pub fn recovering<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
     lossy(system).crash_recovery(1).fair_recovery()
 }
 
-/// The same, but no interval ends, so that a lost update may stay lost.
+/// Allows the faults of `recovering`, but lets no timer fire. A lost update may stay lost, so replicas are not required
+/// to see the same updates.
 pub fn briefly<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
     recovering(system).firings(0).without_property("all have seen the same")
 }
 
-/// Each process puts the letters of its word, one after the other. A minus removes the small letters.
+/// Returns map edits in which each process puts the letters of its word, in order. A `-` removes the lowercase key.
 pub fn putting(words: &[&str]) -> Edits<Put<bool, char>> {
     let put = |letter: char| vec![Put { key: letter.is_uppercase(), value: (letter != '-').then_some(letter) }];
     words.iter().map(|word| word.chars().map(put).collect()).collect()
 }
 
-/// Each process types the letters of its word, each at any index below `places`. A minus deletes a letter there.
+/// Returns text edits in which each process inserts the letters of its word, each at any index below `places`. A `-`
+/// deletes the letter at such an index.
 pub fn typing(places: usize, words: &[&str]) -> Edits<Splice> {
     let edit = |letter, index| if letter == '-' { Splice::delete(index, 1) } else { Splice::insert(index, letter) };
     let anywhere = |letter| (0..places).map(|index| edit(letter, index)).collect();

@@ -7,12 +7,13 @@ use synod::event::{Module, processes};
 use synod::system::System;
 use tla_eval::Value;
 
-/// The run of TLC in which nothing is lost.
+/// The TLC configuration in which no edit is lost.
 pub const LOSSLESS: &str = "MCConvergence";
-/// The run in which concurrent edits may displace one another.
+/// The TLC configuration in which concurrent edits may overwrite each other.
 pub const LOSSY: &str = "MCConvergenceLossy";
 
-/// Holds a system against a run. Its copies begin empty, its letters are a to c, and nobody crashes.
+/// Returns a check that `system` conforms to the TLC configuration `run`. Replicas must start empty, the letters must
+/// be `a` to `c`, and no process may crash.
 pub fn held<A: Module>(run: &'static str, system: System<A, Copies>) -> Conformance {
     let count = system.process_count();
     Conformance::new("Convergence", run, system, move |view| {

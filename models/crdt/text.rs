@@ -10,7 +10,7 @@ use synod::crdt::text::Text;
 use synod::event::Module;
 use synod::system::System;
 
-/// The text in all its places.
+/// Returns the registry entry for the text (sequence) CRDT.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "text",
@@ -40,7 +40,7 @@ systems! {
     interleaved: violated(35, "whole words", 4, interleaved());
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |words| held(LOSSLESS, editing("", typing(1, words)));
     Suite::of(held(&["a-b", "-"]).taking(42), held(&["a-", "b-", "c"]))

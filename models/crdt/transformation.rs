@@ -11,7 +11,7 @@ use synod::crdt::{OnBroadcast, Replica};
 use synod::stack::Stack;
 use synod::system::{Network, System};
 
-/// Operational transformation in all its places.
+/// Returns the registry entry for operational transformation (OT).
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "transformation",
@@ -37,7 +37,7 @@ systems! {
     swapped: violated(836, "one order", 5, editing("x", 2, &["-", "b", "a"]));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |words| held(LOSSLESS, editing("", 1, words));
     Suite::of(held(&["a-", "b"]).taking(32), held(&["a-", "b-", "c"]))

@@ -6,7 +6,7 @@ use crate::conformance::Suite;
 use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::system::{Limit, Network, System, Timing};
 
-/// The eventually perfect failure detector in all its places.
+/// Returns the registry entry for the eventually perfect failure detector.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "eventually_perfect",
@@ -35,7 +35,7 @@ systems! {
     impatient: violated(3_721, "accuracy in the end", 14, accurate_in_the_end(system(group(2, 1))));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(false, system(group(2, 3)), system(group(3, 3)), 24)
 }

@@ -13,32 +13,32 @@ pub mod oracle;
 pub mod ping;
 pub mod spec;
 
-/// The algorithms of the family.
+/// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![ping::algorithm(), eventually_perfect::algorithm(), oracle::algorithm()]
 }
 
-/// An actor that suspects others: one of the library's, or a mutant of it.
+/// An actor that implements a failure detector: one of the library's, or a mutant.
 pub trait Detecting: Module<Request = Request, Indication = Indication> {}
 impl<A: Module<Request = Request, Indication = Indication>> Detecting for A {}
 
-/// What a message takes at most: the time between two ticks.
+/// The maximum message delay, which is one tick.
 pub const DELAY: Duration = Duration::from_secs(1);
 
-/// What the properties of failure detectors read of a run.
+/// The history that the properties of failure detectors are checked against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Suspicions {
-    /// Whom each process suspects, by its id; nobody, if it has stopped.
+    /// The processes that each process suspects, indexed by ID. Empty for a crashed process.
     #[rename(indexed)]
     pub suspected: Vec<ProcessSet>,
-    /// Who has stopped.
+    /// The crashed processes.
     pub stopped: ProcessSet,
-    /// Whether a process was told what it knew.
+    /// Whether a process received a redundant `Suspect` or `Restore` indication.
     pub is_told_twice: bool,
 }
 
 impl Suspicions {
-    /// Adds what an observer sees.
+    /// Records an observed event.
     pub fn observe<A: Detecting>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Indication { process, indication: Indication::Suspect(other) } => {
@@ -56,25 +56,25 @@ impl Suspicions {
         }
     }
 
-    /// Whether somebody suspects a process.
+    /// Returns `true` if any process is suspected.
     pub fn some(&self) -> bool {
         self.suspected.iter().any(|suspected| !suspected.is_empty())
     }
 
-    /// Whether everyone suspected has stopped.
+    /// Returns `true` if every suspected process has crashed.
     pub fn are_accurate(&self) -> bool {
         self.suspected.iter().all(|suspected| suspected.is_subset(self.stopped))
     }
 
-    /// Whether everyone who is up suspects whoever has stopped.
+    /// Returns `true` if every live process suspects every crashed process.
     pub fn are_complete(&self) -> bool {
         let is_up = |id: &usize| !self.stopped.contains(Id::from(*id));
         (0..self.suspected.len()).filter(is_up).all(|id| self.stopped.is_subset(self.suspected[id]))
     }
 }
 
-/// Closes actors off, where a message takes at most one tick, and states what every detector promises: completeness,
-/// and that nothing is told twice.
+/// Builds a system of `actors` in which a message takes at most one tick, with the properties common to all failure
+/// detectors: completeness, and no redundant indications.
 pub fn system<A: Detecting>(actors: impl IntoIterator<Item = A>) -> System<A, Suspicions> {
     let actors: Vec<A> = actors.into_iter().collect();
     let suspected = vec![ProcessSet::new(); actors.len()];
@@ -89,12 +89,12 @@ pub fn system<A: Detecting>(actors: impl IntoIterator<Item = A>) -> System<A, Su
         .history(|suspicions| !suspicions.is_told_twice)
 }
 
-/// Claims accuracy: only who has stopped is suspected.
+/// Adds strong accuracy: only crashed processes are suspected.
 pub fn accurate<A: Detecting>(system: System<A, Suspicions>) -> System<A, Suspicions> {
     system.always("accuracy").given(history(Suspicions::some)).history(Suspicions::are_accurate)
 }
 
-/// Claims accuracy from some moment on.
+/// Adds eventual strong accuracy: from some point on, only crashed processes are suspected.
 pub fn accurate_in_the_end<A: Detecting>(system: System<A, Suspicions>) -> System<A, Suspicions> {
     system.eventually_always("accuracy in the end").history(Suspicions::are_accurate)
 }

@@ -9,7 +9,7 @@ use synod::event::Module;
 use synod::stateright::actor::Id;
 use synod::system::{System, Timing};
 
-/// The perfect failure detector that is part of the model, in all its places.
+/// Returns the registry entry for the failure detector oracle.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "oracle",
@@ -33,7 +33,7 @@ systems! {
     mistaken: violated(3, "accuracy", 1, accurate(told(erring())));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let conformance = |n: usize| spec::conformance(true, told(vec![Oracle::new(); n]).crash_stop(n as u8));
     Suite {

@@ -6,7 +6,7 @@ use crate::conformance::Suite;
 use synod::detector::ping::Ping;
 use synod::system::Timing;
 
-/// The perfect failure detector in all its places.
+/// Returns the registry entry for the perfect failure detector.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ping",
@@ -30,7 +30,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(true, system(group(2)), system(group(3)), 8)
 }

@@ -6,8 +6,8 @@ use crate::conformance::{Conformance, Suite};
 use synod::system::System;
 use tla_eval::State;
 
-/// Two processes are explored, and three sampled. All may stop. The two take so many steps of the specification, which
-/// are all of them.
+/// Returns a conformance suite that explores the system `two` exhaustively and samples the system `three`. Every
+/// process may crash. `two` must take `steps` steps of the specification, which are all of its steps.
 pub fn suite<A: Detecting>(
     perfect: bool,
     two: System<A, Suspicions>,
@@ -23,7 +23,7 @@ pub fn suite<A: Detecting>(
     }
 }
 
-/// Holds a system of two processes against the specification.
+/// Returns a check that a two-process system conforms to the specification.
 pub fn conformance<A: Detecting>(perfect: bool, system: System<A, Suspicions>) -> Conformance {
     let config = if perfect { "MCDetectorTwo" } else { "MCDetectorErring" };
     Conformance::new("Detector", config, system, |view| state(view.history))

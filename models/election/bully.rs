@@ -7,7 +7,7 @@ use crate::detector::DELAY;
 use synod::election::bully::Bully;
 use synod::system::Timing;
 
-/// Leader election by the bully algorithm in all its places.
+/// Returns the registry entry for bully leader election.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "bully",
@@ -31,7 +31,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite("MCElectionBully", in_ticks(group(2)), in_ticks(group(3)), 12)
 }

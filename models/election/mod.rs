@@ -13,29 +13,29 @@ pub mod monarch;
 pub mod ring;
 pub mod spec;
 
-/// The algorithms of the family.
+/// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![monarch::algorithm(), ring::algorithm(), bully::algorithm()]
 }
 
-/// An actor that elects leaders: one of the library's, or a mutant of it.
+/// An actor that implements leader election: one of the library's, or a mutant.
 pub trait Electing: Module<Indication = Leads> {}
 impl<A: Module<Indication = Leads>> Electing for A {}
 
-/// What the properties of leader election read of a run.
+/// The history that the properties of leader election are checked against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Reigns {
-    /// Whom each process names, by its id; nobody, if it has stopped.
+    /// Each process's current leader, indexed by ID. `None` if the process has crashed or has no leader yet.
     #[rename(indexed)]
     pub leaders: Vec<Option<Id>>,
-    /// Who has stopped.
+    /// The crashed processes.
     pub stopped: ProcessSet,
-    /// Whether a process named another while the one that it had named before was up.
+    /// Whether a process changed its leader while the previous one was still up.
     pub is_usurped: bool,
 }
 
 impl Reigns {
-    /// Adds what an observer sees.
+    /// Records an observed event.
     pub fn observe<A: Electing>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Indication { process, indication: Leads(leader) } => {
@@ -50,7 +50,7 @@ impl Reigns {
         }
     }
 
-    /// Whether everyone who is up names the same process, which is up.
+    /// Returns `true` if all live processes agree on one live leader.
     pub fn are_settled(&self) -> bool {
         let is_up = |id: &Id| !self.stopped.contains(*id);
         let mut named = (0..self.leaders.len()).filter(|id| is_up(&Id::from(*id))).map(|id| self.leaders[id]);
@@ -58,13 +58,13 @@ impl Reigns {
         first.as_ref().is_some_and(is_up) && named.all(|other| other == first)
     }
 
-    /// How many processes take themselves for the leader.
+    /// Returns the number of processes that consider themselves the leader.
     pub fn count(&self) -> usize {
         self.leaders.iter().enumerate().filter(|(id, leader)| **leader == Some(Id::from(*id))).count()
     }
 }
 
-/// Closes actors off and states what every election promises: eventual leadership.
+/// Builds a system of `actors` with the property common to all elections: eventual leadership.
 pub fn system<A: Electing>(actors: impl IntoIterator<Item = A>) -> System<A, Reigns> {
     let actors: Vec<A> = actors.into_iter().collect();
     let first = Reigns { leaders: vec![None; actors.len()], stopped: ProcessSet::new(), is_usurped: false };
@@ -74,13 +74,13 @@ pub fn system<A: Electing>(actors: impl IntoIterator<Item = A>) -> System<A, Rei
         .history(Reigns::are_settled)
 }
 
-/// The same where time passes in ticks, of which a message takes one at most.
+/// Builds a system like `system`, in which time advances in ticks and a message takes at most one tick.
 pub fn in_ticks<A: Electing>(actors: Vec<A>) -> System<A, Reigns> {
     system(actors).timing(Timing::Ticks { unit: DELAY })
 }
 
-/// Claims that leaders are followed by others: the highest process but one leads at some time, and one is named that
-/// has stopped, whom another replaces in the end.
+/// Requires runs with a failover: one in which the second-highest process becomes leader, and one in which a crashed
+/// leader has yet to be replaced.
 pub fn succeeded<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     let next = system.process_count() - 2;
     system
@@ -90,13 +90,13 @@ pub fn succeeded<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
         .history(|reigns| reigns.leaders.iter().flatten().any(|leader| reigns.stopped.contains(*leader)))
 }
 
-/// Claims what only elections with a perfect detector promise: a leader is replaced when it has stopped, and nobody
-/// leads beside it.
+/// Adds the invariants that need a perfect failure detector: a leader is replaced only after it crashes, and there is
+/// at most one leader at a time.
 pub fn orderly<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     one_at_a_time(system.always("succession").history(|reigns| !reigns.is_usurped))
 }
 
-/// Claims that no two processes take themselves for the leader.
+/// Adds the invariant that at most one process considers itself the leader.
 pub fn one_at_a_time<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     system.always("one leader at a time").history(|reigns| reigns.count() <= 1)
 }

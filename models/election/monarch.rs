@@ -10,7 +10,7 @@ use synod::detector::ping::Ping;
 use synod::election::monarch::Monarch;
 use synod::stack::Stack;
 
-/// Monarchical leader election in all its places.
+/// Returns the registry entry for monarchical leader election.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "monarch",
@@ -35,7 +35,7 @@ systems! {
     two_reign: violated(58, "one leader at a time", 2, one_at_a_time(in_ticks(erring(2)).crash_stop(1)));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite("MCElectionTwo", in_ticks(perfect(2)), in_ticks(erring(3)), 6)
 }

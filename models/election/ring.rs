@@ -12,7 +12,7 @@ use synod::link::plain::PlainLinks;
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
 
-/// Leader election on a ring in all its places.
+/// Returns the registry entry for ring leader election.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ring",
@@ -37,7 +37,7 @@ systems! {
     two_reign: violated(272, "one leader at a time", 3, one_at_a_time(in_ticks(erring(2)).crash_stop(1)));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite("MCElectionRing", in_ticks(perfect(2)), in_ticks(erring(3)), 17)
 }

@@ -7,8 +7,11 @@ use synod::stateright::actor::Id;
 use synod::system::System;
 use tla_eval::State;
 
-/// Two processes are explored that replace only a leader that has stopped, with the constants of this run, and three
-/// sampled that may err. All may stop. The two take so many steps of the specification.
+/// Returns a conformance suite that explores the system `two` exhaustively and samples the system `three`. Every
+/// process may crash.
+///
+/// `two` uses the TLC configuration `run`, may replace only a crashed leader, and must take `steps` steps of the
+/// specification. `three` may also replace a live leader.
 pub fn suite<A: Electing, B: Electing>(
     run: &'static str,
     two: System<A, Reigns>,
@@ -23,7 +26,7 @@ pub fn suite<A: Electing, B: Electing>(
     }
 }
 
-/// Holds a system against the specification, with the constants of a run of TLC.
+/// Returns a check that `system` conforms to the specification, with the constants of the TLC configuration `config`.
 pub fn conformance<A: Electing>(config: &'static str, system: System<A, Reigns>) -> Conformance {
     Conformance::new("Election", config, system, |view| state(view.history))
 }

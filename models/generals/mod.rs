@@ -11,28 +11,28 @@ use synod::system::{Observation, Script, System, Timing};
 pub mod oral_messages;
 pub mod signed_messages;
 
-/// The algorithms of the family.
+/// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![oral_messages::algorithm(), signed_messages::algorithm()]
 }
 
-/// The longest time that a message takes.
+/// The maximum message delay.
 pub const DELAY: Duration = Duration::from_secs(1);
-/// The shortest round in which every message arrives.
+/// The shortest round duration within which every message arrives.
 pub const ROUND: Duration = Duration::from_secs(2);
 
-/// A general whose orders are small numbers; 0 is the default.
+/// An actor that implements Byzantine agreement on small integer orders. The default order is 0.
 pub trait General: Module<Request = Order<u8>, Indication = Obey<u8>> {}
 impl<A: Module<Request = Order<u8>, Indication = Obey<u8>>> General for A {}
 
-/// What the properties read of a run.
+/// The history that the properties of Byzantine agreement are checked against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Campaign {
-    /// The order that the commander got before it had obeyed.
+    /// The order that the commander received before it decided, if any.
     pub ordered: Option<u8>,
-    /// The orders that each loyal general has obeyed, by its id.
+    /// The orders that each loyal general has decided on, indexed by ID.
     pub obeyed: Vec<Vec<u8>>,
-    /// The generals that have turned traitor.
+    /// The traitors: the generals that have become Byzantine.
     pub traitors: ProcessSet,
 }
 
@@ -64,7 +64,8 @@ impl Campaign {
     }
 }
 
-/// Closes generals off, whose commander is given the order 1, in time or too late.
+/// Builds a system of `generals` with the agreement, validity and termination properties. The commander is given the
+/// order 1, either in time or too late.
 pub fn system<A: General>(generals: Vec<A>) -> System<A, Campaign> {
     let first = Campaign { ordered: None, obeyed: vec![Vec::new(); generals.len()], traitors: ProcessSet::new() };
     System::new(generals)
@@ -85,7 +86,7 @@ pub fn system<A: General>(generals: Vec<A>) -> System<A, Campaign> {
         .history(|campaign| campaign.is_over() && campaign.only(1) && !campaign.traitors.is_empty())
 }
 
-/// Holds a system against the specification.
+/// Returns a check that `system` conforms to the specification.
 pub fn held<A: General>(system: System<A, Campaign>) -> Conformance {
     let generals = system.process_count();
     let conformance = Conformance::new("Generals", "MCGenerals", system, |view| {

@@ -9,7 +9,7 @@ use synod::generals::commander;
 use synod::generals::oral_messages::{OralMessages, Report};
 use synod::system::{Faults, Script, System};
 
-/// The generals with oral messages in all its places.
+/// Returns the registry entry for Byzantine generals with oral messages (OM).
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "oral_messages",
@@ -35,7 +35,7 @@ systems! {
     short_rounds: violated(24_685, "validity", 13, betrayed(4, DELAY, 3));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(held(betrayed(4, ROUND, 3)).taking(53), held(betrayed(4, ROUND, 0)))
 }

@@ -10,7 +10,7 @@ use synod::generals::signed_messages::{Chain, SignedMessages};
 use synod::signature::{Ideal, Signatures};
 use synod::system::{Faults, System};
 
-/// The generals with signed messages in all its places.
+/// Returns the registry entry for Byzantine generals with signed messages (SM).
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "signed_messages",
@@ -35,7 +35,7 @@ systems! {
     too_few_rounds: violated(64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(
         held(betrayed(3, 1, Faults::at_most(1), &[1, 2])).taking(69),

@@ -8,7 +8,7 @@ use synod::link::call::{Answer, Call, Calls};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, View, everything, history};
 
-/// Calls in all their places.
+/// Returns the registry entry for remote procedure calls (RPC).
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "call",
@@ -48,7 +48,7 @@ systems! {
     never: violated(6, "everything is answered", 2, answered(calling(system(at_most_once(2)), 1, &[0])));
 }
 
-/// How they are held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |run, actors, crashes| conformance(run, two_callers(system(actors), crashes));
     let besides = "answers, what is repeated, and a recovery";
@@ -92,7 +92,7 @@ fn at_least_once(processes: usize) -> Vec<Process> {
     vec![Calls::at_least_once(Applied::new(), count); processes]
 }
 
-/// What callers have seen: which calls were made, which have returned, and which were given up.
+/// The history that callers observe: the calls that were made, that returned, and that were abandoned.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Seen {
     made: BTreeSet<Number>,

@@ -22,8 +22,8 @@ use synod::event::processes;
 use synod::system::System;
 use tla_eval::{State, Value};
 
-/// Holds a system against `Delivery`, with the order of this run, in which processes recover. What a process sends
-/// later has a larger payload, or the same.
+/// Returns a check that `system` conforms to `Delivery`, with the delivery order of the TLC configuration `run`, in
+/// which processes recover. Each process must send its payloads in non-decreasing order.
 pub fn conformance<A: Linking>(run: &'static str, system: System<A, Traffic>) -> Conformance {
     let receivers: Vec<_> = processes(system.process_count()).map(only).collect();
     problem(run, system, receivers, |view| state(view.history))

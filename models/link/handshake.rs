@@ -8,7 +8,7 @@ use synod::link::handshake::{Connection, Handshake, Open, Opened};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, Observation, ObservationOf, Processes, Script, System, history, processes};
 
-/// The handshake in all its places.
+/// Returns the registry entry for the three-way handshake.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "handshake",
@@ -36,7 +36,7 @@ systems! {
     alone: violated(54, "nobody is alone", 5, not_alone(asking(recovering(1), 0, 1)));
 }
 
-/// How it is held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let crashes = Faults::at_most(2).among([1]);
     Suite {
@@ -55,7 +55,7 @@ pub fn suite() -> Suite {
 /// One end of a connection, as seen from the process that asked: that process, the other, and the numbers.
 type End = (Id, Id, Connection);
 
-/// What applications have seen.
+/// The history of connection requests and opened connections, as applications observe them.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Seen {
     /// How many connections were asked for.

@@ -3,7 +3,8 @@
 use super::{Linking, Traffic};
 use synod::system::{System, View};
 
-/// All `messages` of the scripts are sent, and delivered to receivers that have not crashed since.
+/// Requires a run in which all `messages` scripted messages are sent, and delivered to receivers that have not crashed
+/// since.
 pub fn everything_arrives<A: Linking>(system: System<A, Traffic>, messages: u8) -> System<A, Traffic> {
     system.sometimes("everything is delivered").history(move |t: &Traffic| arrived(t, messages))
 }
@@ -12,7 +13,8 @@ fn arrived(traffic: &Traffic, messages: u8) -> bool {
     traffic.sent.values().sum::<u8>() == messages && traffic.delivered == traffic.sent
 }
 
-/// A message is lost before it arrives, and an acknowledgement too: with the last one nothing is in flight any more.
+/// Requires a run in which a message is lost before it arrives, and one in which an acknowledgment is lost. In both,
+/// the loss leaves nothing in flight.
 pub fn losses<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system
         .sometimes("a message is lost before it arrives")
@@ -28,14 +30,14 @@ fn lost<A: Linking>(view: View<'_, A, Traffic>) -> bool {
     view.spent.losses > 0 && view.messages.count() == 0
 }
 
-/// A message arrives twice, and all `messages` are delivered.
+/// Requires a run in which a message is duplicated and all `messages` messages are delivered.
 pub fn duplications<A: Linking>(system: System<A, Traffic>, messages: u8) -> System<A, Traffic> {
     system
         .sometimes("everything is delivered, and something arrived twice")
         .everything(move |view: View<'_, A, Traffic>| view.spent.duplications > 0 && arrived(view.history, messages))
 }
 
-/// A process stops, and everything that is owed is delivered all the same.
+/// Requires a run in which a process crashes permanently and every message that must be delivered still is.
 pub fn stops<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("what is owed is delivered though a process has stopped").everything(
         |view: View<'_, A, Traffic>| {
@@ -44,7 +46,7 @@ pub fn stops<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     )
 }
 
-/// A process crashes, recovers, and then everything that is owed is delivered.
+/// Requires a run in which a process crashes and recovers, and every message that must be delivered then is.
 pub fn recoveries<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("what is owed is delivered after a recovery").history(|t: &Traffic| {
         let recovered = t.recoveries.iter().any(|times| *times > 0);
@@ -52,7 +54,7 @@ pub fn recoveries<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> 
     })
 }
 
-/// The network is cut, heals, and all `messages` arrive.
+/// Requires a run in which the network partitions and heals, and all `messages` messages are delivered.
 pub fn cuts<A: Linking>(system: System<A, Traffic>, messages: u8) -> System<A, Traffic> {
     system.sometimes("everything is delivered after a heal").everything(move |view: View<'_, A, Traffic>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && arrived(view.history, messages)

@@ -18,7 +18,7 @@ pub mod plain;
 pub mod sealed;
 pub mod stubborn;
 
-/// The algorithms of the family.
+/// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![
         plain::algorithm(),
@@ -32,36 +32,35 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     ]
 }
 
-/// What is sent in the systems: small numbers.
+/// The payload type of the systems: a small integer.
 pub type Payload = u8;
 
-/// Messages, each given by its sender, its receiver and its payload, and how many there are of each: a payload may be
-/// sent twice, and then it is to be delivered twice.
+/// A multiset of messages, keyed by sender, receiver and payload. A payload that is sent twice must be delivered twice.
 pub type Messages = BTreeMap<(Id, Id, Payload), u8>;
 
-/// An actor that is one end of links: the library's, or a mutant of it.
+/// An actor that implements links: one of the library's, or a mutant.
 pub trait Linking: Module<Request = Send<Payload>, Indication = Deliver<Payload>> {}
 impl<A: Module<Request = Send<Payload>, Indication = Deliver<Payload>>> Linking for A {}
 
-/// What the properties of links read of a run.
+/// The history that the properties of links are checked against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Traffic {
-    /// What was sent.
+    /// The messages sent.
     pub sent: Messages,
-    /// What has to be delivered: what was sent since sender and receiver last crashed, if they ever did.
+    /// The messages that must be delivered: those sent since the last crash, if any, of their sender or receiver.
     pub owed: Messages,
-    /// What was delivered in the present incarnation of its receiver.
+    /// The messages delivered in their receiver's current incarnation.
     pub delivered: Messages,
-    /// What was delivered in earlier incarnations of its receiver.
+    /// The messages delivered in earlier incarnations of their receiver.
     pub earlier: Messages,
-    /// Who is down, or has stopped.
+    /// The processes that are down, temporarily or permanently.
     pub down: ProcessSet,
-    /// How often each process has recovered.
+    /// The number of recoveries of each process.
     pub recoveries: Vec<u8>,
 }
 
 impl Traffic {
-    /// Among so many processes, before anything happens.
+    /// Creates an empty history for `processes` processes.
     pub fn among(processes: usize) -> Self {
         Traffic {
             sent: Messages::new(),
@@ -73,7 +72,7 @@ impl Traffic {
         }
     }
 
-    /// Adds what an observer sees.
+    /// Records an observed event.
     pub fn observe<A: Linking>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request: Send { to, message } } => {
@@ -140,14 +139,14 @@ impl Traffic {
         self.delivered.keys().all(|message| self.sent.contains_key(message))
     }
 
-    /// How often a message was delivered in all.
+    /// Returns the number of times that `message` was delivered, across all incarnations.
     pub fn deliveries(&self, message: &(Id, Id, Payload)) -> u8 {
         [&self.delivered, &self.earlier].iter().filter_map(|delivered| delivered.get(message)).sum()
     }
 }
 
-/// Closes actors off and states what every link promises always: no message is delivered twice in an incarnation of its
-/// receiver, and none that was not sent.
+/// Builds a system of `actors` with the safety properties common to links: no duplication (within one incarnation of
+/// the receiver) and no creation.
 pub fn system<A: Linking>(actors: impl IntoIterator<Item = A>) -> System<A, Traffic> {
     let actors: Vec<A> = actors.into_iter().collect();
     let first = Traffic::among(actors.len());
@@ -159,22 +158,22 @@ pub fn system<A: Linking>(actors: impl IntoIterator<Item = A>) -> System<A, Traf
     no_creation(system)
 }
 
-/// Claims: no message is delivered that was not sent.
+/// Adds the no-creation property: a message is delivered only if it was sent.
 pub fn no_creation<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.always("no creation").given(history(Traffic::has_deliveries)).history(Traffic::is_without_creation)
 }
 
-/// Claims: what a process sends to another is delivered, unless one of the two crashes afterwards.
+/// Adds the reliable delivery property: a message is delivered unless its sender or receiver crashes after it is sent.
 pub fn reliable_delivery<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.finally("reliable delivery").history(Traffic::is_reliable)
 }
 
-/// Claims: what a process sends to another later is not delivered earlier.
+/// Adds the FIFO order property: the messages on each link are delivered in the order sent.
 pub fn in_order<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.always("order").given(history(Traffic::has_followers)).history(Traffic::is_in_order)
 }
 
-/// The process sends these messages, each given by its receiver and its payload, in this order, each at any time.
+/// Scripts `process` to send `messages`, given as pairs of receiver and payload, in order and at arbitrary times.
 pub fn sending<A: Linking>(
     system: System<A, Traffic>,
     process: usize,

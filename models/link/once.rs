@@ -8,7 +8,7 @@ use synod::link::stubborn::StubbornLinks;
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, System};
 
-/// Messages that are delivered once, in all their places.
+/// Returns the registry entry for message deduplication.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "once",
@@ -47,7 +47,7 @@ systems! {
     );
 }
 
-/// How they are held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
     Suite {

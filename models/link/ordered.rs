@@ -7,7 +7,7 @@ use synod::link::ordered::{Incoming, OrderedLinks};
 use synod::link::perfect::PerfectLinks;
 use synod::system::{Faults, Limit, Network, Processes, System, processes};
 
-/// Perfect links that keep the order in all their places.
+/// Returns the registry entry for FIFO perfect links.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ordered",
@@ -35,7 +35,7 @@ systems! {
     without: violated(27, "order", 3, two_messages(super::in_order(super::system([links(), links()]))));
 }
 
-/// How they are held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let links = || super::system(pair()).network(Network::unordered().fair_loss().copies(1)).crash_recovery(1);
     let conformance = |system| delivery::conformance("MCDeliveryLinksInOrder", system);

@@ -6,7 +6,7 @@ use crate::conformance::Suite;
 use synod::link::plain::PlainLinks;
 use synod::system::{Limit, Network, System};
 
-/// Plain links in all their places.
+/// Returns the registry entry for fair-loss links.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "plain",
@@ -44,7 +44,7 @@ systems! {
     reorders: violated(10, "order", 3, three_messages(super::in_order(guarantees())));
 }
 
-/// How they are held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let links = || super::system(pair()).network(Network::unordered().fair_loss()).crash_recovery(1);
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);

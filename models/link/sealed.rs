@@ -13,7 +13,7 @@ use synod::stack::Stack;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::System;
 
-/// Authenticated links in all their places.
+/// Returns the registry entry for authenticated links.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "sealed",
@@ -37,7 +37,7 @@ systems! {
     without: violated(51, "no creation", 4, two_messages(system(without_codes())));
 }
 
-/// How they are held against the specification.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
     Suite {
@@ -54,8 +54,8 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Ideal codes: nobody can make one without the key. So they say what they were made for, and Eve uses those that she
-/// hears.
+/// Ideal message authentication codes (MACs), which cannot be forged without the key. A code is simply the data that it
+/// authenticates, and Eve can only reuse codes that she has intercepted.
 #[derive(Clone, Debug)]
 pub struct Ideal;
 
@@ -73,7 +73,7 @@ impl<M: Data> Keys<M> for Ideal {
 
 const EVE: usize = 2;
 
-/// Links on which Eve hears everything, and inserts a message for each that she hears, in anybody's name.
+/// Links on which the attacker, Eve, intercepts every message and injects one for each, with any sender.
 #[derive(Clone, Debug)]
 pub struct Insecure<L> {
     /// What she makes of a message.
@@ -86,22 +86,22 @@ impl<L> Insecure<L> {
     }
 }
 
-/// What goes over insecure links.
+/// A wire message of insecure links.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Wire<L> {
-    /// A message, in somebody's name.
+    /// A message and its claimed sender.
     Message(Id, L),
-    /// A message that Eve hears, whoever it is to.
+    /// Eve's copy of a message, whatever its receiver.
     Overheard(L),
 }
 
 impl<L: Data> Actor for Insecure<L> {
     type Msg = Event<Send<L>, Deliver<L>, Wire<L>>;
-    /// What Eve has heard.
+    /// The messages that Eve has intercepted.
     type State = BTreeSet<L>;
     type Storage = ();
     type Timer = ();
-    /// What Eve inserts: in whose name, to whom, and what.
+    /// The message that Eve injects: its claimed sender, its receiver and its contents.
     type Random = (Id, Id, L);
 
     fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> BTreeSet<L> {

@@ -7,7 +7,7 @@ use synod::link::stubborn::StubbornLinks;
 use synod::stateright::actor::Id;
 use synod::system::{Limit, Network, System, history};
 
-/// Stubborn links in all their places.
+/// Returns the registry entry for stubborn links.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "stubborn",
@@ -45,7 +45,8 @@ systems! {
     twice: violated(5, "no duplication", 3, sending(system([links(), links()]).network(any_links()), 0, [(1, 1)]));
 }
 
-/// How they are held against the specification, for which nothing happens when a message is delivered again.
+/// Returns the suite that checks conformance to the TLA+ specification, in which a repeated delivery is a stuttering
+/// step.
 pub fn suite() -> Suite {
     let sent = || {
         let system = sending(counting(1).network(any_links()).crash_recovery(1), 0, [(1, 1), (1, 2)]);

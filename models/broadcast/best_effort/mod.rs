@@ -11,7 +11,7 @@ use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Limit, Network, System};
 
-/// Best-effort broadcast in all its places.
+/// Returns the registry entry for best-effort broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "best_effort",
@@ -77,12 +77,12 @@ systems! {
     duplicating: violated(13, "no duplication", 3, duplicating(among(3)));
 }
 
-/// One of so many processes.
+/// Creates one process of a group of `processes`.
 pub fn process<P: Data>(processes: usize) -> BestEffort<P> {
     BestEffort::new(processes)
 }
 
-/// One of so many processes, over perfect links.
+/// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<BestEffort<P>> {
     runs::over_perfect_links(process(processes))
 }
@@ -95,7 +95,7 @@ fn group(n: usize) -> Vec<BestEffort<Payload>> {
     vec![BestEffort::new(n); n]
 }
 
-/// What best effort guarantees.
+/// Builds a system with the guarantees of best-effort broadcast: validity, no duplication and no creation.
 pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::validity(super::system(actors))
 }
@@ -107,7 +107,7 @@ fn partition<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Delive
     happens::cuts(broadcasting(broadcasting(system.network(network), 0, [1]), 1, [2]), 2)
 }
 
-/// What best effort guarantees of whole runs.
+/// Adds the liveness guarantee of best-effort broadcast: eventual validity.
 pub fn guarantees_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     super::validity_eventually(system)
 }

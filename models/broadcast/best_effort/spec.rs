@@ -8,7 +8,7 @@ use synod::broadcast::best_effort::BestEffort;
 use synod::system::{Envelope, View};
 use tla_eval::{State, Value};
 
-/// Best-effort broadcast, held against its spec.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![
@@ -20,7 +20,7 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Two of three processes broadcast three messages; any two stop.
+/// Returns a conformance check in which two of three processes broadcast three messages, and any two may crash.
 pub fn three_messages<A: Worded>(actors: Vec<A>) -> Conformance {
     let system = system(actors, 2, &[&[1, 3], &[2], &[]]);
     Conformance::new("BestEffort", "MCBestEffort", system, state)
@@ -30,7 +30,8 @@ fn four_processes() -> Conformance {
     broadcasting(vec![BestEffort::new(4); 4], 2, &[&[1, 3], &[2], &[], &[4]])
 }
 
-/// Process p broadcasts the payloads of `scripts[p]`; any `stops` stop.
+/// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
+/// may crash.
 pub fn broadcasting<A: Worded>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = number(actors.len());
     let conformance = Conformance::new("BestEffort", "MCBestEffort", system(actors, stops, scripts), state);
@@ -54,9 +55,9 @@ fn message<A: Worded>(envelope: &Envelope<A::Wire>) -> Value {
     ])
 }
 
-/// An actor whose messages can be put into the words of the spec: the library's, or a mutant of it.
+/// An actor whose messages can be mapped to the specification: the library's, or a mutant.
 pub trait Worded: Broadcasting {
-    /// What a message says.
+    /// Returns the payload of a message.
     fn payload(message: &Self::Wire) -> Payload;
 }
 

@@ -8,17 +8,17 @@ use synod::broadcast::{Deliver, Message};
 use synod::system::{Envelope, System, View};
 use synod::time::vector::VectorClock;
 
-/// A message waits for one that happened before it.
+/// Requires a run in which a message is held back until a causal predecessor is delivered.
 pub fn waits<B: Below>(system: System<Over<B>, Deliveries>) -> System<Over<B>, Deliveries> {
     system
         .sometimes("a message waits for another")
         .processes(|processes| processes.states().any(|(_, state)| !state.layer.buffer.is_empty()))
 }
 
-/// A message is released by the one that it has waited for.
+/// Requires a run in which a held-back message is released by the arrival of its causal predecessor.
 ///
-/// Afterwards that cannot be told from their having come in order, except when the process stops before its application
-/// learns of either. Then it has relayed both: had the first come first, it would have been delivered at once.
+/// Afterward, this is indistinguishable from in-order arrival, unless the process crashes before its application sees
+/// either message. It has then relayed both, and the first would have been delivered immediately had it arrived first.
 pub fn releases(system: System<Over<Eager<Carried>>, Deliveries>) -> System<Over<Eager<Carried>>, Deliveries> {
     type Seen<'a> = View<'a, Over<Eager<Carried>>, Deliveries>;
     system.sometimes("a process stops as it delivers a message and one that waited for it").everything(
@@ -40,7 +40,8 @@ pub fn releases(system: System<Over<Eager<Carried>>, Deliveries>) -> System<Over
     )
 }
 
-/// A message comes again to a process at which it waits, and to one that has delivered it.
+/// Requires runs in which a duplicate reaches a process that is holding the message back, and a process that has
+/// delivered it.
 pub fn comes_again(
     system: System<Over<BestEffort<Carried>>, Deliveries>,
 ) -> System<Over<BestEffort<Carried>>, Deliveries> {

@@ -18,7 +18,7 @@ use synod::quorum::Majority;
 use synod::stack::{Linked, Stack, linked};
 use synod::system::{Limit, Network, System};
 
-/// Causal order in all its places.
+/// Returns the registry entry for causal broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "causal",
@@ -33,7 +33,7 @@ pub fn algorithm() -> Algorithm {
 
 /// What a broadcast below the layer carries.
 type Carried = Clocked<Payload>;
-/// A broadcast that the layer can stand on.
+/// A broadcast that the causal layer can be stacked on.
 pub trait Below: Module<Request = Broadcast<Carried>, Indication = Deliver<Carried>> {}
 impl<B: Module<Request = Broadcast<Carried>, Indication = Deliver<Carried>>> Below for B {}
 /// The layer over a broadcast `B`.
@@ -83,12 +83,12 @@ systems! {
     abandoned: violated(162, "validity", 4, abandoned(best_effort(3)));
 }
 
-/// One of so many processes, over eager broadcast.
+/// Creates one process of a group of `processes`, over eager broadcast.
 pub fn process<P: Data>(processes: usize) -> Stack<Causal<P>, Eager<Clocked<P>>> {
     Stack::new(Causal::new(), Eager::new(processes))
 }
 
-/// One of so many processes, over eager broadcast over perfect links.
+/// Creates one process of a group of `processes`, over eager broadcast and perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Stack<Causal<P>, Linked<Eager<Clocked<P>>>> {
     Stack::new(Causal::new(), linked(Eager::new(processes), PerfectLinks::new()))
 }
@@ -110,7 +110,8 @@ fn over<B: Below + Clone>(below: B, n: usize) -> Vec<Over<B>> {
     vec![Stack::new(Causal::new(), below); n]
 }
 
-/// What the layer guarantees over a broadcast that guarantees agreement, or over any where nobody stops.
+/// Builds a system with the guarantees of causal broadcast. They hold if the underlying broadcast guarantees agreement,
+/// or if no process crashes.
 pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement(super::validity(super::ordered_system(actors)))
 }
@@ -125,17 +126,17 @@ fn without<A: Broadcasting + Clone>(actor: A, n: usize) -> System<A, Deliveries>
     super::ordered_system(vec![actor; n])
 }
 
-/// One of two processes broadcasts twice.
+/// Adds a workload for two processes: one broadcasts twice.
 pub fn in_order<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::everything_arrives(broadcasting(super::fifo_order(system), 0, [1, 2]), 2)
 }
 
-/// Two of three processes broadcast, and any `stops` stop: one, or two.
+/// Adds a workload for three processes: two broadcast, and any `stops` (one or two) may crash.
 pub fn reply<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     happens::replies(runs::two_senders(system, stops))
 }
 
-/// One of three processes broadcasts twice and another once, and any `stops` stop.
+/// Adds a workload for three processes: one broadcasts twice, another once, and any `stops` may crash.
 pub fn three_messages<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     let system = super::fifo_order(system.crash_stop(stops));
     let system = broadcasting(broadcasting(system, 0, [1, 3]), 1, [2]);
@@ -153,7 +154,7 @@ fn stopping<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliver
     happens::senders_stop(happens::broadcast_is_cut_off(happens::stops(system.crash_stop(2))), 2)
 }
 
-/// Any message may arrive again at any time.
+/// Adds a workload for three processes: each broadcasts, and any message may be duplicated at any time.
 pub fn duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     three_senders(system.network(Network::unordered().duplication(Limit::Unlimited)))
 }

@@ -15,8 +15,8 @@ use synod::system::View;
 use synod::time::vector::VectorClock;
 use tla_eval::{State, Value};
 
-/// Causal order over eager broadcast, held against its spec: a step of the stack, layer and broadcast together, is a
-/// step of the spec.
+/// Returns the conformance suite for causal order over eager broadcast. One step of the whole stack (layer and
+/// broadcast) is one step of the specification.
 pub fn suite() -> Suite {
     // The spec allows 20 steps more. A message may release two that do not depend on one another; of a process that
     // dies then, the application may have seen either alone. The actors deliver that of the smaller sender first.
@@ -28,7 +28,7 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Three processes that run the layer over eager broadcast.
+/// Returns a conformance check in which three processes run `layer` over eager broadcast.
 pub fn three_messages<L: Worded>(layer: L) -> Conformance {
     let system = system(over_eager(layer, 3), 2, &[&[1, 3], &[2], &[]]);
     Conformance::new("Causal", "MCCausalThree", system, state)
@@ -38,7 +38,8 @@ fn four_processes() -> Conformance {
     broadcasting(over_eager(Causal::new(), 4), 2, &[&[1, 3], &[2], &[], &[4]])
 }
 
-/// Process p broadcasts the payloads of `scripts[p]`; any `stops` stop.
+/// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
+/// may crash.
 pub fn broadcasting<L: Worded>(actors: Vec<OverEager<L>>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = number(actors.len());
     let conformance = Conformance::new("Causal", "MCCausalThree", system(actors, stops, scripts), state);
@@ -49,7 +50,7 @@ fn over_eager<L: Worded>(layer: L, n: usize) -> Vec<OverEager<L>> {
     vec![Stack::new(layer, Eager::new(n)); n]
 }
 
-/// A message, whoever has sent it on.
+/// The contents of a message, regardless of which process relayed it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Content {
     sender: Id,
@@ -121,7 +122,7 @@ fn before(contents: &BTreeSet<Content>) -> Value {
 /// The layer over eager broadcast.
 pub type OverEager<L> = Stack<L, Eager<<L as Worded>::Carried>>;
 
-/// A layer whose data can be put into the words of the spec: the library's, or a mutant of it.
+/// A layer whose state can be mapped to the specification: the library's, or a mutant.
 pub trait Worded:
     Clone
     + Layer<
@@ -131,13 +132,13 @@ pub trait Worded:
         IndicationBelow = Deliver<<Self as Worded>::Carried>,
     >
 {
-    /// What the broadcast below carries.
+    /// The payload type of the underlying broadcast.
     type Carried: Data;
-    /// On what a message depends, and what it says.
+    /// Returns a message's causal dependencies and its payload.
     fn carried(message: &Self::Carried) -> (&VectorClock, Payload);
-    /// How many messages of each sender a process has delivered.
+    /// Returns the number of messages that the process has delivered from each sender.
     fn delivered(state: &Self::State) -> &VectorClock;
-    /// Those that it keeps until it can deliver them.
+    /// Returns the messages that the process is holding back.
     fn waiting(state: &Self::State) -> impl Iterator<Item = &Deliver<Self::Carried>>;
 }
 

@@ -12,7 +12,7 @@ use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Limit, Network, System};
 
-/// Eager reliable broadcast in all its places.
+/// Returns the registry entry for eager reliable broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "eager",
@@ -80,12 +80,12 @@ systems! {
     lasting_partition: violated(18, "validity", 3, runs::lasting_partition(among(3)));
 }
 
-/// One of so many processes.
+/// Creates one process of a group of `processes`.
 pub fn process<P: Data>(processes: usize) -> Eager<P> {
     Eager::new(processes)
 }
 
-/// One of so many processes, over perfect links.
+/// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Eager<P>> {
     runs::over_perfect_links(process(processes))
 }
@@ -98,7 +98,7 @@ fn group(n: usize) -> Vec<Eager<Payload>> {
     vec![Eager::new(n); n]
 }
 
-/// What eager broadcast guarantees.
+/// Builds a system with the guarantees of eager broadcast: validity, agreement, no duplication and no creation.
 pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement(super::validity(super::system(actors)))
 }
@@ -113,7 +113,7 @@ fn lost_for_ever<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::agreement_eventually(runs::over_unfair_links(super::system(actors)))
 }
 
-/// One of the processes broadcasts, and any `stops` stop.
+/// Adds a workload in which one process broadcasts, and any `stops` may crash.
 pub fn relays<A: Broadcasting>(system: System<A, Deliveries>, stops: u8) -> System<A, Deliveries> {
     let system = broadcasting(system.crash_stop(stops), 0, [1]);
     happens::everything_arrives(happens::broadcast_is_cut_off(happens::stops(system)), 1)

@@ -10,7 +10,7 @@ use synod::broadcast::eager::Eager;
 use synod::system::View;
 use tla_eval::State;
 
-/// Eager reliable broadcast, held against its spec.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![three_messages(vec![Eager::new(3); 3]).taking(7_328)],
@@ -20,7 +20,7 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Two of three processes broadcast three messages; any two stop.
+/// Returns a conformance check in which two of three processes broadcast three messages, and any two may crash.
 pub fn three_messages<A: Worded>(actors: Vec<A>) -> Conformance {
     let system = system(actors, 2, &[&[1, 3], &[2], &[]]);
     Conformance::new("Eager", "MCEagerThree", system, state)
@@ -30,7 +30,8 @@ fn four_processes() -> Conformance {
     broadcasting(vec![Eager::new(4); 4], 2, &[&[1, 3], &[2], &[], &[4]])
 }
 
-/// Process p broadcasts the payloads of `scripts[p]`; any `stops` stop.
+/// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
+/// may crash.
 pub fn broadcasting<A: Worded>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = number(actors.len());
     let conformance = Conformance::new("Eager", "MCEagerThree", system(actors, stops, scripts), state);
@@ -50,9 +51,9 @@ fn state<A: Worded>(view: View<'_, A, Applications>) -> State {
     ])
 }
 
-/// An actor whose data can be put into the words of the spec: the library's, or a mutant of it.
+/// An actor whose state can be mapped to the specification: the library's, or a mutant.
 pub trait Worded: Relaying {
-    /// Whether a process remembers that it has received a message.
+    /// Returns `true` if the process has recorded `message` as received.
     fn has_seen(state: &Self::State, message: (Id, u64)) -> bool;
 }
 

@@ -12,7 +12,7 @@ use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::stack::Linked;
 use synod::system::{Faults, Limit, Network, Processes, System};
 
-/// Uniform reliable broadcast in all its places.
+/// Returns the registry entry for uniform reliable broadcast (URB).
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "uniform",
@@ -90,12 +90,12 @@ systems! {
     lasting_partition: violated(39, "validity", 4, runs::lasting_partition(among(3)));
 }
 
-/// One of so many processes.
+/// Creates one process of a group of `processes`.
 pub fn process<P: Data>(processes: usize) -> Uniform<P> {
     Uniform::new(Majority::new(processes))
 }
 
-/// One of so many processes, over perfect links.
+/// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Uniform<P>> {
     runs::over_perfect_links(process(processes))
 }
@@ -113,7 +113,7 @@ fn two_of_four() -> ReadWrite {
     ReadWrite::new(4, 3, 2).expect("two and three of four meet")
 }
 
-/// All of three processes have to acknowledge.
+/// Returns quorums in which all three processes must acknowledge a message.
 pub fn all_of_three() -> ReadWrite {
     ReadWrite::new(3, 1, 3).expect("one and all of three meet")
 }
@@ -123,7 +123,8 @@ fn acknowledged_by<Q: Quorums>(quorums: Q) -> Vec<Uniform<Payload, Q>> {
     vec![Uniform::new(quorums.clone()); quorums.processes()]
 }
 
-/// What uniform broadcast guarantees.
+/// Builds a system with the guarantees of uniform broadcast: validity, agreement, uniform agreement, no duplication and
+/// no creation.
 pub fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::uniform_agreement(super::agreement(super::validity(super::system(actors))))
 }
@@ -154,27 +155,27 @@ fn several_wait<Q: Quorums>(
     })
 }
 
-/// One of two processes broadcasts, and nobody stops.
+/// Adds a workload for two processes: one broadcasts, and neither crashes.
 pub fn pair<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::everything_arrives(happens::sender_waits(broadcasting(system, 0, [1])), 1)
 }
 
-/// Two processes broadcast, and any one of the three stops.
+/// Adds a workload for three processes: two broadcast, and any one may crash.
 pub fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::sender_waits(happens::who_delivered_stops(runs::two_senders(system, 1)))
 }
 
-/// One process broadcasts twice: messages overtake one another.
+/// Adds a workload in which one process broadcasts twice, and messages are reordered.
 pub fn two_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::overtaking(happens::who_delivered_stops(runs::two_messages(system, 1)))
 }
 
-/// One process broadcasts the same payload twice.
+/// Adds a workload in which one process broadcasts the same payload twice.
 pub fn equal_payloads<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::who_delivered_stops(runs::equal_payloads(system))
 }
 
-/// Two of the processes broadcast, and nobody stops.
+/// Adds a workload in which two processes broadcast, and none crashes.
 pub fn faultless<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(broadcasting(system, 0, [1]), 1, [2]);
     happens::everything_arrives(happens::sender_waits(system), 2)
@@ -191,12 +192,13 @@ fn one_sender<A: Broadcasting>(system: System<A, Deliveries>, stops: Faults) -> 
     happens::everything_arrives(happens::stops(happens::who_delivered_stops(system)), 1)
 }
 
-/// One of five processes broadcasts, and any two stop.
+/// Adds a workload for five processes: one broadcasts, and any two may crash.
 pub fn five<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     one_sender(system, Faults::at_most(2))
 }
 
-/// The sender may stop, and one of those to which it sends.
+/// Adds a workload for five processes: one broadcasts, a message may be duplicated, and the sender and one receiver may
+/// crash.
 pub fn five_duplicating<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = system.network(Network::unordered().duplication(1));
     happens::duplications(one_sender(system, Faults::at_most(2).among([0, 1])), 1)

@@ -11,7 +11,7 @@ use synod::quorum::Majority;
 use synod::system::View;
 use tla_eval::{State, Value};
 
-/// Uniform reliable broadcast, held against its spec.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![three_processes(vec![Uniform::new(Majority::new(3)); 3]).taking(11_352)],
@@ -21,13 +21,13 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Two of three processes broadcast, and any one stops.
+/// Returns a conformance check in which two of three processes broadcast, and any one may crash.
 pub fn three_processes<A: Worded>(actors: Vec<A>) -> Conformance {
     Conformance::new("Uniform", "MCUniformThree", system(actors, 1, &[&[1, 3], &[2], &[]]), state)
 }
 
-/// Process p broadcasts the payloads of `scripts[p]`, which is delivered when a majority has acknowledged it; any
-/// `stops` stop.
+/// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
+/// may crash. A message is delivered once a majority has acknowledged it.
 pub fn broadcasting<A: Worded>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = actors.len();
     Conformance::new("Uniform", "MCUniformThree", system(actors, stops, scripts), state)
@@ -52,9 +52,9 @@ fn acks<A: Worded>(state: &A::State) -> Value {
     }))
 }
 
-/// An actor whose data can be put into the words of the spec: the library's, or a mutant of it.
+/// An actor whose state can be mapped to the specification: the library's, or a mutant.
 pub trait Worded: Relaying {
-    /// The messages that wait for acknowledgements, each with those who have acknowledged it.
+    /// Returns the pending messages, each with the processes that have acknowledged it.
     fn waiting(state: &Self::State) -> impl Iterator<Item = (&Message<Payload>, impl Iterator<Item = Id>)>;
 }
 

@@ -1,7 +1,7 @@
 //! A sender that sends more often than it retransmits. A lost message must be retransmitted before the sender goes
 //! idle.
 //!
-//! That takes time that passes, so processes and links are in step here.
+//! This property depends on elapsed time, so the system is synchronous.
 
 use crate::link::Payload;
 use stateright::actor::Id;
@@ -11,18 +11,18 @@ use synod::link::{Deliver, Send};
 use synod::stack::{Layer, Outputs, Stack};
 use synod::system::{Network, Processes, System, Timing, processes};
 
-/// Sends so many messages to process 1, one each second from its start on.
+/// A layer that sends `messages` messages to process 1, one per second from its start.
 #[derive(Clone, Debug)]
 pub struct Talker {
     messages: Payload,
 }
 
-/// The name of the timer: it is time for the next message.
+/// The timer that triggers the next message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Next;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// After so many seconds links send again.
+/// The retransmission interval, in seconds.
 const PATIENCE: u8 = 2;
 
 impl Talker {
@@ -65,8 +65,8 @@ impl Layer for Talker {
 
 type Busy = Stack<Talker, PerfectLinks<Payload>>;
 
-/// Process 0 sends four messages, of which the first would be sent again in the second after the next; one message is
-/// lost, or one acknowledgement.
+/// Returns a system in which process 0 sends four messages, one per second, with a retransmission interval of two
+/// seconds. One message or one acknowledgment may be lost.
 pub fn busy() -> System<Busy, ()> {
     let links = || PerfectLinks::new().interval(SECOND * PATIENCE.into()..SECOND * PATIENCE.into());
     let process = |messages| Stack::new(Talker { messages }, links());

@@ -5,7 +5,7 @@ use crate::link::Traffic;
 use synod::received::Received;
 use synod::system::{System, View};
 
-/// A message waits at its sender, for the window to move.
+/// Requires a run in which a message is queued at its sender until the window advances.
 pub fn waiting<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A, Traffic> {
     system.sometimes("a message waits for the window to move").processes(move |p| {
         let is_beyond = |sent: &Sent| {
@@ -17,7 +17,7 @@ pub fn waiting<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A,
     })
 }
 
-/// A timeout holds back a message that was sent before.
+/// Requires a run in which a timeout holds back a message that was already sent.
 pub fn held_back<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("a message that was sent is held back").everything(|view: View<'_, A, Traffic>| {
         view.messages.iter().any(|envelope| {
@@ -28,7 +28,8 @@ pub fn held_back<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     })
 }
 
-/// A message overtakes an earlier one of its sender. (On a FIFO network, because that one was lost.)
+/// Requires a run in which a message overtakes an earlier one from the same sender. On a FIFO network, this happens
+/// when the earlier one is lost.
 pub fn overtaking<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("a message overtakes another").processes(|p| {
         let has_gap = |(_, received): &(u64, Received)| received.end() > received.first_gap();
@@ -36,7 +37,7 @@ pub fn overtaking<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> 
     })
 }
 
-/// Whoever sends to a process that has stopped does so for ever.
+/// Requires a run in which a process retransmits forever to a crashed process.
 pub fn in_vain<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("a process sends for ever to one that has stopped").processes(|p| {
         p.states().any(|(_, state)| {
@@ -45,8 +46,8 @@ pub fn in_vain<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     })
 }
 
-/// The receiver recovers: it delivers once more what it had delivered, or learns from the base that it need not wait
-/// for it.
+/// Requires two runs in which the receiver recovers: in one it delivers a message again, and in the other it learns
+/// from the sender's window base that it need not wait for that message.
 pub fn receiver_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system
         .sometimes("a message is delivered again, in the next incarnation of its receiver")
@@ -60,8 +61,8 @@ pub fn receiver_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Tr
         })
 }
 
-/// The sender, process 0, recovers: what its first incarnation has sent arrives before its second is heard of, or too
-/// late; and so do acknowledgements.
+/// Requires runs in which the sender, process 0, recovers: a message of its first incarnation arrives before any of its
+/// second, such a message arrives too late, and an acknowledgment arrives too late.
 pub fn sender_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system
         .sometimes("messages of both incarnations are delivered")

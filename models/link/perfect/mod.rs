@@ -13,7 +13,7 @@ use synod::link::perfect::PerfectLinks;
 use synod::received::Received;
 use synod::system::{Faults, Limit, Network, System, history, processes};
 
-/// Perfect links in all their places.
+/// Returns the registry entry for perfect (reliable) links.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "perfect",
@@ -138,13 +138,13 @@ fn any_links() -> Network {
     Network::unordered().fair_loss().duplication(Limit::Unlimited)
 }
 
-/// One message, and one loss: of it, or of its acknowledgement.
+/// Returns a system with one message and one loss, of either the message or its acknowledgment.
 pub fn lossy<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = guarantees(actors, 1).network(finite(Network::unordered().loss(1)));
     link::losses(link::everything_arrives(sending(system, 0, [(1, 1)]), 1))
 }
 
-/// One message, and one duplication.
+/// Returns a system with one message and one duplicate.
 pub fn duplicating<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = guarantees(actors, 1).network(finite(Network::unordered().duplication(1)));
     link::duplications(sending(system, 0, [(1, 1)]), 1)
@@ -167,21 +167,22 @@ fn any_network<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     happens::overtaking(link::everything_arrives(system, 4))
 }
 
-/// Three messages, of which one is on the way at a time.
+/// Returns a system with three messages, at most one of them in flight.
 pub fn window_of_one<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = guarantees(actors, 1).network(finite(Network::unordered().loss(1)));
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
     happens::waiting(link::losses(link::everything_arrives(system, 3)), 1)
 }
 
-/// Three messages, of which two are on the way at a time and overtake one another.
+/// Returns a system with three messages, at most two of them in flight, with reordering.
 pub fn window_of_two<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = properties::promptness(guarantees(actors, 2).network(any_links()), 2);
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
     happens::overtaking(happens::waiting(link::everything_arrives(system, 3), 2))
 }
 
-/// In flight fits what the sender's window allows, remembered is what the receiver's does: nothing beyond a gap.
+/// Returns a system in which the sender's window bounds the messages in flight, and the receiver's smaller window
+/// bounds its memory: it records nothing beyond a gap.
 pub fn narrow_receiver<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1)));
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
@@ -193,13 +194,13 @@ pub fn narrow_receiver<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     })
 }
 
-/// Four messages, of which three fit into the window of bytes.
+/// Returns a system with four messages, three of which fit in the byte window.
 pub fn probing<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = sending(guarantees(actors, 3).network(any_links()), 0, [(1, 1), (1, 2), (1, 3), (1, 4)]);
     happens::held_back(happens::overtaking(link::everything_arrives(system, 4)))
 }
 
-/// The same payload twice.
+/// Returns a system in which the same payload is sent twice.
 pub fn equal_messages<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1).duplication(1)));
     let system = sending(system, 0, [(1, 1), (1, 1)]);
@@ -216,7 +217,8 @@ fn three_processes<A: Perfect>(actors: Vec<A>) -> System<A, Traffic> {
         .processes(|p| p.states().all(|(id, state)| !A::outgoing(state).contains_key(&id)))
 }
 
-/// A process stops: the others go on, though some will send to it for ever.
+/// Returns a system in which a process may crash permanently. The others make progress, although some retransmit to it
+/// forever.
 pub fn stops<A: Perfect>(actors: Vec<A>) -> System<A, Traffic> {
     let system = guarantees(actors, 2).network(any_links()).crash_stop(1);
     let system = sending(sending(system, 0, [(1, 1), (2, 2)]), 1, [(2, 3)]);
@@ -229,13 +231,14 @@ fn recovering<A: Perfect>(actors: [A; 2], window: u64, crashes: Faults) -> Syste
     link::recoveries(system)
 }
 
-/// The receiver crashes and recovers, and does not wait for what it acknowledged before.
+/// Returns a system in which the receiver crashes and recovers, and does not wait for messages that it already
+/// acknowledged.
 pub fn receiver_recovers<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = recovering(actors, 1, Faults::at_most(1).among([1]));
     happens::receiver_recovers(sending(system, 0, [(1, 1), (1, 2)]))
 }
 
-/// The sender crashes and recovers: its incarnations are told apart.
+/// Returns a system in which the sender crashes and recovers, and its incarnations are distinguished.
 pub fn sender_recovers<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
     let system = recovering(actors, 2, Faults::at_most(1).among([0]));
     happens::sender_recovers(sending(system, 0, [(1, 1), (1, 2), (1, 3)]))

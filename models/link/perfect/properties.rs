@@ -6,45 +6,46 @@ use std::collections::BTreeMap;
 use synod::received::Received;
 use synod::system::{Messages, Process, Processes, System, View, messages, processes};
 
-/// An actor with perfect links: the library's, or a mutant of it. Tells the properties what its data mean.
+/// An implementation of perfect links (the library's or a mutant) that exposes its state to the properties.
 pub trait Perfect: Linking + Actor<Storage = u64> {
-    /// Which incarnation of its process it is.
+    /// Returns the process's incarnation number.
     fn incarnation(state: &Self::State) -> u64;
-    /// What a process has sent, by receiver.
+    /// Returns the sender-side state of each link, by receiver.
     fn outgoing(state: &Self::State) -> BTreeMap<Id, Sent>;
-    /// What a process has received, by sender: of which incarnation, and which numbers.
+    /// Returns the receiver-side state of each link, by sender: the sender's incarnation and the sequence numbers
+    /// received.
     fn incoming(state: &Self::State) -> BTreeMap<Id, (u64, Received)>;
-    /// What a message says.
+    /// Returns the contents of a wire message.
     fn said(message: &Self::Wire) -> Said;
 }
 
-/// What one process has sent to another.
+/// The sender-side state of one link.
 pub struct Sent {
-    /// The number of the next message.
+    /// The sequence number of the next message.
     pub next: u64,
-    /// What was not acknowledged, by number.
+    /// The unacknowledged messages, by sequence number.
     pub unacknowledged: BTreeMap<u64, Payload>,
 }
 
-/// What the two ends of a link say to one another.
+/// The contents of a wire message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Said {
-    /// A message.
+    /// A data message.
     Data {
-        /// The incarnation of its sender.
+        /// The sender's incarnation.
         incarnation: u64,
-        /// Below it, everything was acknowledged.
+        /// The window base: every lower sequence number has been acknowledged.
         base: u64,
-        /// Its number.
+        /// The message's sequence number.
         sequence: u64,
-        /// What it says.
+        /// The payload.
         payload: Payload,
     },
-    /// An acknowledgement.
+    /// An acknowledgment.
     Acknowledgement {
-        /// The incarnation that sent what is acknowledged.
+        /// The incarnation that sent the acknowledged message.
         incarnation: u64,
-        /// Its number.
+        /// The sequence number of the acknowledged message.
         sequence: u64,
     },
 }
@@ -85,8 +86,8 @@ const _: () = {
     }
 };
 
-/// What always holds, besides: timers run while they are needed, the numbers of incarnations, and that a window of so
-/// many messages bounds what is in flight and what is remembered.
+/// Adds the invariants of the implementation: the timer runs only while it is needed, incarnation numbers are never
+/// reused, and `window` bounds both the messages in flight and the receiver's memory.
 pub fn invariants<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A, Traffic> {
     system
         .always("the timer runs while something is not acknowledged, and only then")
@@ -116,7 +117,7 @@ pub fn invariants<A: Perfect>(system: System<A, Traffic>, window: u64) -> System
         })
 }
 
-/// Whether somebody has received something.
+/// Returns `true` if any process has received a message.
 pub fn has_received<A: Perfect>(processes: Processes<'_, A>) -> bool {
     processes.states().any(|(_, state)| !A::incoming(state).is_empty())
 }
@@ -126,7 +127,7 @@ fn waits<A: Perfect>(process: &Process<A>) -> bool {
     process.state().is_some_and(|state| A::outgoing(state).values().any(|sent| !sent.unacknowledged.is_empty()))
 }
 
-/// Claims: in the end nobody waits for a process that is up.
+/// Adds the quiescence property: in the end, no process awaits an acknowledgment from a live process.
 pub fn rest<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.finally("nobody waits for a process that is up").processes(|p| {
         p.states().all(|(_, state)| {
@@ -135,7 +136,8 @@ pub fn rest<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
     })
 }
 
-/// Claims: what fits into the window is sent at once. On a network that keeps all messages in flight.
+/// Adds the invariant that a message within the window is sent immediately. The network must keep every message in
+/// flight.
 pub fn promptness<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A, Traffic> {
     let some_wait = |p: Processes<'_, A>| p.iter().any(|(_, process)| waits::<A>(process));
     let claim = system.always("what fits into the window is sent at once").given(processes(some_wait));

@@ -14,7 +14,7 @@ use synod::received::Received;
 use synod::system::{Envelope, Observation, ObservationOf, Script, System, View};
 use tla_eval::{State, Value};
 
-/// Perfect links, held against their spec.
+/// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![
@@ -31,7 +31,7 @@ pub fn suite() -> Suite {
 /// What each process has delivered since it last started: the sender, and the payload.
 type Delivered = Vec<BTreeSet<(Id, Payload)>>;
 
-/// Process 0 sends three messages to the other; either may crash once.
+/// Returns a conformance check in which process 0 sends three messages to process 1, and either may crash once.
 pub fn three_messages<A: Perfect>(actors: [A; 2]) -> Conformance {
     in_the_words_of("MCPerfect", system(actors, 1, &[sends(1, 1..=3), Vec::new()]))
 }
@@ -44,7 +44,8 @@ fn sends(to: usize, payloads: RangeInclusive<Payload>) -> Vec<Send<Payload>> {
     payloads.map(|message| Send { to: Id::from(to), message }).collect()
 }
 
-/// Processes with windows of this size are asked for what `scripts` says; so many crashes befall whom they like.
+/// Returns a conformance check in which process `p` sends the messages in `scripts[p]`, with up to `crashes` crashes of
+/// any processes. `window` must be the actors' window size.
 pub fn sending<A: Perfect>(actors: Vec<A>, window: u64, crashes: u8, scripts: &[Vec<Send<Payload>>]) -> Conformance {
     in_the_words_of("MCPerfect", system(actors, crashes, scripts))
         .constant("N", number(scripts.len()))
