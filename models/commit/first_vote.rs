@@ -11,7 +11,7 @@ use synod::detector::oracle::{Obituary, Oracle};
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System};
 
-/// Commit by the first vote in all its places.
+/// Returns the registry entry for atomic commit by total order broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "first_vote",
@@ -39,7 +39,7 @@ systems! {
     sequencer_stops: violated(72, "termination", 5, stopping(voting(group(3), 1, &[1, 2], YES), &[0]));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let sampled = stopping(voting(group(4), 1, &[0, 2, 3], ANY), &[1, 2]);
     Suite::of(spec::held(&[1, 2], suspected()).taking(46), spec::held(&[0, 2, 3], sampled))

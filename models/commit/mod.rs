@@ -1,4 +1,4 @@
-//! The properties of atomic commit, over a history that all algorithms of the family share.
+//! Models of atomic commit: its properties, and the history that all commit algorithms share.
 
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,33 +15,33 @@ pub mod spec;
 pub mod three_phase;
 pub mod two_phase;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![two_phase::algorithm(), three_phase::algorithm(), first_vote::algorithm(), paxos_commit::algorithm()]
 }
 
-/// An actor that commits transactions.
+/// An actor that implements atomic commit.
 pub trait Committing: Module<Request = Request, Indication = Indication> {}
 
 impl<A: Module<Request = Request, Indication = Indication>> Committing for A {}
 
-/// What the properties of atomic commitment read of a run.
+/// The history of a run, as the atomic commit properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct Outcomes {
-    /// The transactions that were to be committed, and their participants.
+    /// The transactions for which a commit was requested, each with its participants.
     pub asked: BTreeMap<Transaction, ProcessSet>,
     /// The first vote of each application.
     pub votes: BTreeMap<(Transaction, Id), Vote>,
-    /// Every decision of which each application was ever told.
+    /// Every decision that was ever reported to each application.
     pub decided: BTreeMap<(Transaction, Id), BTreeSet<Decision>>,
-    /// The decisions of which each process has told its application since it last started.
+    /// The transactions whose decision each process has reported to its application since it last started.
     pub told: BTreeSet<(Transaction, Id)>,
-    /// Whether a process has told its application of a decision twice without a crash in between.
+    /// Whether a process has reported a decision twice without a crash in between.
     pub twice: bool,
 }
 
 impl Outcomes {
-    /// Adds what an observer sees.
+    /// Records an observation.
     pub fn observe<A: Committing>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request: Request::Commit { number, participants } } => {
@@ -60,24 +60,24 @@ impl Outcomes {
         }
     }
 
-    /// Every decision on a transaction that was told to anybody.
+    /// Returns every decision on `transaction` that any process has reported.
     pub fn on(&self, transaction: Transaction) -> BTreeSet<Decision> {
         let decisions = self.decided.iter().filter(|((about, _), _)| *about == transaction);
         decisions.flat_map(|(_, decisions)| decisions.iter().copied()).collect()
     }
 
-    /// Whether a process has told its application of this decision.
+    /// Returns `true` if `process` has reported this decision to its application.
     pub fn has(&self, process: Id, transaction: Transaction, decision: Decision) -> bool {
         self.decided.get(&(transaction, process)).is_some_and(|decisions| decisions.contains(&decision))
     }
 
-    /// Who is concerned by a transaction that was to be committed: the coordinator and the participants.
+    /// Returns the coordinator and the participants of `transaction`, or the empty set if no commit was requested.
     pub fn concerned(&self, transaction: Transaction) -> ProcessSet {
         let coordinator = [transaction.coordinator].into_iter().collect();
         self.asked.get(&transaction).map_or(ProcessSet::new(), |participants| participants.union(coordinator))
     }
 
-    /// Whether every transaction that was to be committed is decided at all of these processes that it concerns.
+    /// Returns `true` if every requested transaction is decided at each of `processes` that is involved in it.
     pub fn is_decided_at(&self, processes: ProcessSet) -> bool {
         self.asked.keys().all(|transaction| {
             let concerned = self.concerned(*transaction).intersection(processes);
@@ -85,13 +85,13 @@ impl Outcomes {
         })
     }
 
-    /// Whether every transaction that was to be committed has come to this at everyone whom it concerns.
+    /// Returns `true` if there is a requested transaction, and each has this decision at every process involved in it.
     pub fn is_everywhere(&self, decision: Decision) -> bool {
         !self.asked.is_empty()
             && self.asked.keys().all(|transaction| self.is_decided_everywhere(*transaction, decision))
     }
 
-    /// Whether a transaction has come to this at everyone whom it concerns.
+    /// Returns `true` if every process involved in `transaction` has reported this decision.
     pub fn is_decided_everywhere(&self, transaction: Transaction, decision: Decision) -> bool {
         self.concerned(transaction).iter().all(|process| self.has(process, transaction, decision))
     }
@@ -133,7 +133,8 @@ impl Outcomes {
     }
 }
 
-/// Closes actors off and states what atomic commitment promises always. Of one process alone the first says nothing.
+/// Creates a system of `actors` with the safety properties of atomic commit. Atomicity, the first of them, is vacuous
+/// for a single process.
 pub fn system<A: Committing>(actors: impl IntoIterator<Item = A>) -> System<A, Outcomes> {
     System::new(actors)
         .observing(Outcomes::default(), |outcomes: &mut Outcomes, seen| outcomes.observe::<A>(seen))

@@ -16,7 +16,7 @@ use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Instance, Many, Stack};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
 
-/// Paxos commit in all its places.
+/// Returns the registry entry for Paxos Commit.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "paxos_commit",
@@ -52,7 +52,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(spec::held(&[1, 2], impatient(&[1, 2])).taking(41), spec::held(&[0, 1, 2], impatient(&[0, 1, 2])))
 }

@@ -8,10 +8,11 @@ use synod::system::{Script, System};
 
 /// Every participant votes yes.
 pub const YES: &[Vote] = &[Vote::Yes];
-/// Each participant votes as it likes.
+/// Each participant may vote yes or no.
 pub const ANY: &[Vote] = &[Vote::Yes, Vote::No];
 
-/// One transaction. A coordinator that takes part votes when it is asked, the other participants at any time.
+/// Creates a system that runs one transaction. A coordinator that is also a participant votes when it is asked; the
+/// other participants vote at any time.
 pub fn voting<A: Committing>(
     actors: Vec<A>,
     coordinator: usize,
@@ -37,7 +38,7 @@ pub fn voting<A: Committing>(
         .history(|outcomes| outcomes.is_everywhere(Decision::Commit))
 }
 
-/// Claims: whoever is up, and has coordinated or voted, decides.
+/// Adds termination: every live process that has coordinated or voted eventually decides.
 pub fn terminating<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("termination").everything(|view| {
         let (up, outcomes): (ProcessSet, _) = (view.processes.states().map(|(id, _)| id).collect(), view.history);
@@ -46,15 +47,16 @@ pub fn terminating<A: Committing>(system: System<A, Outcomes>) -> System<A, Outc
     })
 }
 
-/// Claims that too, and that nothing but a no aborts: for systems in which nobody stops or is suspected.
+/// Adds termination and non-triviality: only a no vote aborts a transaction. For systems in which no process crashes or
+/// is suspected.
 pub fn faultless<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     terminating(system).finally("non-triviality").history(|outcomes| {
         outcomes.votes.values().any(|vote| *vote == Vote::No) || outcomes.is_everywhere(Decision::Commit)
     })
 }
 
-/// Process 1 asks twice for a commit, and process 0 takes its vote back. A second transaction has no participants. None
-/// of that does harm.
+/// Creates a system with redundant requests, which must be harmless: process 1 repeats its commit request, process 0
+/// tries to change its vote, and a second transaction has no participants.
 pub fn repeating<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
     let transaction = Transaction { coordinator: Id::from(1), number: 1 };
     let commit = |number, participants| Request::Commit { number, participants: ProcessSet::all(participants) };

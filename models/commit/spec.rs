@@ -7,7 +7,7 @@ use std::fmt::Debug;
 use synod::system::System;
 use tla_eval::{State, Value};
 
-/// Holds a system of one transaction with these participants against the specification.
+/// Creates a conformance check for a system that runs one transaction with these participants.
 pub fn held<A: Committing>(participants: &[usize], system: System<A, Outcomes>) -> Conformance {
     let processes = system.process_count();
     Conformance::new("Commit", "MCCommit", system, move |view| state(view.history, processes))
@@ -15,7 +15,7 @@ pub fn held<A: Committing>(participants: &[usize], system: System<A, Outcomes>) 
         .constant("Participants", set(participants.iter().copied().map(number)))
 }
 
-/// The variables of the specification.
+/// Maps `outcomes` to the variables of the specification.
 pub fn state(outcomes: &Outcomes, processes: usize) -> State {
     let word = |what: &dyn Debug| string(&format!("{what:?}").to_lowercase());
     let (mut votes, mut decided) = (vec![set([]); processes], vec![set([]); processes]);

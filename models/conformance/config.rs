@@ -1,4 +1,4 @@
-//! The constants of a run of TLC, so that tests hold the code against what TLC has checked.
+//! The constants of a TLC run, so that tests check the code against the same model that TLC has checked.
 
 use super::Run;
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The spec as a judge of steps: keeps the states that occur, and judges each pair of them once.
+//! Checks steps against a specification. Caches the states that occur, and evaluates each pair of states once.
 
 use super::Library;
 use std::cmp::Reverse;

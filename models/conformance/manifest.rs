@@ -48,7 +48,7 @@ impl Manifest {
     ///
     /// # Panics
     ///
-    /// When one is malformed.
+    /// Panics if a manifest is malformed.
     pub fn read() -> Self {
         let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new() };
         for (file, text) in super::files("manifest.toml") {

@@ -1,4 +1,4 @@
-//! What is wrong with actors, a mapping or a constant is found, and said.
+//! Tests that errors in actors, mappings and constants are detected and reported.
 
 use super::value::*;
 use super::*;

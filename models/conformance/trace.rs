@@ -33,7 +33,7 @@ impl Trace {
         Trace { actions: Some(definitions), ..self }
     }
 
-    /// Adds a step to this state. If it is refused, the [`Refusal`] has this place and this description.
+    /// Adds a step that leads to `state`. If the step is rejected, the [`Refusal`] has this `place` and `description`.
     pub fn step(&mut self, place: usize, description: String, state: State) {
         self.steps.push((place, description, state));
     }
@@ -42,7 +42,7 @@ impl Trace {
     ///
     /// # Panics
     ///
-    /// When the states do not have the variables of the specification, or it cannot be evaluated.
+    /// Panics if the states do not have the specification's variables, or if the specification cannot be evaluated.
     pub fn check(&self) -> Report {
         let start = Instant::now();
         let specification = match self.actions {

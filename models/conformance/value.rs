@@ -1,17 +1,17 @@
-//! Rust values as values of TLA+.
+//! Converts Rust values to TLA+ values.
 //!
-//! A map is always built from a `Vec`: the sort that builds a map is compiled for each kind of iterator, and there is
-//! one kind for each place that calls these functions.
+//! Maps are always built from a `Vec` to limit compile time: the sort that builds a map is instantiated for each
+//! iterator type, and each call site has its own.
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use tla_eval::{State, Value};
 
-/// A number.
+/// Returns an integer.
 ///
 /// # Panics
 ///
-/// When it is beyond the 64 bits that the evaluator counts with.
+/// Panics if `number` does not fit the evaluator's `i64`.
 pub fn number(number: impl TryInto<i64>) -> Value {
     match number.try_into() {
         Ok(number) => Value::Int(number),
@@ -19,39 +19,39 @@ pub fn number(number: impl TryInto<i64>) -> Value {
     }
 }
 
-/// A process: specs name them by their numbers.
+/// Returns a process. Specifications identify processes by number.
 pub fn process(id: Id) -> Value {
     number(usize::from(id))
 }
 
-/// A string.
+/// Returns a string.
 pub fn string(text: &str) -> Value {
     Value::string(text)
 }
 
-/// A number as letters, counted from 1: "a", "b" … "z", "aa", "ab" …
+/// Returns `number` as letters, counted from 1: "a", "b" … "z", "aa", "ab" …
 pub fn letters(number: u8) -> Value {
     let (before, last) = ((number - 1) / 26, (b'a' + (number - 1) % 26) as char);
     let first = (before > 0).then(|| (b'a' + before - 1) as char);
     string(&first.into_iter().chain([last]).collect::<String>())
 }
 
-/// A set.
+/// Returns a set.
 pub fn set(members: impl IntoIterator<Item = Value>) -> Value {
     Value::set(members)
 }
 
-/// A tuple, which is a sequence.
+/// Returns a tuple, which in TLA+ is a sequence.
 pub fn tuple(items: impl IntoIterator<Item = Value>) -> Value {
     Value::Seq(items.into_iter().collect())
 }
 
-/// A record.
+/// Returns a record.
 pub fn record<const N: usize>(fields: [(&str, Value); N]) -> Value {
     Value::record(named(Vec::from(fields)))
 }
 
-/// A function on the processes `0 .. N-1`.
+/// Returns a function whose domain is the processes `0 .. N-1`.
 pub fn by_process(values: impl IntoIterator<Item = Value>) -> Value {
     sequence_by_process(values.into_iter().collect())
 }
@@ -60,7 +60,7 @@ fn sequence_by_process(values: Vec<Value>) -> Value {
     Value::function(values.into_iter().enumerate().map(|(process, value)| (number(process), value)).collect())
 }
 
-/// The smallest majorities of so many processes, as sets of them.
+/// Returns the set of minimal majorities of `processes` processes.
 pub fn majorities(processes: usize) -> Value {
     let members = |chosen: u32| (0..processes).filter(move |process| chosen >> process & 1 == 1);
     let smallest = processes / 2 + 1;
@@ -68,7 +68,7 @@ pub fn majorities(processes: usize) -> Value {
     set(majorities.map(|chosen| set(members(chosen).map(number))))
 }
 
-/// A state: the value of each variable.
+/// Returns a state, given the value of each variable.
 pub fn variables<const N: usize>(variables: [(&str, Value); N]) -> State {
     named(Vec::from(variables))
 }

@@ -1,4 +1,4 @@
-//! What an exploration has visited.
+//! The states that a search has visited.
 
 use super::judge::Kept;
 use std::collections::HashMap;

@@ -7,7 +7,7 @@ use crate::conformance::Suite;
 use synod::consensus::arbiter::Arbiter;
 use synod::system::{Faults, Network};
 
-/// Consensus by an arbiter in all its places.
+/// Returns the registry entry for centralized consensus.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "arbiter",
@@ -40,7 +40,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::fifo(), 78, "proposals that come late")
 }

@@ -10,7 +10,7 @@ use synod::consensus::{Decide, Propose};
 use synod::event::{Data, Emit, Event};
 use synod::system::{Life, Network, Parts, Script, System};
 
-/// Ben-Or's consensus in all its places.
+/// Returns the registry entry for Ben-Or's consensus.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ben_or",
@@ -42,7 +42,7 @@ systems! {
     unlucky: violated(83, "a decision eventually", 12, unlucky());
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |n, rounds, values| spec::conformance(proposing(System::new(group(n, rounds)), values).crash_stop(1));
     Suite::of(held(2, 2, &[1, 2]).taking(44), held(3, 4, &[1, 2, 2]))

@@ -12,7 +12,7 @@ use synod::consensus::first_delivered::FirstDelivered;
 use synod::stack::Stack;
 use synod::system::{Faults, Network};
 
-/// Consensus by total order in all its places.
+/// Returns the registry entry for consensus from total order broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "first_delivered",
@@ -40,7 +40,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(on_sequencer, Network::fifo(), 78, "the broadcast")
 }

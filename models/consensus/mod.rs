@@ -1,4 +1,4 @@
-//! The properties of consensus, over a history that all algorithms of the family share.
+//! Models of consensus: its properties, and the history that all consensus algorithms share.
 
 use std::collections::BTreeSet;
 use synod::consensus::{Decide, Propose};
@@ -16,7 +16,7 @@ pub mod raft;
 pub mod runs;
 pub mod spec;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![
         arbiter::algorithm(),
@@ -28,12 +28,12 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     ]
 }
 
-/// The values of the systems: small numbers.
+/// The values that the systems propose: small numbers.
 pub type Value = u8;
 
 /// A value that has a name in the specifications.
 pub trait Word: Data {
-    /// Its name.
+    /// Returns the value's name.
     fn word(&self) -> String;
 }
 
@@ -43,25 +43,25 @@ impl Word for Value {
     }
 }
 
-/// An actor that decides: one of the library's, or a mutant of it.
+/// An actor that implements consensus: one of the library's, or a mutant of it.
 pub trait Deciding: Module<Request = Propose<Value>, Indication = Decide<Value>> {}
 impl<A: Module<Request = Propose<Value>, Indication = Decide<Value>>> Deciding for A {}
 
-/// What the properties of consensus read of a run.
+/// The history of a run, as the consensus properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct Decisions {
     /// Values that were proposed.
     pub proposed: BTreeSet<Value>,
     /// Values that were decided.
     pub decided: BTreeSet<Value>,
-    /// Who has decided since it last started.
+    /// The processes that have decided since they last started.
     pub by: ProcessSet,
     /// Whether a process has decided twice without a crash in between.
     pub twice: bool,
 }
 
 impl Decisions {
-    /// Adds what an observer sees.
+    /// Records an observation.
     pub fn observe<A: Deciding>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { request: Propose(value), .. } => {
@@ -79,7 +79,7 @@ impl Decisions {
     }
 }
 
-/// Closes actors off and states what consensus promises always.
+/// Creates a system of `actors` with the safety properties of consensus.
 pub fn system<A: Deciding>(actors: impl IntoIterator<Item = A>) -> System<A, Decisions> {
     System::new(actors)
         .observing(Decisions::default(), |decisions: &mut Decisions, seen| decisions.observe::<A>(seen))

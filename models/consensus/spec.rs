@@ -31,8 +31,11 @@ impl Outcomes {
     }
 }
 
-/// Two processes are explored, and three sampled, on such a network. Two propose, and all may stop. The two take so
-/// many steps of the specification. What the algorithm does `besides` is no step there.
+/// Returns a suite that checks two processes exhaustively and samples three, on `network`. Two processes propose, and
+/// all may crash.
+///
+/// `steps` is the number of distinct specification steps that the two-process system takes. `besides` describes the
+/// algorithm's stuttering steps.
 pub fn suite<A: Deciding>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
     let deciding = |processes: usize| {
         let system = System::new(group(processes)).network(network.clone()).crash_stop(processes as u8);
@@ -46,7 +49,7 @@ pub fn suite<A: Deciding>(group: fn(usize) -> Vec<A>, network: Network, steps: u
     }
 }
 
-/// Holds a system that keeps no history yet against the specification.
+/// Creates a conformance check for a system that has no history yet.
 pub fn conformance<A: Deciding>(system: System<A>) -> Conformance {
     let processes = system.process_count();
     let decided = vec![BTreeSet::new(); processes];

@@ -1,8 +1,9 @@
-//! Makes the known-wrong variants: `ALGORITHM/VARIANT.diff` is applied to a copy of the algorithm's own source, and
-//! that copy takes the algorithm's place in a copy of its systems (`models/FAMILY/ALGORITHM`). Both are compiled as a
-//! module of this package.
+//! Builds the mutants. Each `ALGORITHM/VARIANT.diff` is applied to a copy of the algorithm's source, and that copy
+//! replaces the algorithm in a copy of its systems (`models/FAMILY/ALGORITHM`). Both are compiled as a module of this
+//! package.
 //!
-//! What cannot be made is told when it is asked for: then a variant has a sentence in place of its system.
+//! If a mutant cannot be generated, it gets an error message in place of its system, which is reported when the mutant
+//! is used.
 
 mod head;
 

@@ -1,4 +1,4 @@
-//! What the head of a diff says of the known-wrong variant that the diff makes.
+//! Parses the header of a mutant's diff, which describes the mutant.
 //!
 //! ```text
 //! A process delivers a message without waiting: eager broadcast.
@@ -11,35 +11,36 @@
 //! --- src/broadcast/uniform.rs
 //! ```
 //!
-//! The system is one of the algorithm's own, and `Falls` names the property that is violated first. `Refused` stands
-//! where the specification refuses the variant too: the first step that is refused, and the action that comes closest
-//! to it. `Source: NAME` in place of a diff takes that of another variant, for what falls in another system.
+//! `System` names one of the algorithm's systems, and `Falls` names the first property to be violated. `Refused` is
+//! present if the specification also rejects the mutant; it gives the first rejected step and the action that comes
+//! closest to allowing it. `Source: NAME` replaces the diff and reuses that of another mutant, to check it in another
+//! system.
 
-/// What the head says.
+/// The header of a mutant's diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Head<'a> {
-    /// What is wrong, in a sentence.
+    /// A one-sentence description of the bug.
     pub about: &'a str,
-    /// The system that the variant alters.
+    /// The system in which the mutant runs.
     pub system: &'a str,
-    /// The property that falls first.
+    /// The first property to be violated.
     pub property: &'a str,
-    /// The length of the shortest run that violates it.
+    /// The length of the shortest counterexample.
     pub steps: usize,
-    /// What the last step of that run is, and the process that takes it.
+    /// The kind of the counterexample's last step, and the process that takes it.
     pub last: (&'a str, Option<usize>),
-    /// The step that the specification refuses, and the action that comes closest.
+    /// The step that the specification rejects, and the action that comes closest to allowing it.
     pub refused: Option<(&'a str, &'a str)>,
-    /// The variant whose diff this one shares.
+    /// The mutant whose diff this one reuses.
     pub source: Option<&'a str>,
 }
 
 impl<'a> Head<'a> {
-    /// Reads what stands before the diff, or the whole text where there is none.
+    /// Parses the text before the diff, or the whole text if there is no diff.
     ///
     /// # Errors
     ///
-    /// What is missing or cannot be read.
+    /// Returns a message that names the missing or malformed line.
     pub fn read(text: &'a str) -> Result<Self, String> {
         let head = text.split("\n--- ").next().unwrap_or(text);
         let entry = |name: &str| {

@@ -1,12 +1,13 @@
-//! Known-wrong variants of the algorithms of [`synod`], and what catches each: the check, or the TLA+ specification.
+//! Mutation testing: mutants of the algorithms of [`synod`], each caught by the model checker or by the TLA+
+//! specification.
 //!
-//! A variant is one file, `ALGORITHM/VARIANT.diff`: its [head](Head) says what is wrong, which system it alters and
-//! what falls there; the rest is a diff of the algorithm's own source. `build.rs` applies it to a copy, and compiles
-//! the algorithm's systems about that copy. (Raft's variants are its own actors, tampered with: they stand with its
-//! systems.)
+//! A mutant is one file, `ALGORITHM/VARIANT.diff`. Its [header](Head) describes the bug, and names a system and the
+//! property that is violated there. The rest is a diff of the algorithm's source. `build.rs` applies it to a copy, and
+//! compiles the algorithm's systems against that copy. (Raft's mutants instead tamper with its real actors, and are
+//! defined next to its systems.)
 //!
-//! This is a package of its own because each variant has types of its own. There are many, and their searches are
-//! short: so this one is compiled without optimisation, the systems are not.
+//! This is a separate package because each mutant has its own types. There are many mutants and their searches are
+//! short, so this package is compiled without optimization, unlike the systems.
 
 mod head;
 
@@ -15,8 +16,8 @@ pub use head::Head;
 use synod_models::conformance::{Conformance, RefusedMutant, Suite};
 use synod_models::{Algorithm, Case, Mutant, Wrong};
 
-/// Copies of the algorithms' own source, each with a few lines changed, and of the systems that are about it. What a
-/// specification refuses can be used from here, with its words for that specification.
+/// The mutated copies of the algorithms' source, each with a copy of its systems. Mutants that a specification rejects
+/// can be used from here, together with their refinement mappings.
 #[allow(missing_docs, dead_code, unused_imports, unused_variables, unused_mut, clippy::all)]
 pub mod wrong {
     use super::Variant;
@@ -65,7 +66,7 @@ impl Variant {
     }
 }
 
-/// Every algorithm in all its places, as [`synod_models::algorithms`] has them, with these variants.
+/// Returns [`synod_models::algorithms`], with this package's mutants added.
 pub fn algorithms() -> Vec<Algorithm> {
     let mut algorithms = synod_models::algorithms();
     for algorithm in &mut algorithms {
@@ -74,7 +75,7 @@ pub fn algorithms() -> Vec<Algorithm> {
     algorithms
 }
 
-/// How an algorithm is held against its TLA+ specification, with the variants that it refuses.
+/// Returns the conformance checks of `algorithm`, including the mutants that its TLA+ specification must reject.
 pub fn suite(algorithm: &Algorithm) -> Suite {
     let mut suite = (algorithm.conformance)();
     suite.mutants.extend(Variant::of(algorithm.name).filter_map(Variant::refused));

@@ -8,7 +8,7 @@ use synod::mutex::central::Central;
 use synod::stack::linked;
 use synod::system::{Faults, Network, System};
 
-/// Mutual exclusion by a server in all its places.
+/// Returns the registry entry for centralized mutual exclusion.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "central",
@@ -40,7 +40,7 @@ systems! {
     server_stops: violated(7, "entry", 2, stopping(0, 0));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::unordered(), 45, "requests to the server, and its answers")
 }

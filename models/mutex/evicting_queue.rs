@@ -12,7 +12,7 @@ use synod::stack::{Both, Either, Stack};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Observation, ObservationOf, Script, System};
 
-/// Mutual exclusion by total order and a failure detector in all its places.
+/// Returns the registry entry for fault-tolerant mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "evicting_queue",
@@ -50,7 +50,7 @@ systems! {
     fenced: verified(986, writing(true).sometimes("a write is refused").history(|file| file.has_refused));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite_of(|processes| told(group(processes)), 45, "the broadcast, who waits, and who is suspected")
 }

@@ -6,7 +6,7 @@ use crate::conformance::Suite;
 use synod::mutex::lamport::Lamport;
 use synod::system::{Faults, Network};
 
-/// Mutual exclusion by a shared queue in all its places.
+/// Returns the registry entry for Lamport's mutual exclusion.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "lamport",
@@ -42,7 +42,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::fifo(), 42, "requests, and acknowledgements of them")
 }

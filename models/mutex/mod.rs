@@ -1,4 +1,4 @@
-//! The properties of mutual exclusion, over a history that all algorithms of the family share.
+//! Models of mutual exclusion: its properties, and the history that all mutual exclusion algorithms share.
 
 use synod::event::Module;
 use synod::mutex::{Indication, Place, Request};
@@ -15,7 +15,7 @@ pub mod runs;
 pub mod spec;
 pub mod token;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![
         central::algorithm(),
@@ -27,28 +27,28 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     ]
 }
 
-/// An actor that keeps a critical section: one of the library's, or a mutant of it.
+/// An actor that implements mutual exclusion: one of the library's, or a mutant of it.
 pub trait Excluding: Module<Request = Request, Indication = Indication> {}
 impl<A: Module<Request = Request, Indication = Indication>> Excluding for A {}
 
-/// What the properties of mutual exclusion read of a run.
+/// The history of a run, as the mutual exclusion properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Visits {
-    /// Where each application is, by the id of its process; outside, if that has stopped.
+    /// The position of each application, indexed by process ID. A crashed process counts as outside.
     #[rename(indexed)]
     pub places: Vec<Place>,
-    /// Who has stopped.
+    /// The processes that have crashed.
     pub stopped: ProcessSet,
     /// The number of the last entry, if there was one.
     pub number: Option<u64>,
-    /// Whether an entry had no larger number than the one before.
+    /// Whether an entry's number was not larger than that of the previous entry.
     pub is_out_of_order: bool,
-    /// Whether an application was let in that had not asked for it.
+    /// Whether an application entered without having requested it.
     pub is_unasked: bool,
 }
 
 impl Visits {
-    /// Among so many processes, before anything happens.
+    /// Creates an empty history for `processes` processes.
     pub fn among(processes: usize) -> Self {
         Visits {
             places: vec![Place::Outside; processes],
@@ -59,7 +59,7 @@ impl Visits {
         }
     }
 
-    /// Adds what an observer sees.
+    /// Records an observation.
     pub fn observe<A: Excluding>(&mut self, seen: &ObservationOf<A>) {
         let (Observation::Request { process, .. }
         | Observation::Indication { process, .. }
@@ -85,13 +85,13 @@ impl Visits {
         }
     }
 
-    /// How many applications are at such a place.
+    /// Returns the number of applications at `place`.
     pub fn count(&self, place: Place) -> usize {
         self.places.iter().filter(|other| **other == place).count()
     }
 }
 
-/// Closes actors off and states what mutual exclusion promises always.
+/// Creates a system of `actors` with the safety properties of mutual exclusion.
 pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Visits> {
     let actors: Vec<A> = actors.into_iter().collect();
     let first = Visits::among(actors.len());
@@ -109,22 +109,23 @@ pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Vi
         .history(|visits| !visits.is_unasked)
 }
 
-/// Claims: who asks to enter is inside in the end, or was. For systems in which everybody leaves.
+/// Adds the property that in every final state, each request to enter has been granted. For systems in which every
+/// process leaves.
 pub fn entry<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     system.finally("entry").history(|visits| visits.count(Place::Waiting) == 0)
 }
 
-/// Claims the same of whole runs: from some moment on nobody waits.
+/// Adds starvation freedom as a liveness property: from some point on, no process waits.
 pub fn entry_eventually<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     system.eventually_always("entry eventually").history(|visits| visits.count(Place::Waiting) == 0)
 }
 
-/// The application above a process enters so often, and leaves each time. It waits for the answers.
+/// Makes the application of `process` enter and leave `times` times. It waits for each response.
 pub fn visiting<A: Excluding>(system: System<A, Visits>, process: usize, times: usize) -> System<A, Visits> {
     system.script(process, script(times))
 }
 
-/// The script of an application that enters so often, and leaves each time.
+/// Returns the script of an application that enters and leaves `times` times.
 pub fn script(times: usize) -> Script<Request, Indication> {
     let requests = [Request::Enter, Request::Leave].into_iter().cycle().take(2 * times);
     let answers = |request: &Request, answer: &Indication| {

@@ -9,7 +9,7 @@ use synod::mutex::queue::Queue;
 use synod::stack::Stack;
 use synod::system::{Faults, Network};
 
-/// Mutual exclusion by total order in all its places.
+/// Returns the registry entry for mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "queue",
@@ -41,7 +41,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::unordered(), 45, "the broadcast, and who waits")
 }

@@ -6,7 +6,7 @@ use crate::conformance::Suite;
 use synod::mutex::ricart_agrawala::RicartAgrawala;
 use synod::system::{Faults, Network};
 
-/// Mutual exclusion by consent in all its places.
+/// Returns the registry entry for Ricart-Agrawala mutual exclusion.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ricart_agrawala",
@@ -38,7 +38,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::unordered(), 42, "requests, and answers to them")
 }

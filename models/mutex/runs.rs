@@ -1,12 +1,12 @@
 //! Workloads shared by the systems of mutual exclusion.
 //!
-//! Each takes a system of which the algorithm's guarantees are claimed, and adds what must be seen to happen.
+//! Each takes a system that already has the algorithm's guarantees as properties, and adds reachability properties.
 
 use super::{Excluding, Visits, entry, visiting};
 use synod::mutex::{Place, Request};
 use synod::system::{Script, System, View};
 
-/// Each process enters so often: `[2, 1]` lets the first in twice and the second once.
+/// Each process enters the number of times given in `times`: with `[2, 1]`, the first enters twice and the second once.
 pub fn visits<A: Excluding, const N: usize>(system: System<A, Visits>, times: [usize; N]) -> System<A, Visits> {
     let system =
         times.into_iter().enumerate().fold(system, |system, (process, times)| visiting(system, process, times));
@@ -20,8 +20,8 @@ pub fn visits<A: Excluding, const N: usize>(system: System<A, Visits>, times: [u
         })
 }
 
-/// The first process asks for what makes no sense: to leave from outside, to enter when it waits or is inside, and to
-/// leave while it waits. The second enters.
+/// The first process makes invalid requests: to leave while outside, to enter while waiting or inside, and to leave
+/// while waiting. The second process enters once.
 pub fn nonsense<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     let requests = [Request::Leave, Request::Enter, Request::Enter, Request::Leave, Request::Leave];
     visiting(system.script(0, Script::at_any_time(requests)), 1, 1)
@@ -29,7 +29,7 @@ pub fn nonsense<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
         .history(|visits| visits.places[0] == Place::Inside)
 }
 
-/// A process alone enters as soon as it asks.
+/// A single process enters as soon as it requests to.
 pub fn alone<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
     visiting(entry(system), 0, 1).sometimes("it is inside").history(|visits| visits.places[0] == Place::Inside)
 }

@@ -7,14 +7,17 @@ use synod::mutex::Place;
 use synod::system::{Network, System};
 use tla_eval::State;
 
-/// Two processes are explored, and three sampled, on such a network. Each enters twice, and all may stop. The two take
-/// so many steps of the specification: all 48, but for those by which a process is inside as soon as it asks, and is
-/// not with this algorithm. There are three for each process. What the algorithm does `besides` is no step there.
+/// Returns a suite that checks two processes exhaustively and samples three, on `network`. Each process enters twice,
+/// and all may crash.
+///
+/// `steps` is the number of distinct specification steps that the two-process system takes. The specification has 48.
+/// In three of them per process, the process enters in the same step as its request; subtract those for each process
+/// that cannot do so in this algorithm. `besides` describes the algorithm's stuttering steps.
 pub fn suite<A: Excluding>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
     suite_of(|processes| system(group(processes)).network(network.clone()), steps, besides)
 }
 
-/// The same of systems of so many processes.
+/// Like `suite`, but `system` builds the system for a given number of processes.
 pub fn suite_of<A: Excluding>(system: impl Fn(usize) -> System<A, Visits>, steps: u64, besides: &'static str) -> Suite {
     let visited = |processes: usize| {
         let system = system(processes).crash_stop(processes as u8);
@@ -28,7 +31,7 @@ pub fn suite_of<A: Excluding>(system: impl Fn(usize) -> System<A, Visits>, steps
     }
 }
 
-/// Holds a system against the specification.
+/// Creates a conformance check for `system`.
 pub fn conformance<A: Excluding>(system: System<A, Visits>) -> Conformance {
     let processes = system.process_count();
     Conformance::new("Mutex", "MCMutexTwo", system, |view| state(view.history)).constant("N", number(processes))

@@ -7,7 +7,7 @@ use synod::mutex::token::Token;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network};
 
-/// Mutual exclusion by a token in all its places.
+/// Returns the registry entry for token ring mutual exclusion.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "token",
@@ -47,7 +47,7 @@ systems! {
     two_tokens: violated(30, "mutual exclusion", 2, runs::visits(system(of_two_minds()), [1, 1, 0]));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::unordered(), 48, "the token goes round")
 }

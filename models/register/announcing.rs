@@ -10,7 +10,7 @@ use synod::consistency::Operation::{Read, Write};
 use synod::quorum::Majority;
 use synod::register::announcing::Announcing;
 
-/// ABD with announced writes in all its places.
+/// Returns the registry entry for ABD with fast reads.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "announcing",
@@ -38,7 +38,7 @@ systems! {
     majority_stops: violated(139, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(2));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let explored = recording(group(3), &[&[Write(1)], &[Read, Read]]);
     Suite::of(held(ATOMIC, explored).taking(82), held(ATOMIC, recording(group(5), TWICE).crash_stop(2)))

@@ -7,12 +7,12 @@ use synod::quorum::ProcessSet;
 use synod::register::{Indication, Request};
 use synod::step::{Input, InputOf};
 
-/// What an operation costs.
+/// The cost of an operation.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Cost {
     /// Messages between processes.
     pub messages: usize,
-    /// Round trips until the application is told.
+    /// Round trips until the application gets the response.
     pub round_trips: usize,
     /// Storage writes.
     pub saves: usize,

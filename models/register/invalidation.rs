@@ -9,7 +9,7 @@ use synod::consistency::Operation::{Read, Write};
 use synod::register::invalidation::Invalidation;
 use synod::system::{Faults, Network, System};
 
-/// Invalidation in all its places.
+/// Returns the registry entry for write-invalidate caching.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "invalidation",
@@ -40,7 +40,7 @@ systems! {
     two_primaries: violated(5, "atomicity", 2, caching([0, 1], PAIR));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |scripts| held(ATOMIC, recording(group([2; 3]), scripts).network(Network::fifo()));
     Suite::of(held(TWICE).taking(278), held(ALL))

@@ -1,9 +1,9 @@
-//! A state machine that serves as a register, and shows in which order it was written.
+//! A state machine that acts as a register and records the order of its writes.
 
 use super::Value;
 use synod::consensus::raft::StateMachine;
 
-/// Keeps all that was written, and answers with the last.
+/// A register that keeps every written value. A read returns the last.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Journal(pub Vec<Value>);
 

@@ -5,17 +5,18 @@ use stateright::actor::Id;
 use synod::event::others;
 use synod::register::abd::{Message, Query, Timestamp, Version};
 
-/// A value that nobody writes.
+/// A value that no process writes.
 pub const INVENTED: Value = 3;
 
-/// The version that process 0 makes of a value: its first write is of 1, its second of 2.
+/// Returns the version in which process 0 writes `value`. Its first write has the value 1, and its second the value 2.
 pub fn version(value: Value) -> Version<Value> {
     Version { timestamp: Timestamp { number: value.into(), writer: Id::from(0) }, value }
 }
 
-/// The lies of one of so many processes. To each other process it may send any of the versions to be stored,
-/// acknowledge any of them, and answer the first two queries with any, or with nothing. (To ask would change nobody's
-/// state.)
+/// Returns the messages that the Byzantine process `liar` may send in a system of `processes` processes.
+///
+/// To each other process it may send a store request or an acknowledgment for any of `versions`, and may answer the
+/// first two queries with any of them or with none. Queries are omitted, because they change no process's state.
 pub fn about<V: Clone>(versions: &[Version<V>], processes: usize, liar: Id) -> Vec<(Id, Message<V>)> {
     let mut lies = Vec::new();
     for version in versions {

@@ -10,7 +10,7 @@ use synod::quorum::ReadWrite;
 use synod::register::locked::Locked;
 use synod::system::Faults;
 
-/// The register with locks in all its places.
+/// Returns the registry entry for the quorum register with locks.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "locked",
@@ -40,7 +40,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(
         held(ATOMIC, recording(group(3, 1), TWO_READERS)).taking(113),

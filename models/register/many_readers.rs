@@ -12,7 +12,7 @@ use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::Faults;
 
-/// The register with many readers in all its places.
+/// Returns the registry entry for the multi-reader register.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "many_readers",
@@ -38,7 +38,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(held(ATOMIC, recording(group(2), TWO_READERS)).taking(150), held(ATOMIC, recording(group(3), TWICE)))
 }

@@ -14,7 +14,7 @@ use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::Faults;
 
-/// The register with many writers in all its places.
+/// Returns the registry entry for the multi-writer register.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "many_writers",
@@ -46,7 +46,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(held(ATOMIC, recording(group(3), TWO_WRITERS)).taking(306), held(ATOMIC, recording(group(3), THREE)))
 }

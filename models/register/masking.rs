@@ -12,7 +12,7 @@ use synod::event::Data;
 use synod::register::masking::Masking;
 use synod::system::{Faults, Network, System};
 
-/// The masking register in all its places.
+/// Returns the registry entry for the masking quorum register.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "masking",
@@ -45,7 +45,7 @@ systems! {
     four: violated(849, "safeness", 5, lying(doing(safe(group(4)), PAIR)));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let five = |scripts| held(SAFE, lying(recording(group(5), scripts)));
     Suite::of(five(ALONE).taking(4), five(TWICE))

@@ -1,4 +1,4 @@
-//! The properties of registers, over a history that all algorithms of the family share.
+//! Models of registers: their properties, and the history that all register algorithms share.
 
 use std::collections::BTreeSet;
 use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register, Regular, Safe};
@@ -23,7 +23,7 @@ pub mod runs;
 pub mod signed;
 pub mod spec;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![
         abd::algorithm(),
@@ -38,27 +38,27 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     ]
 }
 
-/// The values of the systems: small numbers, each written once.
+/// The values that the systems write: small numbers, each written once.
 pub type Value = u8;
 
-/// An actor that keeps a register: one of the library's, or a mutant of it.
+/// An actor that implements a register: one of the library's, or a mutant of it.
 pub trait Keeping: Module<Request = Request<Value>, Indication = Indication<Value>> {}
 impl<A: Module<Request = Request<Value>, Indication = Indication<Value>>> Keeping for A {}
 
-/// A judge of registers.
+/// A consistency checker for register operations.
 pub trait JudgeOfRegisters: Judge<Operation = Operation<Value>, Answer = Answer<Value>> {}
 impl<J: Judge<Operation = Operation<Value>, Answer = Answer<Value>>> JudgeOfRegisters for J {}
 
-/// What the properties of registers read of a run.
+/// The history of a run, as the register properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Operations<J> {
-    /// Who hears of every operation.
+    /// The consistency checker, which sees every operation.
     pub judge: J,
-    /// What was to be written.
+    /// The values of all requested writes.
     pub writes: BTreeSet<Value>,
-    /// Whether a read has returned what nobody had asked to write.
+    /// Whether a read has returned a value for which no write was requested.
     pub invented: bool,
-    /// Whether a request was refused.
+    /// Whether a request was rejected.
     pub refused: bool,
 }
 
@@ -69,12 +69,12 @@ pub type Atomic = Operations<Linearizable<Register<Value>>>;
 pub type AtLeastRegular = Operations<Regular<Value>>;
 
 impl<J: JudgeOfRegisters> Operations<J> {
-    /// Before anything happens.
+    /// Creates an empty history with this checker.
     pub fn new(judge: J) -> Self {
         Operations { judge, writes: BTreeSet::new(), invented: false, refused: false }
     }
 
-    /// Adds what an observer sees.
+    /// Records an observation.
     pub fn observe<A: Keeping>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request } => {
@@ -121,27 +121,27 @@ fn promising<A: Keeping, J: JudgeOfRegisters>(
         .history(|o: &Operations<J>| !o.invented)
 }
 
-/// Closes actors off, and claims that they keep an atomic register.
+/// Creates a system of `actors` that must implement an atomic (linearizable) register.
 pub fn atomic<A: Keeping>(actors: Vec<A>) -> System<A, Atomic> {
     promising(actors, "atomicity", Linearizable::new(Register(None)))
 }
 
-/// Closes actors off, and claims that they keep a regular register.
+/// Creates a system of `actors` that must implement a regular register.
 pub fn regular<A: Keeping>(actors: Vec<A>) -> System<A, AtLeastRegular> {
     promising(actors, "regularity", Regular::default())
 }
 
-/// Closes actors off, and claims that they keep a safe register, of which no read returns what nobody has written.
+/// Creates a system of `actors` that must implement a safe register in which no read returns an unwritten value.
 pub fn safe<A: Keeping>(actors: Vec<A>) -> System<A, Operations<Safe<Value>>> {
     promising(actors, "safeness", Safe::default())
 }
 
-/// Claims: every operation of a process that stays up ends.
+/// Adds termination: every operation of a process that stays up completes.
 pub fn termination<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
     system.finally("operations end").history(|o: &Operations<J>| o.judge.is_idle())
 }
 
-/// The process reads or writes, in this order, each after the answer to the one before.
+/// Makes `process` run the operations in order, each after the response to the previous one.
 pub fn operating<A: Keeping, J: JudgeOfRegisters>(
     system: System<A, Operations<J>>,
     process: usize,
@@ -150,7 +150,7 @@ pub fn operating<A: Keeping, J: JudgeOfRegisters>(
     system.script(process, Script::in_turn(numbered(operations), Request::is_answered_by))
 }
 
-/// The process is asked to read or write, in this order, whether it has answered the request before or not.
+/// Makes `process` request the operations in order, without waiting for responses.
 pub fn impatient<A: Keeping, J: JudgeOfRegisters>(
     system: System<A, Operations<J>>,
     process: usize,
@@ -159,7 +159,7 @@ pub fn impatient<A: Keeping, J: JudgeOfRegisters>(
     system.script(process, Script::at_any_time(numbered(operations)))
 }
 
-/// Requests, numbered from 1.
+/// Returns requests for `operations`, numbered from 1.
 pub fn numbered(operations: &[Operation<Value>]) -> impl Iterator<Item = Request<Value>> {
     operations.iter().zip(1..).map(|(operation, number)| match operation {
         Operation::Read => Request::Read { number },

@@ -13,7 +13,7 @@ use synod::register::read_one::{Message, ReadOne};
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
 
-/// Read one, write all in all its places.
+/// Returns the registry entry for the read-one write-all register.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "read_one",
@@ -46,7 +46,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let twice = |processes, stops| held(REGULAR, stopping(recording(group(processes), TWICE), stops));
     Suite::of(twice(3, 1).taking(154), twice(5, 3))

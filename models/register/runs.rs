@@ -4,7 +4,7 @@ use super::{JudgeOfRegisters, Keeping, Operations, Value, impatient, operating, 
 use synod::consistency::Operation::{self, Read, Write};
 use synod::system::{Faults, Limit, Network, System};
 
-/// The operations of each process, by its id.
+/// The operations of each process, indexed by process ID.
 pub type Scripts = &'static [&'static [Operation<Value>]];
 
 /// One process writes, and another reads.
@@ -16,7 +16,7 @@ pub const TWO_READERS: Scripts = &[&[Write(1)], &[Read], &[Read]];
 /// Two processes write, and then read.
 pub const TWO_WRITERS: Scripts = &[&[Write(1), Read], &[Write(2), Read]];
 
-/// Each process makes its operations in turn. Claims that they end, and that none is refused.
+/// Each process runs its operations in sequence. All must complete, and none may be rejected.
 pub fn doing<A: Keeping, J: JudgeOfRegisters>(
     system: System<A, Operations<J>>,
     scripts: Scripts,
@@ -32,7 +32,7 @@ pub fn doing<A: Keeping, J: JudgeOfRegisters>(
         })
 }
 
-/// Process 0 is asked to read, whether its write has ended or not.
+/// Process 0 requests a read, whether or not its write has completed.
 pub fn hurried<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
     impatient(termination(system), 0, &[Write(1), Read])
         .sometimes("a request is refused")

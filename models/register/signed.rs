@@ -14,7 +14,7 @@ use synod::register::signed::Signed;
 use synod::signature::{Ideal, Signatures};
 use synod::system::{Faults, Network, System};
 
-/// The signed register in all its places.
+/// Returns the registry entry for the signed register.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "signed",
@@ -44,7 +44,7 @@ systems! {
     three: violated(347, "regularity", 5, with_a_liar(regular(group(3)), PAIR));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let four = |scripts| held(REGULAR, lying(recording(group(4), scripts), History::has_write));
     Suite::of(four(PAIR).taking(24), four(TWICE))

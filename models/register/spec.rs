@@ -10,14 +10,14 @@ use synod::register::{Indication, Request};
 use synod::system::{Observation, Script, System};
 use tla_eval::State;
 
-/// The run of TLC whose register is atomic.
+/// The TLC run for an atomic register.
 pub const ATOMIC: &str = "MCHistoriesAtomic";
-/// The run whose register is regular.
+/// The TLC run for a regular register.
 pub const REGULAR: &str = "MCHistoriesRegular";
-/// The run whose register is safe.
+/// The TLC run for a safe register.
 pub const SAFE: &str = "MCHistoriesSafe";
 
-/// The operations of a run, in the order of their calls.
+/// The operations of a run, in invocation order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct History(Vec<Called>);
 
@@ -33,18 +33,18 @@ struct Called {
 }
 
 impl History {
-    /// Adds a read, or a write of a cell, which is counted from 1.
+    /// Records the invocation of a read, or of a write to a cell. Cells are numbered from 1.
     pub fn call(&mut self, process: Id, write: Option<(usize, Value)>) {
         let after = (1..).zip(&self.0).filter(|(_, called)| called.found.is_some()).map(|(place, _)| place).collect();
         self.0.push(Called { process, write, after, found: None });
     }
 
-    /// Ends the last operation of a process. A write finds no cells.
+    /// Records the response to the last operation of `process`. For a write, `found` is empty.
     pub fn answer(&mut self, process: Id, found: Vec<Option<Value>>) {
         self.0.iter_mut().rfind(|called| called.process == process).expect("an answer has a call").found = Some(found);
     }
 
-    /// Whether somebody was asked to write this value.
+    /// Returns `true` if a write of `value` was requested.
     pub fn has_write(&self, value: Value) -> bool {
         self.0.iter().any(|called| called.write.is_some_and(|(_, written)| written == value))
     }
@@ -65,7 +65,7 @@ impl History {
     }
 }
 
-/// The processes of a register, which make these operations.
+/// Creates a system in which the processes of a register run `scripts`, and which records their history.
 pub fn recording<A: Keeping>(actors: Vec<A>, scripts: Scripts) -> System<A, History> {
     let system = (0..).zip(scripts).fold(System::new(actors), |system, (process, script)| {
         system.script(process, Script::in_turn(numbered(script), Request::is_answered_by))
@@ -85,7 +85,7 @@ pub fn recording<A: Keeping>(actors: Vec<A>, scripts: Scripts) -> System<A, Hist
     })
 }
 
-/// Holds a system against the promise of a run: [`ATOMIC`], [`REGULAR`] or [`SAFE`].
+/// Creates a conformance check of `system` against the guarantee of a TLC run: [`ATOMIC`], [`REGULAR`] or [`SAFE`].
 pub fn held<A: Module>(promise: &'static str, system: System<A, History>) -> Conformance {
     let processes = system.process_count();
     Conformance::new("Histories", promise, system, |view| view.history.state())

@@ -14,7 +14,7 @@ use synod::replication::active::Active;
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Processes, Script, System};
 
-/// Active replication in all its places.
+/// Returns the registry entry for state machine replication.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "active",
@@ -50,8 +50,8 @@ systems! {
     sums_by_best_effort: violated(55, "copies are equal eventually", 4, two_commands(copies(sum, BestEffort::new(3))));
 }
 
-/// How it is held against the specification, in total order: a list whose output is what was appended has delivered
-/// that.
+/// Returns the checks of conformance to the specification of total order broadcast. The state machine is a list that
+/// outputs each appended command, and each output counts as a delivery.
 pub fn suite() -> Suite {
     sequencer::suite_of(|processes| {
         vec![Stack::new(Active::new(List::new(), append), Sequencer::new(processes)); processes]

@@ -6,7 +6,7 @@ pub mod primary_backup;
 pub mod restarts;
 pub mod views;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![active::algorithm(), primary_backup::algorithm(), chain::algorithm()]
 }

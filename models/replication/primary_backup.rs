@@ -13,7 +13,7 @@ use synod::replication::view::View;
 use synod::stack::Stack;
 use synod::system::Network;
 
-/// Primary and backups in all its places.
+/// Returns the registry entry for primary-backup replication.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "primary_backup",
@@ -42,7 +42,7 @@ systems! {
     live_primary: violated(446, "atomicity", 6, changing(process, &[&[1]], READERS));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let held = |planned, scripts| held(ATOMIC, recording(group(process, 2, planned), scripts).network(Network::fifo()));
     Suite::of(held(&[&[1, 0]], READERS).taking(357), held(&[&[1, 0, 2], &[0, 1]], TWO))

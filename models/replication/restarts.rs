@@ -13,8 +13,8 @@ use synod::system::{Faults, Limit, Network, System};
 
 /// The application of two members. Process 0 issues the planned views when it starts.
 ///
-/// Process 1 reports its restart, which proves that it had stopped. Process 0 then leaves it out, while older views may
-/// still be in flight to it.
+/// Process 1 reports its restart, which proves that it had crashed. Process 0 then removes it from the view, while
+/// older views may still be in flight to it.
 #[derive(Clone)]
 pub struct Operator {
     planned: &'static [&'static [usize]],

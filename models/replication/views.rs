@@ -31,11 +31,11 @@ impl<A: Module<Request = view::Request<Option<Value>>, Indication = view::Indica
 /// An actor with its application.
 pub type Used<A> = Stack<User, Both<Oracle, A>>;
 
-/// Makes one of so many processes, which begins in a view.
+/// A constructor for a process, given the number of processes and the initial view.
 pub type Make<A> = fn(usize, View) -> A;
 
-/// An application. That of the last process leaves out the members that have stopped, and gives the planned views at
-/// any time.
+/// An application. On the last process it removes crashed members from the view, and issues the planned views at any
+/// time.
 #[derive(Clone)]
 pub struct User {
     members: usize,
@@ -108,7 +108,7 @@ pub(super) fn as_command(request: &Request<Value>) -> view::Request<Option<Value
     }
 }
 
-/// So many members, and the process that gives these views.
+/// Returns `members` members, and the process that issues the `planned` views.
 pub fn group<A: Replicating>(make: Make<A>, members: usize, planned: &'static [&'static [usize]]) -> Vec<Used<A>> {
     vec![
         Stack::new(User { members, planned }, Both::new(Oracle::new(), make(members + 1, View::new(0, 0..members))));
@@ -116,7 +116,7 @@ pub fn group<A: Replicating>(make: Make<A>, members: usize, planned: &'static [&
     ]
 }
 
-/// Nobody stops, and the views change as planned.
+/// No process crashes, and the views change as planned.
 pub fn changing<A: Replicating>(
     make: Make<A>,
     planned: &'static [&'static [usize]],
@@ -125,7 +125,7 @@ pub fn changing<A: Replicating>(
     doing(atomic(group(make, scripts.len() - 1, planned)), scripts).network(Network::fifo())
 }
 
-/// All members but one may stop.
+/// All members but one may crash.
 pub fn stopping<A: Replicating>(
     make: Make<A>,
     copy: fn(&A::State) -> Option<&Journal>,
@@ -143,7 +143,7 @@ pub fn stopping<A: Replicating>(
         })
 }
 
-/// Of two members and the client, two write, and two read.
+/// Two members and the client: two of these processes write, and two read.
 pub const TWO: Scripts = &[&[Read], &[Write(2)], &[Write(1), Read]];
 /// The first of three members writes, and the client reads twice.
 pub const THREE: Scripts = &[&[Write(1)], &[], &[], &[Read, Read]];

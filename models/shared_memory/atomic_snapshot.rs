@@ -17,7 +17,7 @@ use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::{Many, Stack};
 use synod::system::{Faults, Observation, Script, System};
 
-/// The atomic snapshot in all its places.
+/// Returns the registry entry for the atomic snapshot.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "atomic_snapshot",
@@ -60,7 +60,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let recording = |owner, scripts| {
         let system = asking(group(owner), scripts).observing(History::default(), |history, seen| match seen {

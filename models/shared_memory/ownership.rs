@@ -14,7 +14,7 @@ use synod::shared_memory::{Access, Accessed};
 use synod::stack::{Keyed, Layer, Outputs, Stack};
 use synod::system::Faults;
 
-/// Page ownership in all its places.
+/// Returns the registry entry for page-based shared memory.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "ownership",
@@ -47,7 +47,7 @@ systems! {
     two_managers: violated(11, "atomicity", 4, doing(atomic(group([0, 1])), PAIR).firings(0));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(
         held(ATOMIC, recording(group([2; 3]), TWICE).firings(0)).taking(120),

@@ -9,7 +9,7 @@ use stateright::actor::Id;
 use synod::shared_memory::single_copy::{Register, SingleCopy};
 use synod::system::Faults;
 
-/// The single copy in all its places.
+/// Returns the registry entry for the single-copy object.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "single_copy",
@@ -38,7 +38,7 @@ systems! {
     );
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(
         held(ATOMIC, recording(group(), TWO_WRITERS)).taking(306),

@@ -1,4 +1,4 @@
-//! Properties of snapshots, for processes that pay each other: no coin is lost or counted twice.
+//! Models of distributed snapshots. Processes pay each other coins, and no snapshot may lose a coin or count one twice.
 
 use std::collections::BTreeMap;
 use synod::event::Module;
@@ -9,7 +9,7 @@ use synod::system::{Observation, ObservationOf, Script, System, history};
 pub mod chandy_lamport;
 pub mod purse;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![chandy_lamport::algorithm()]
 }
@@ -18,26 +18,26 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
 pub trait Recording: Module<Request = Request<()>, Indication = Indication<(), u8, purse::Coin>> {}
 impl<A: Module<Request = Request<()>, Indication = Indication<(), u8, purse::Coin>>> Recording for A {}
 
-/// What a process has recorded of a snapshot.
+/// One process's part of a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Part {
     /// The coins in its purse.
     pub coins: u8,
-    /// The coins that were under way to it.
+    /// The coins that were in flight to it.
     pub under_way: u8,
 }
 
-/// What the properties of snapshots read of a run.
+/// The history of a run, as the snapshot properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Snapshots {
-    /// How many there are to be.
+    /// The number of snapshots requested.
     pub asked: usize,
-    /// The parts of each, by process.
+    /// The parts of each snapshot, indexed by process ID.
     pub parts: BTreeMap<Snapshot, Vec<Option<Part>>>,
 }
 
 impl Snapshots {
-    /// Adds what an observer sees of so many processes.
+    /// Records an observation of a system of `processes` processes.
     pub fn observe<A: Recording>(&mut self, processes: usize, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { request: Request::Record, .. } => self.asked += 1,
@@ -56,8 +56,8 @@ impl Snapshots {
     }
 }
 
-/// Closes actors off, whose purses have so many coins together, and states what every snapshot promises. These
-/// processes are asked for one each time that they are named.
+/// Creates a system of `actors` with the snapshot properties, consistency and completeness. `coins` is the total in all
+/// purses. Each entry of `asked` requests one snapshot from that process.
 pub fn system<A: Recording, const N: usize>(
     actors: impl IntoIterator<Item = A>,
     coins: u8,
@@ -87,7 +87,7 @@ pub fn system<A: Recording, const N: usize>(
         .history(|snapshots| snapshots.complete().next().is_some())
 }
 
-/// Claims that a coin is under way in a snapshot.
+/// Requires a snapshot that records a coin in flight.
 pub fn late<A: Recording>(system: System<A, Snapshots>) -> System<A, Snapshots> {
     system
         .sometimes("a coin is under way in a snapshot")

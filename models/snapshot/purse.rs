@@ -1,5 +1,5 @@
-//! A process with coins, which it gives to the next one, one after the other, whenever it likes. When it is asked to,
-//! it gives one to whom it chooses.
+//! A workload for snapshots: a process that pays its coins to the next process, one at a time and at any time. On
+//! request, it pays one coin to a process of its choice.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -8,16 +8,16 @@ use synod::event::{Emit, Event, others};
 use synod::rename::Rename;
 use synod::stateright::actor::{Actor, Id, Out};
 
-/// A process that begins with so many coins.
+/// A process that holds coins.
 #[derive(Clone, Debug)]
 pub struct Purse {
-    /// How many processes there are.
+    /// The number of processes.
     pub processes: usize,
-    /// Its coins.
+    /// The initial number of coins.
     pub coins: u8,
 }
 
-/// A message: a coin.
+/// A message that transfers one coin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct Coin;
 

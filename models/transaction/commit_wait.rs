@@ -14,7 +14,7 @@ use synod::system::{Observation, System, Timing};
 use synod::time::clock::{Clock, Reading};
 use synod::transaction::commit_wait::{CommitWait, Note};
 
-/// Commit wait in all its places.
+/// Returns the registry entry for commit wait.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "commit_wait",
@@ -45,7 +45,7 @@ systems! {
     wrong_clock: violated(2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let explored = vec![vec![write(1, 1).expect(1, None), write(1, 2).expect(1, None)], vec![read()]];
     Suite::of(held(group(0), explored, ticking).taking(101), held(group(0), lost_update(), ticking))

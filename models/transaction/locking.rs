@@ -16,7 +16,7 @@ use synod::transaction::locking::Locking::{self, AtOnce, InOrder};
 use synod::transaction::locking::status::{Indication, Request, Status, WithStatus};
 use synod::transaction::locking::{Message, Shard, Sharded};
 
-/// Two-phase locking in all its places.
+/// Returns the registry entry for two-phase locking.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "locking",
@@ -52,7 +52,7 @@ systems! {
     deadlock: violated(71, "termination", 8, progressing(serializable(group(AtOnce), write_skew())));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(
         held(group(InOrder), lost_update(), |system| system.firings(0)).taking(38),

@@ -1,4 +1,4 @@
-//! The properties of transactions, over a history that all algorithms of the family share.
+//! Models of transactions: their properties, and the history that all concurrency control algorithms share.
 
 use std::collections::BTreeSet;
 use synod::consistency::{Call, Judge, Linearizable};
@@ -13,25 +13,25 @@ pub mod optimistic;
 pub mod runs;
 pub mod spec;
 
-/// The algorithms of the family.
+/// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm()]
 }
 
-/// A transaction of the systems. A key is the id of its shard.
+/// A transaction as the systems use it. Each key is the ID of its shard.
 pub type Transaction = transaction::Transaction<usize, u8>;
-/// Its request.
+/// The request that submits a transaction.
 pub type Submit = transaction::Submit<usize, u8>;
-/// Its answer.
+/// The indication that a transaction has ended.
 pub type Ended = transaction::Ended<usize, u8>;
-/// The transactions of each process, by its id.
+/// The transactions of each process, indexed by process ID.
 pub type Scripts = Vec<Vec<Transaction>>;
 
-/// Events of which some are `T`.
+/// An event type that has `T` as one of its cases.
 pub trait Among<T>: Data {
-    /// Makes one.
+    /// Wraps `event`.
     fn of(event: T) -> Self;
-    /// Whether this is one.
+    /// Returns the wrapped event, if this is a `T`.
     fn get(&self) -> Option<&T>;
 }
 
@@ -55,18 +55,18 @@ impl<T: Data, Other: Data> Among<T> for Either<T, Other> {
     }
 }
 
-/// An actor that makes transactions.
+/// An actor that runs transactions.
 pub trait Transacting: Module<Request: Among<Submit>, Indication: Among<Ended>> {}
 impl<A: Module<Request: Among<Submit>, Indication: Among<Ended>>> Transacting for A {}
 
-/// What the properties of transactions read of a run.
+/// The history of a run, as the transaction properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Outcomes {
-    /// Who hears of every transaction.
+    /// The consistency checker, which sees every transaction.
     pub judge: Linearizable<Tables<usize, u8>>,
-    /// The number of those that are committed.
+    /// The number of committed transactions.
     pub committed: u8,
-    /// The reasons for which others were aborted.
+    /// The reasons for which transactions were aborted.
     pub aborts: BTreeSet<Abort>,
 }
 
@@ -93,7 +93,7 @@ impl Outcomes {
     }
 }
 
-/// Each process makes its transactions in turn.
+/// Creates a system in which each process submits its transactions in sequence.
 pub fn submitting<A: Transacting>(actors: Vec<A>, scripts: Scripts) -> System<A> {
     (0..).zip(scripts).fold(System::new(actors), |system, (id, script)| {
         let requests = (1..).zip(script).map(|(number, transaction)| Among::of(Submit { number, transaction }));
@@ -101,7 +101,7 @@ pub fn submitting<A: Transacting>(actors: Vec<A>, scripts: Scripts) -> System<A>
     })
 }
 
-/// The same, and claims strict serializability.
+/// Like `submitting`, and adds strict serializability.
 pub fn serializable<A: Transacting>(actors: Vec<A>, scripts: Scripts) -> System<A, Outcomes> {
     let first = Outcomes { judge: Linearizable::new(Tables::default()), committed: 0, aborts: BTreeSet::new() };
     submitting(actors, scripts)
@@ -112,12 +112,12 @@ pub fn serializable<A: Transacting>(actors: Vec<A>, scripts: Scripts) -> System<
         .history(|outcomes| outcomes.committed >= 2)
 }
 
-/// Claims that each transaction of a process that stays up ends.
+/// Adds termination: every transaction of a process that stays up ends.
 pub fn terminating<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("termination").history(|outcomes| outcomes.judge.is_idle())
 }
 
-/// Claims that too, and that nothing but an expectation aborts; nobody loses patience.
+/// Adds termination and progress: a transaction aborts only if an expected value does not match. Disables timeouts.
 pub fn progressing<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     terminating(system)
         .firings(0)

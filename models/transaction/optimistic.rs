@@ -11,7 +11,7 @@ use synod::system::System;
 use synod::transaction::locking::Sharded;
 use synod::transaction::optimistic::Optimistic;
 
-/// Optimistic control in all its places.
+/// Returns the registry entry for optimistic concurrency control.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "optimistic",
@@ -42,7 +42,7 @@ systems! {
     needless: violated(40, "progress", 5, progressing(serializable(group(Optimistic::by_stamps()), disjoint())));
 }
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(
         held(group(Optimistic::new()), write_skew(), |system| system.firings(0)).taking(26),

@@ -9,22 +9,22 @@ use synod::stack::Both;
 use synod::system::{Limit, Network, System};
 use synod::transaction::Placement;
 
-/// Key 0 is on process 0, and key 1 on process 1.
+/// Returns the placement of key 0 on process 0 and key 1 on process 1.
 pub fn placement() -> Placement<usize> {
     Placement::new(2, |key: &usize| (*key).into())
 }
 
-/// Links and two-phase commit.
+/// Returns the lower layers: links and two-phase commit.
 pub fn below<M: Data>() -> Both<PlainLinks<M>, TwoPhase> {
     Both::new(PlainLinks::new(), TwoPhase::new(Duration::from_secs(1), Duration::from_millis(100)))
 }
 
-/// Writes one key.
+/// Returns a transaction that writes one key.
 pub fn write(key: usize, value: u8) -> Transaction {
     Transaction::default().write(key, Some(value))
 }
 
-/// Reads both keys.
+/// Returns a transaction that reads both keys.
 pub fn read() -> Transaction {
     Transaction::default().read(0).read(1)
 }
@@ -49,7 +49,7 @@ pub fn disjoint() -> Scripts {
     vec![vec![write(1, 1)], vec![write(0, 2)]]
 }
 
-/// Messages are lost and duplicated, and a process crashes and recovers; nobody loses patience.
+/// Adds message loss, duplication and one crash with recovery, and disables timeouts.
 pub fn recovering<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))

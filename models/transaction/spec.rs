@@ -17,7 +17,7 @@ struct Submitted {
     outcome: Option<Result<Values<usize, u8>, Abort>>,
 }
 
-/// Holds processes against the specification, under the conditions that `under` adds.
+/// Creates a conformance check for `actors` that run `scripts`, under the conditions that `under` adds.
 pub fn held<A: Transacting>(actors: Vec<A>, scripts: Scripts, under: fn(System<A>) -> System<A>) -> Conformance {
     let offered = set(scripts.iter().flatten().map(transaction));
     let system = under(submitting(actors, scripts)).observing(Vec::<Submitted>::new(), |history, seen| {

@@ -12,7 +12,7 @@ use synod::link::plain::PlainLinks;
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, System};
 
-/// Three-phase commit in all its places.
+/// Returns the registry entry for three-phase commit.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "three_phase",

@@ -12,7 +12,7 @@ use synod::event::{Emit, others};
 use synod::stack::{Either, Part, inner};
 use tla_eval::Value;
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(held(3).taking(1_771), held(4).constant("N", number(4)))
 }

@@ -1,4 +1,4 @@
-//! What a transaction costs where nothing fails, and what single steps do: what the algorithm's own documentation says.
+//! Checks the documented cost of a fault-free transaction, and the documented effects of single steps.
 
 use super::{INTERVAL, PATIENCE, commit_of, transaction, vote};
 use stateright::actor::Id;

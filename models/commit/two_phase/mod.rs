@@ -16,7 +16,7 @@ use synod::commit::two_phase::scalable::Scalable;
 use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
 
-/// Two-phase commit in all its places.
+/// Returns the registry entry for two-phase commit.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "two_phase",
@@ -127,9 +127,9 @@ fn three() -> Vec<TwoPhase> {
     group(3)
 }
 
-/// How long a coordinator waits for votes, and a participant for the question.
+/// The timeout of a coordinator that waits for votes, and of a participant that waits for the prepare message.
 pub const PATIENCE: Duration = Duration::from_secs(10);
-/// How long a process waits before it repeats itself.
+/// The retransmission interval.
 pub const INTERVAL: Duration = Duration::from_secs(3);
 const DELAY: Duration = Duration::from_secs(1);
 
@@ -205,7 +205,7 @@ fn one_participant<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::both_ends(properties::everyone_decides(one_transaction(closed(actors).firings(0), &[1])))
 }
 
-/// What was said too early is ignored and gone: here a network that keeps the order does not bring it again.
+/// One participant on FIFO links. A message that arrives too early is ignored, and this network does not redeliver it.
 pub fn in_order<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let system = one_transaction(closed(actors).network(Network::fifo()).firings(0), &[1]);
     properties::both_ends(properties::everyone_decides(system))
@@ -228,7 +228,7 @@ fn four_processes<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     contested(actors, &[1, 2, 3])
 }
 
-/// The coordinator has a vote itself.
+/// The coordinator is also a participant.
 pub fn itself<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::what_is_believed_is_saved(contested(actors, &[0, 1, 2]))
 }
@@ -245,7 +245,7 @@ fn two_coordinators<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::either_end(properties::both_ends(properties::logs_agree(system)))
 }
 
-/// Two transactions of the same coordinator at the same time, without faults and time-outs.
+/// Two concurrent transactions of one coordinator, without faults or timeouts.
 pub fn two_at_once<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let votes = [votes_on(transaction(0, 0)), votes_on(transaction(0, 1))];
     let system = closed(actors)
@@ -255,7 +255,7 @@ pub fn two_at_once<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::either_end(properties::both_ends(properties::everyone_decides(system)))
 }
 
-/// A second transaction after the first, which is applied; late messages of the first, and a late vote on it.
+/// A second transaction starts after the first is applied. Messages of the first, and a vote on it, arrive late.
 pub fn two_in_sequence<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let (one, other) = (transaction(0, 0), transaction(0, 1));
     let applied = vec![Request::Applied { transaction: one }];
@@ -301,7 +301,7 @@ fn window() -> System<Scalable, Outcomes> {
     properties::aborts(properties::everyone_decides(system))
 }
 
-/// The coordinator's application asks twice, and a participant's votes twice.
+/// The coordinator's application requests the commit twice, and a participant's application votes twice.
 pub fn asked_again<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let twice = Script::at_any_time([commit_of(0, [1, 2]), commit_of(0, [1, 2])]);
     let system = closed(actors).network(any_network()).crash_recovery(1);
@@ -326,7 +326,7 @@ fn asked<A: Protocol>(actors: Vec<A>) -> System<A, bool> {
         .history(|asked| !asked)
 }
 
-/// The coordinator's application votes on its own transaction, in which it has no vote.
+/// The coordinator's application votes on its own transaction, although it is not a participant.
 pub fn no_vote<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let asks = vec![commit_of(0, [1])];
     let system = closed(actors).network(perfect_links());
@@ -335,7 +335,7 @@ pub fn no_vote<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::both_ends(properties::everyone_decides(properties::logs_agree(system)))
 }
 
-/// Applications say that they have applied a decision, whether there is one or not.
+/// Applications report that they have applied a decision, whether or not there is one.
 pub fn applied_too_soon<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let applied = || vec![Request::Applied { transaction: first() }];
     let system = closed(actors)
@@ -345,7 +345,7 @@ pub fn applied_too_soon<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::both_ends(properties::everyone_decides(system))
 }
 
-/// In the end everyone has applied the decision, and nobody remembers it.
+/// Every process eventually applies the decision and forgets the transaction.
 pub fn applied<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let decided = |_: &Request, indication: &Indication| matches!(indication, Indication::Decided { .. });
     let applied = vec![Request::Applied { transaction: first() }];
@@ -356,7 +356,8 @@ pub fn applied<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::both_ends(properties::everything_is_forgotten(system))
 }
 
-/// As long as nothing is lost, nobody is in doubt for longer than a message takes. What is lost is made up for.
+/// A synchronous network that loses up to two messages. Without loss, no participant is in doubt for longer than one
+/// message delay; with loss, the protocol recovers.
 pub fn questions<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let network = Network::unordered().loss(2);
     let system = closed(actors).network(network).timing(Timing::Synchronous { unit: DELAY }).firings(1);
@@ -378,20 +379,20 @@ fn faultless<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::time_outs(properties::both_ends(system))
 }
 
-/// Without faults and time-outs, all vote yes.
+/// All participants vote yes, without faults or timeouts.
 pub fn unanimous<A: Protocol>(actors: Vec<A>, participants: &[usize]) -> System<A, Outcomes> {
     let system = closed(actors).firings(0);
     properties::everyone_commits(properties::commits(willing(system, participants)))
 }
 
-/// A network that loses what it likes, but not all of what is said again and again; whoever is woken by a timer says
-/// again what is not in flight any more.
+/// Checks termination and recovery on fair-loss links. When a timer fires, its process retransmits the messages that
+/// are no longer in flight.
 pub fn recovers<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let system = properties::everyone_decides(on_fair_links(actors));
     properties::recoveries(properties::everyone_acknowledges(system))
 }
 
-/// Nothing is lost for ever, and nobody is down for ever.
+/// One transaction on fair-loss links, with at most one crash, from which the process eventually recovers.
 pub fn on_fair_links<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let network = Network::unordered().fair_loss().copies(1);
     one_transaction(closed(actors).network(network).crash_recovery(1).fair_recovery(), &[1, 2])
@@ -421,7 +422,7 @@ fn blocked_for_ever<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     properties::everyone_decides_eventually(willing(system, &[1, 2]))
 }
 
-/// One loss and one duplication, as steps.
+/// At most one loss and one duplication, each as an explicit step.
 pub fn lossy<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let system = one_transaction(closed(actors).network(network), &[1, 2]);

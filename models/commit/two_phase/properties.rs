@@ -7,7 +7,7 @@ use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Messages, Process, Processes, System, View, processes};
 
-/// An actor that runs two-phase commit: the library's, or a mutant of it. Tells the properties what its data mean.
+/// An actor that runs two-phase commit: the library's, or a mutant of it. Exposes its data to the properties.
 pub trait Protocol: Committing {
     /// The transactions that the process has begun, and their decisions.
     fn begun(log: &Self::Storage) -> Vec<(Transaction, Option<Decision>)>;
@@ -15,39 +15,39 @@ pub trait Protocol: Committing {
     fn joined(log: &Self::Storage) -> Vec<(Transaction, Option<Decision>)>;
     /// The number below which the process keeps nothing of a coordinator's transactions.
     fn first_open(log: &Self::Storage, coordinator: Id) -> u64;
-    /// What the process believes to have saved.
+    /// Returns the process's in-memory copy of its log.
     fn believed(state: &Self::State) -> &Self::Storage;
-    /// What the process waits for.
+    /// Returns the events that the process waits for.
     fn waits(state: &Self::State) -> BTreeSet<Wait>;
-    /// What a timer is for.
+    /// Returns the event that `timer` is the timeout for.
     fn timed(timer: &Self::Timer) -> Wait;
-    /// What a message says, and about which transaction.
+    /// Returns the transaction that `message` is about, and its meaning.
     fn said(message: &Self::Wire) -> (Transaction, Said);
 }
 
-/// What a message says about a transaction.
+/// The meaning of a message about a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Said {
-    /// A vote is wanted.
+    /// A request for a vote.
     Prepare,
     /// A vote.
     Vote(Vote),
-    /// What was decided, and the number of the oldest transaction that the receiver has not acknowledged.
+    /// The decision, and the number of the oldest transaction that the receiver has not acknowledged.
     Decision(Decision, u64),
-    /// The decision is saved.
+    /// The sender has persisted the decision.
     Acknowledge,
-    /// The decision is wanted.
+    /// A request for the decision.
     Ask,
 }
 
-/// What a process waits for, and about which transaction.
+/// The event that a process waits for, and the transaction it belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Wait {
-    /// Its participants' votes.
+    /// The participants' votes.
     Votes(Transaction),
-    /// Its participants' acknowledgements.
+    /// The participants' acknowledgments.
     Acknowledgements(Transaction),
-    /// To be asked for its vote, or its application's vote.
+    /// The prepare message, or the vote of the process's own application.
     Vote(Transaction),
     /// The decision.
     Decision(Transaction),
@@ -135,7 +135,7 @@ fn written<A: Protocol>(processes: Processes<'_, A>) -> Vec<(Transaction, Decisi
     entries.filter_map(|(transaction, decision)| Some((transaction, decision?))).collect()
 }
 
-/// What processes have written down about a transaction is the same everywhere, with them and in their roles.
+/// Adds the invariant that all logged decisions on a transaction agree, across processes and roles.
 pub fn logs_agree<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     let some = processes(|p: Processes<'_, A>| written(p).len() >= 2);
     system.always("logs agree").given(some).processes(|p| {
@@ -144,7 +144,7 @@ pub fn logs_agree<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcome
     })
 }
 
-/// What a process believes to have saved, it has saved.
+/// Adds the invariant that each process's in-memory log equals its stable storage.
 pub fn what_is_believed_is_saved<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.always("what is believed is saved").processes(|p| {
         p.iter().all(|(_, process)| match (process.state(), &process.storage) {
@@ -154,7 +154,8 @@ pub fn what_is_believed_is_saved<A: Protocol>(system: System<A, Outcomes>) -> Sy
     })
 }
 
-/// For whatever a process waits a timer runs, unless it may not fire any more; and no other does.
+/// Adds the invariant that a process has a timer for each event that it waits for, and no other timer. The timer may
+/// have used up its firings.
 pub fn whoever_waits_has_a_timer<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.always("whoever waits has a timer").processes(|p| {
         p.iter().all(|(_, process)| {
@@ -164,17 +165,17 @@ pub fn whoever_waits_has_a_timer<A: Protocol>(system: System<A, Outcomes>) -> Sy
     })
 }
 
-/// Transactions come to one end or the other.
+/// Requires that both outcomes, commit and abort, are reachable.
 pub fn both_ends<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     aborts(commits(system))
 }
 
-/// Transactions are committed everywhere.
+/// Requires a reachable state in which all transactions are committed everywhere.
 pub fn commits<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("everyone commits").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
-/// Transactions are aborted everywhere.
+/// Requires a reachable state in which all transactions are aborted everywhere.
 pub fn aborts<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("everyone aborts").history(|o: &Outcomes| o.is_everywhere(Decision::Abort))
 }
@@ -188,7 +189,7 @@ fn first_to_abort(outcomes: &Outcomes) -> Option<(Transaction, Id)> {
     }
 }
 
-/// The rows of the source's table of time-outs.
+/// Requires that each row of the source's table of timeouts is reachable.
 pub fn time_outs<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     let vote = |o: &Outcomes, of| o.votes.get(&of).copied();
     system
@@ -211,7 +212,8 @@ pub fn time_outs<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes
         .messages(|m: Messages<'_, A>| m.iter().any(|sent| A::said(&sent.message).1 == Said::Ask))
 }
 
-/// Processes crash and recover, at the points at which the source says that it matters.
+/// Requires that crashes are reachable at the points that the source identifies as critical, and a commit after
+/// recovery.
 pub fn recoveries<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .sometimes("the coordinator is down, undecided, and a participant in doubt")
@@ -238,7 +240,7 @@ pub fn recoveries<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcome
         })
 }
 
-/// Processes crash and recover.
+/// Requires a run in which all processes decide after a crash and recovery.
 pub fn crashes<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("everyone is up again and decides").everything(|view: View<'_, A, Outcomes>| {
         let processes: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
@@ -250,7 +252,7 @@ pub fn crashes<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> 
     })
 }
 
-/// Of two transactions one is committed everywhere, and one aborted.
+/// Requires a run in which one transaction commits everywhere and another aborts everywhere.
 pub fn either_end<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("one transaction is committed, and another aborted").history(|o: &Outcomes| {
         let comes_to = |decision| o.asked.keys().any(|transaction| o.is_decided_everywhere(*transaction, decision));
@@ -258,21 +260,21 @@ pub fn either_end<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcome
     })
 }
 
-/// Messages are lost.
+/// Requires a run that commits despite a lost message.
 pub fn losses<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .sometimes("a loss, and everyone commits")
         .everything(|view: View<'_, A, Outcomes>| view.spent.losses > 0 && view.history.is_everywhere(Decision::Commit))
 }
 
-/// Messages are duplicated.
+/// Requires a run that commits despite a duplicated message.
 pub fn duplications<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("a duplication, and everyone commits").everything(|view: View<'_, A, Outcomes>| {
         view.spent.duplications > 0 && view.history.is_everywhere(Decision::Commit)
     })
 }
 
-/// The network is cut, and heals.
+/// Requires a run with a partition while a participant is in doubt, and a run that commits after a partition heals.
 pub fn cuts<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .sometimes("a cut while a participant is in doubt")
@@ -283,14 +285,14 @@ pub fn cuts<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
         })
 }
 
-/// A process stops for good, and the others decide.
+/// Requires a run in which a process crashes permanently while in doubt.
 pub fn stops<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.sometimes("a process stops in doubt").everything(|view: View<'_, A, Outcomes>| {
         view.spent.stops > 0 && view.processes.iter().any(|(_, p)| !p.is_up() && in_doubt::<A>(p))
     })
 }
 
-/// Termination: in the end every process that has not stopped knows the decision on what concerns it.
+/// Adds termination: in every final state, each live process knows the decisions of its transactions.
 pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("everyone decides").everything(|view: View<'_, A, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
@@ -298,7 +300,8 @@ pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A,
     })
 }
 
-/// Termination of whole runs: from some moment on every process that is up knows the decision on what concerns it.
+/// Adds termination as a liveness property: from some point on, each live process knows the decisions of its
+/// transactions.
 pub fn everyone_decides_eventually<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.eventually_always("everyone decides eventually").everything(|view: View<'_, A, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
@@ -306,17 +309,17 @@ pub fn everyone_decides_eventually<A: Protocol>(system: System<A, Outcomes>) -> 
     })
 }
 
-/// Non-triviality: in the end everyone has committed.
+/// Adds non-triviality: in every final state, all processes have committed.
 pub fn everyone_commits<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("commit is decided").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
-/// In the end no coordinator has anything to tell any more: its memory is free.
+/// Adds the property that in every final state no coordinator has a decision left to send, so its memory is freed.
 pub fn everyone_acknowledges<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("nothing is left to tell").processes(|p| p.stored().all(|(_, log)| A::begun(log).is_empty()))
 }
 
-/// In the end no transaction stands in a log.
+/// Adds the property that in every final state all logs are empty.
 pub fn everything_is_forgotten<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system
         .finally("everything is forgotten")

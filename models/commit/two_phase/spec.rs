@@ -12,7 +12,7 @@ use synod::quorum::ProcessSet;
 use synod::system::{Envelope, Process, System, View};
 use tla_eval::{State, Value};
 
-/// Two-phase commit, held against its spec.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![one_crash(three()).taking(14_374).besides("questions, and messages that are repeated")],
@@ -49,8 +49,8 @@ fn the_first() -> Instance {
     Instance { transactions: BTreeMap::from([(first(), "T".to_string())]), has_one_request: true }
 }
 
-/// Actors of which so many crash at most, and that lose no request: with these transactions, each with its
-/// participants.
+/// Creates a conformance check for `transactions`, each given with its participants. The system must have at most
+/// `crashes` crashes and must lose no request.
 pub fn committing<A: Worded>(
     system: System<A, Outcomes>,
     crashes: usize,
@@ -178,15 +178,15 @@ fn message<A: Worded>(instance: &Instance, envelope: &Envelope<A::Wire>) -> Opti
     }
 }
 
-/// An actor whose data can be put into the words of the spec: the library's, or a mutant of it.
+/// An actor whose data can be mapped to the specification: the library's, or a mutant of it.
 pub trait Worded: Protocol {
     /// Whether the process has ever begun a transaction.
     fn has_begun(log: &Self::Storage, transaction: Transaction) -> bool;
     /// Whether the transaction is over for the process: its application has applied the decision.
     fn has_applied(log: &Self::Storage, transaction: Transaction) -> bool;
-    /// From whom the coordinator has heard a yes, and from whom an acknowledgement.
+    /// Returns the participants from which the coordinator has a yes vote, and those that have acknowledged.
     fn heard(state: &Self::State, transaction: Transaction) -> (Vec<Id>, Vec<Id>);
-    /// How far a participant is that has not voted.
+    /// Returns the phase of a participant that has not voted.
     fn unvoted(state: &Self::State, transaction: Transaction) -> Option<&'static str>;
 }
 

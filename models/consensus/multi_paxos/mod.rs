@@ -19,7 +19,7 @@ use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::register::{Indication, Request};
 use synod::system::{Faults, Limit, Network, Processes, System, Timing};
 
-/// Multi-Paxos in all its places.
+/// Returns the registry entry for Multi-Paxos.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "multi_paxos",

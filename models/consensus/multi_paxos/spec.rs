@@ -11,7 +11,7 @@ use synod::consensus::replicated_log::{Operation, Payload, Proposal};
 use synod::stack::inner;
 use synod::system::{Limit, Network, Script, System};
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let sampled = held(servers(super::majorities(3), 3))
         .constant("N", number(3))

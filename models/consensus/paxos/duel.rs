@@ -1,8 +1,8 @@
 //! Dueling proposers: the livelock that asynchronous consensus cannot rule out.
 //!
-//! Each proposes again whenever it has waited for a while, and each time just too early for the other. Ballots grow for
-//! ever, so the states of this run never repeat; but nothing depends on how large ballots are, only on the distances
-//! between them. In their normal form the least round is the first, and in these the duel is a circle.
+//! Each proposer retries after a timeout, each time just before the other would succeed. Ballots grow without bound, so
+//! the states of this run never repeat. But behavior depends only on the differences between ballots, so states are
+//! normalized to make the lowest round the first. In the normalized states, the livelock is a cycle.
 
 use crate::consensus::{Decisions, Value};
 use std::sync::Arc;
@@ -16,11 +16,11 @@ use synod::system::{Life, Parts, Script, System, View};
 
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// A proposer that does not wait.
+/// A proposer that retries after every timeout.
 pub type Duellist = Stack<Impatient<Value>, Paxos<Value, Majority>>;
 
-/// Two of them on perfect links, as long as their ballots and messages are not too many: that a duel is found among
-/// these states shows that there is one.
+/// Two such proposers on perfect links, with bounds on the spread of ballots and the messages in flight. A livelock
+/// found within these bounds also exists without them.
 pub fn duel() -> System<Duellist, Decisions> {
     let duellists = vec![Stack::new(Impatient::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
     crate::consensus::system(duellists)

@@ -1,6 +1,6 @@
 //! Larger systems of Paxos with one proposer, checked with symmetry reduction over the acceptors.
 //!
-//! Proposers are not interchangeable: of two ballots of one round, that of the larger owner is the larger.
+//! Proposers are not symmetric, because their IDs break ties between ballots of the same round.
 
 use super::{Decisions, Paxos, Value, leader};
 use synod::quorum::Majority;

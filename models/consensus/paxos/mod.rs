@@ -15,7 +15,7 @@ use synod::quorum::{Grid, Majority, ReadWrite};
 use synod::stack::{self, Linked};
 use synod::system::{Faults, Limit, Network, Script, System};
 
-/// Paxos in all its places.
+/// Returns the registry entry for Paxos.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "paxos",
@@ -85,12 +85,12 @@ fn two() -> Vec<Paxos<Value, Majority>> {
     vec![Paxos::new(Majority::new(2)); 2]
 }
 
-/// Four processes, in two rows and two columns.
+/// Returns a grid quorum system of four processes, in two rows and two columns.
 pub fn two_by_two() -> Grid {
     Grid::new(2, 2).expect("a grid of two rows and two columns")
 }
 
-/// Three processes, each of which is a write quorum, so that all are the read quorum.
+/// Returns a quorum system of three processes in which any one is a write quorum, so a read quorum needs all three.
 pub fn read_all_write_one() -> ReadWrite {
     ReadWrite::read_all_write_one(3).expect("three processes")
 }
@@ -128,14 +128,15 @@ pub fn three_ballots<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     contested(actors, &[(0, &[1, 3]), (1, &[2])])
 }
 
-/// A proposer whose promise to the other keeps it from voting for its first ballot, and who has a second one.
+/// A proposer cannot vote for its own first ballot because of its promise to the other proposer, and starts a second
+/// ballot.
 pub fn late_votes<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = super::system(actors).network(any_network());
     let system = proposing(proposing(system, 0, [1, 3]), 1, [2]);
     properties::contention(properties::decisions_are_chosen(system, Majority::new(3)))
 }
 
-/// A ballot that succeeds too early is contradicted by the one after it at the earliest.
+/// Two proposers, with two ballots each. A ballot that succeeds prematurely can be contradicted only by a later one.
 pub fn four_ballots<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = super::system(actors).network(any_network());
     let system = proposing(proposing(system, 0, [1, 3]), 1, [2, 4]);
@@ -146,7 +147,7 @@ fn three_proposers<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     contested(actors, &[(0, &[1]), (1, &[2]), (2, &[3])])
 }
 
-/// The proposers stand in opposite corners: a row of the one and a column of the other share one process.
+/// Grid quorums, with the proposers in opposite corners: the row of one and the column of the other share one process.
 pub fn grid<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = super::system(actors).network(any_network()).crash_stop(1);
     let system = proposing(proposing(system, 0, [1]), 3, [2]);
@@ -154,7 +155,8 @@ pub fn grid<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     properties::stops(properties::contention(system))
 }
 
-/// A proposer hears from everyone before its ballot has a value, so there are never votes for different values.
+/// Read-all, write-one quorums. A proposer needs promises from all processes before its ballot has a value, so there
+/// are never votes for different values.
 pub fn thresholds<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = super::system(actors).network(any_network()).crash_recovery(1);
     let system = proposing(proposing(system, 0, [1]), 1, [2]);
@@ -192,12 +194,12 @@ fn partition<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     properties::cuts(properties::everyone_decides(system))
 }
 
-/// Termination: one process alone starts a ballot, and a minority of the others stops.
+/// Checks termination when only one process starts a ballot and a minority of the others crashes.
 pub fn leader<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     properties::stops(properties::everyone_decides(led(actors)))
 }
 
-/// One process alone starts a ballot, and a minority of the others stops.
+/// Only one process starts a ballot, and a minority of the others crashes.
 pub fn led<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let (processes, minority) = (actors.len(), (actors.len() - 1) / 2);
     let stops = Faults::at_most(minority as u8).among(1..processes);

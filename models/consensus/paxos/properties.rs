@@ -10,28 +10,29 @@ use synod::system::{Processes, System, View, history, processes};
 /// A ballot: its round, and its owner.
 pub type Ballot = (u64, usize);
 
-/// An actor that runs the Synod: the library's, or a mutant of it. Tells the properties what its data mean.
+/// An actor that runs single-decree Paxos (the Synod protocol): the library's, or a mutant of it. Exposes its data to
+/// the properties.
 pub trait Synod: Module<Request = Propose<Value>, Indication = Decide<Value>> {
-    /// What a process has promised, and its last vote.
+    /// Returns the persisted promise and last vote of a process.
     fn acceptor(storage: &Self::Storage) -> (Option<Ballot>, Option<(Ballot, Value)>);
-    /// The same of a process that is up, whether it has saved it or not.
+    /// Returns the in-memory promise and last vote of a live process, whether or not they are persisted.
     fn believed(state: &Self::State) -> (Option<Ballot>, Option<(Ballot, Value)>);
-    /// The ballot that a process conducts, and its value once it has one.
+    /// Returns the ballot that a process is running as proposer, and its value once it has one.
     fn proposal(state: &Self::State) -> Option<(Ballot, Option<Value>)>;
-    /// What a process has decided.
+    /// Returns the value that a process has decided.
     fn decided(state: &Self::State) -> Option<Value>;
-    /// What a message says about a ballot.
+    /// Returns the information that `message` carries about a ballot.
     fn said(message: &Self::Wire) -> Option<Said>;
 }
 
-/// What a message says about a ballot.
+/// The information that a message carries about a ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Said {
-    /// It exists.
+    /// The ballot exists.
     Exists(Ballot),
-    /// It has this value.
+    /// The ballot has this value.
     Has(Ballot, Value),
-    /// The sender has voted for it.
+    /// The sender has voted for the ballot.
     Voted(Ballot),
 }
 
@@ -78,19 +79,20 @@ const _: () = {
     }
 };
 
-/// The source's key invariant: when a ballot has a value, each smaller ballot has the same value or is dead.
+/// Adds the source's key invariant: if a ballot has a value, each smaller ballot has the same value or is dead.
 ///
-/// A ballot is dead when all of some read quorum have abstained from it: they have promised a larger one, and not voted
-/// for it. What was voted for is read off the messages, which an unlimited duplication keeps for ever, and off the last
-/// votes. Only a proposer's vote for its own ballot, after it has voted for a larger one, stands nowhere; there the
-/// ballot may be taken for dead though it is not, so the invariant claims a little less than the source's.
+/// A ballot is dead if every member of some read quorum has abstained from it, that is, promised a larger ballot
+/// without voting for it. Votes are read from the messages, which unlimited duplication retains forever, and from each
+/// acceptor's last vote. Only one vote leaves no trace: a proposer's vote for its own ballot, once it has voted for a
+/// larger one. That ballot may wrongly count as dead, so this invariant is slightly weaker than the source's.
 pub fn key_invariant<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums: Q) -> System<A, Decisions> {
     // It compares ballots, and each has a proposal.
     let several = history(|d: &Decisions| d.proposed.len() >= 2);
     system.always("key invariant").given(several).everything(move |view| holds_key_invariant(view, &quorums))
 }
 
-/// What is decided has been chosen: the last votes of a write quorum are for it. Those of later ballots are, too.
+/// Adds the invariant that a decided value has been chosen: the last votes of a write quorum are for it. This stays
+/// true because later ballots have the same value.
 pub fn decisions_are_chosen<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums: Q) -> System<A, Decisions> {
     let decided = |p: Processes<'_, A>| p.states().filter_map(|(_, state)| A::decided(state)).collect::<Vec<_>>();
     let claim = system.always("what is decided is chosen").given(processes(move |p| !decided(p).is_empty()));
@@ -161,12 +163,12 @@ fn ballots<A: Synod>(view: View<'_, A, Decisions>) -> Ballots {
     ballots
 }
 
-/// Some process decides.
+/// Requires a run in which some process decides.
 pub fn decides<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a value is decided").history(|d: &Decisions| !d.decided.is_empty())
 }
 
-/// Several values are proposed, and a later ballot takes over the value of an earlier one.
+/// Requires a run in which several values are proposed and a later ballot adopts the value of an earlier one.
 pub fn takeover<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     decides(system)
         .sometimes("two values are proposed and one is decided")
@@ -177,7 +179,7 @@ pub fn takeover<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> 
         .processes(|p| some_two_votes(p, |(a, v), (b, w)| a.1 != b.1 && v == w))
 }
 
-/// As [`takeover`], and there are votes for different values at the same time.
+/// Like [`takeover`], and also requires a state with votes for different values.
 pub fn contention<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     takeover(system).sometimes("votes for different values").processes(|p| some_two_votes(p, |(_, v), (_, w)| v != w))
 }
@@ -190,7 +192,7 @@ fn some_two_votes<A: Synod>(
     votes().any(|one| votes().any(|other| are(one, other)))
 }
 
-/// Processes crash and recover.
+/// Requires a run with a crash, in which all processes recover and there is a decision.
 pub fn recoveries<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a decision after a recovery").everything(|view: View<'_, A, Decisions>| {
         view.spent.crashes > 0
@@ -199,7 +201,7 @@ pub fn recoveries<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions
     })
 }
 
-/// A proposer crashes when its ballot has a value but no decision, and somebody has voted.
+/// Requires a run with two proposals in which a proposer crashes after its ballot has a value, but before a decision.
 pub fn crash_between_phases<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a crash between the phases of one of two ballots").everything(|view: View<'_, A, Decisions>| {
         let down = |id: usize| !view.processes.get(Id::from(id)).is_up();
@@ -212,14 +214,14 @@ pub fn crash_between_phases<A: Synod>(system: System<A, Decisions>) -> System<A,
     })
 }
 
-/// A process stops for good, and the others decide.
+/// Requires a run in which a process crashes permanently and the others decide.
 pub fn stops<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a decision though a process has stopped").everything(|view: View<'_, A, Decisions>| {
         view.spent.stops > 0 && view.processes.states().all(|(_, s)| A::decided(s).is_some())
     })
 }
 
-/// Messages are lost and duplicated.
+/// Requires runs that decide despite a lost message, and despite a duplicated one.
 pub fn network_faults<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system
         .sometimes("a loss and a decision")
@@ -228,36 +230,36 @@ pub fn network_faults<A: Synod>(system: System<A, Decisions>) -> System<A, Decis
         .everything(|view: View<'_, A, Decisions>| view.spent.duplications > 0 && !view.history.decided.is_empty())
 }
 
-/// The network is cut, and heals.
+/// Requires a run with a network partition that heals, and a decision.
 pub fn cuts<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a decision after a heal").everything(|view: View<'_, A, Decisions>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && !view.history.decided.is_empty()
     })
 }
 
-/// Termination: in the end every process that is up has decided.
+/// Adds termination: in every final state, each live process has decided.
 pub fn finally_everyone_decides<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.finally("everyone decides").processes(|p| p.states().all(|(_, state)| A::decided(state).is_some()))
 }
 
-/// Termination, and that there is something to decide.
+/// Adds termination, and requires that a decision is reachable.
 pub fn everyone_decides<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     decides(finally_everyone_decides(system))
 }
 
-/// Termination of whole runs: eventually every process that is up has decided.
+/// Adds termination as a liveness property: every live process eventually decides.
 pub fn everyone_decides_eventually<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system
         .eventually("everyone decides eventually")
         .processes(|p| p.states().all(|(_, state)| A::decided(state).is_some()))
 }
 
-/// Termination at its weakest: eventually there is a decision.
+/// Adds the weakest form of termination: some process eventually decides.
 pub fn a_decision_eventually<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.eventually("a decision eventually").history(|d: &Decisions| !d.decided.is_empty())
 }
 
-/// What one process has decided, in the end every process that is up has decided.
+/// Adds the property that in every final state, if one process has decided, each live process has.
 pub fn decision_reaches_everyone<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.finally("a decision reaches everyone").everything(|view: View<'_, A, Decisions>| {
         view.history.decided.is_empty() || view.processes.states().all(|(_, s)| A::decided(s).is_some())

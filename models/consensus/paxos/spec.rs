@@ -11,7 +11,7 @@ use synod::event::Module;
 use synod::system::{Envelope, Script, System, View};
 use tla_eval::{State, Value as Spec};
 
-/// Paxos, held against its spec.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![two_ballots(three()).taking(48_399).besides("a recovery")],
@@ -38,8 +38,10 @@ fn proposing<I>(values: impl IntoIterator<Item = Value>) -> Script<Propose<Value
     Script::at_any_time(values.into_iter().map(Propose))
 }
 
-/// A process that dies in a step, once that is durable, takes the step and crashes then. A recovery is no step of the
-/// spec: there a process that is down may simply go on.
+/// Creates a conformance check of `system` with the constants of the TLC run `config`.
+///
+/// A crash during a step, after its state is persisted, maps to the step followed by a crash. A recovery is a
+/// stuttering step, because the specification lets a crashed process simply continue.
 pub fn in_the_words_of<A: Worded>(config: &'static str, system: System<A>) -> Conformance {
     Conformance::new("Paxos", config, system, state).between(|transition| transition.survived().into_iter().collect())
 }
@@ -66,7 +68,7 @@ fn ballot(ballot: Option<Ballot>, n: usize) -> Spec {
     number(ballot.map_or(0, |(round, owner)| (round as usize - 1) * n + owner + 1))
 }
 
-/// A value by its name.
+/// Returns the specification's name for `value`, or "None".
 pub fn value<V: Word>(value: Option<V>) -> Spec {
     string(value.map_or_else(|| "None".to_string(), |value| value.word()).as_str())
 }
@@ -79,11 +81,11 @@ fn vote<V: Word>(vote: LastVote<V>, n: usize) -> Spec {
 /// A process's last vote.
 pub type LastVote<V> = Option<(Ballot, V)>;
 
-/// The ballot that a process conducts.
+/// The ballot that a process is running as proposer.
 pub struct Conducted<V> {
     /// The ballot, and the process's own value.
     pub ballot: Option<(Ballot, V)>,
-    /// Phase 1: the answers.
+    /// Phase 1: the promises received.
     pub promises: Vec<(Id, LastVote<V>)>,
     /// Phase 2: the ballot's value.
     pub chosen: Option<V>,
@@ -92,7 +94,7 @@ pub struct Conducted<V> {
 }
 
 impl<V: Word> Conducted<V> {
-    /// Of a process that conducts no ballot.
+    /// Returns the value for a process that is running no ballot.
     pub fn none() -> Self {
         Conducted { ballot: None, promises: Vec::new(), chosen: None, votes: Vec::new() }
     }
@@ -110,7 +112,7 @@ impl<V: Word> Conducted<V> {
     }
 }
 
-/// A message, in data that are the same for all actors.
+/// A message, in a form that is independent of the actor's type.
 pub enum Says<V> {
     /// A prepare message.
     Prepare(Ballot),
@@ -148,17 +150,18 @@ fn message<A: Worded>(envelope: &Envelope<A::Wire>, n: usize) -> Spec {
     }
 }
 
-/// An actor that runs the Synod, whose data can be put into the words of the spec: the library's, or a mutant of it.
+/// An actor that runs single-decree Paxos and whose data can be mapped to the specification: the library's, or a mutant
+/// of it.
 pub trait Worded: Module {
-    /// What is decided on.
+    /// The type of the decided value.
     type Value: Word;
-    /// What a process has promised, and its last vote.
+    /// Returns the persisted promise and last vote of a process.
     fn acceptor(storage: &Self::Storage) -> (Option<Ballot>, LastVote<Self::Value>);
-    /// What a process has decided.
+    /// Returns the value that a process has decided.
     fn decided(state: &Self::State) -> Option<Self::Value>;
-    /// The ballot that a process conducts.
+    /// Returns the ballot that a process is running as proposer.
     fn conducted(state: &Self::State) -> Option<Conducted<Self::Value>>;
-    /// What a message says.
+    /// Returns the contents of `message`.
     fn says(message: &Self::Wire) -> Says<Self::Value>;
 }
 

@@ -1,4 +1,4 @@
-//! Every mutant is caught as pinned: by the check, and some by the spec too.
+//! Tests that the model checker catches every mutant as pinned, and that the specifications reject those marked so.
 
 use std::collections::BTreeSet;
 use synod::check::Options;

@@ -1,4 +1,4 @@
-//! What an operation costs where nothing fails: the figures that the algorithm's own documentation gives.
+//! Checks the documented cost of fault-free operations.
 
 use super::{owned, shared};
 use crate::register::cost::{Cost, Measure};

@@ -1,6 +1,6 @@
 //! Larger systems of ABD, checked with symmetry reduction over the replicas that neither read nor write.
 //!
-//! Writers are not interchangeable: of two timestamps of one number, that of the larger writer is the larger.
+//! Writers are not symmetric, because their IDs break ties between timestamps with the same number.
 
 use super::{owned, properties};
 use crate::register::{Atomic, Value, atomic, operating, termination};

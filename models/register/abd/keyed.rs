@@ -17,7 +17,8 @@ type Registers = Many<Key, Abd<Value, Majority>>;
 type Asked = Keyed<Key, Request<Value>>;
 type Told = Keyed<Key, Indication<Value>>;
 
-/// One of three processes writes, and another reads twice: what was said to its first instance may come to the second.
+/// One of three processes writes, and another reads twice. Messages for the reader's first instance may reach its
+/// second.
 pub fn at_rest() -> System<Registers, Atomic> {
     let processes = owned(Majority::new(3)).into_iter().map(Many::new);
     System::new(processes)

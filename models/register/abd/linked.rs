@@ -1,7 +1,7 @@
 //! ABD over lossy links. Operations complete if the links are fair, whether perfect links or ABD itself retransmits.
 //!
-//! Over perfect links that is claimed of whole runs: whoever waits for an acknowledgement says again what he has said,
-//! and comes to no rest.
+//! Over perfect links this is checked as a liveness property of infinite runs: a sender retransmits for as long as it
+//! waits for an acknowledgment, so it does not become quiescent.
 
 use super::{owned, properties};
 use crate::live;
@@ -38,12 +38,12 @@ fn written(processes: usize) -> System<Linked<Abd<Value, Majority>>, Atomic> {
     operating(atomic(linked), 0, &[Write(1)])
 }
 
-/// One of two processes writes, and sends everything itself until it is answered.
+/// One of two processes writes, and ABD itself retransmits until it gets a response.
 pub fn asks_again() -> System<Stubborn<Value, Majority>, Atomic> {
     properties::everything_ends(stubborn(), [(0, 1)])
 }
 
-/// And the other reads twice; any one of them crashes, and recovers.
+/// Like `asks_again`, but the other process reads twice, and either process may crash and recover.
 pub fn asks_whoever_recovers() -> System<Stubborn<Value, Majority>, Atomic> {
     let system = properties::what_is_believed_is_stored(stubborn().crash_recovery(1).fair_recovery());
     properties::recoveries(operating(system, 1, &[Read, Read]), 1, 2)

@@ -18,7 +18,7 @@ use synod::quorum::{Configuration, Grid, Majority, ProcessSet, Quorums, ReadWrit
 use synod::register::abd::Abd;
 use synod::system::{Faults, Limit, Network, System};
 
-/// ABD in all its places.
+/// Returns the registry entry for ABD.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "abd",
@@ -143,7 +143,7 @@ fn three() -> Majority {
     Majority::new(3)
 }
 
-/// The processes of a (1,N) atomic register, which process 0 writes.
+/// Returns the processes of a (1,N) atomic register whose writer is process 0.
 pub fn owned<Q: Quorums>(quorums: Q) -> Vec<Abd<Value, Q>> {
     vec![Abd::one_writer(quorums.clone(), Id::from(0)); quorums.processes()]
 }
@@ -177,12 +177,12 @@ fn two_by_two() -> Grid {
     Grid::new(2, 2).expect("a grid of two rows and two columns")
 }
 
-/// Three processes, each of which is a read quorum.
+/// Returns a quorum system of three processes in which any one is a read quorum.
 pub fn read_one_write_all() -> ReadWrite {
     ReadWrite::read_one_write_all(3).expect("three processes")
 }
 
-/// Three processes, each of which is a write quorum.
+/// Returns a quorum system of three processes in which any one is a write quorum.
 pub fn read_all_write_one() -> ReadWrite {
     ReadWrite::read_all_write_one(3).expect("three processes")
 }
@@ -204,14 +204,14 @@ fn pair() -> System<Abd<Value, Majority>, Atomic> {
     properties::everything_ends(termination(operating(system, 1, &[Read])), [(0, 1), (1, 1)])
 }
 
-/// One process writes twice, another reads twice, and any one stops.
+/// One process writes twice, another reads twice, and any one process may crash.
 pub fn one_writer<A: Abdlike, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
     let system = operating(termination(system.crash_stop(1)), 0, &[Write(1), Write(2)]);
     let system = properties::overtaking(properties::stops(operating(system, 1, &[Read, Read]), 1, 2));
     properties::everything_ends(system, [(0, 2), (1, 2)])
 }
 
-/// One process writes, both others read, and any one stops: readers agree on what is older.
+/// One process writes, the other two read, and any one may crash. The readers must agree on the order of values.
 pub fn two_readers<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = operating(termination(super::atomic(actors).crash_stop(1)), 0, &[Write(1)]);
     let system = properties::stops(operating(operating(system, 1, &[Read]), 2, &[Read]), 1, 1);
@@ -222,7 +222,7 @@ fn many_writers<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     operating(two_writers(actors), 2, &[Read])
 }
 
-/// Two processes write, and any one stops.
+/// Two processes write, and any one process may crash.
 pub fn two_writers<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = operating(termination(super::atomic(actors).crash_stop(1)), 0, &[Write(1)]);
     let system = properties::stops(operating(system, 1, &[Write(2)]), 1, 1);
@@ -249,20 +249,20 @@ fn grid<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     properties::writes_back(properties::everything_ends(system, [(0, 1), (3, 1)]))
 }
 
-/// One process writes, both others read; for quorums of which a read asks one process.
+/// One process writes and the other two read. For read quorums of one process.
 pub fn read_one<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = operating(termination(super::atomic(actors)), 0, &[Write(1)]);
     let system = operating(operating(system, 1, &[Read]), 2, &[Read]);
     properties::writes_back(properties::everything_ends(system, [(0, 1), (1, 1), (2, 1)]))
 }
 
-/// One process writes, both others read; for quorums of which a write asks one process.
+/// One process writes and the other two read. For write quorums of one process.
 pub fn write_one<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = operating(termination(super::atomic(actors)), 0, &[Write(1)]);
     properties::everything_ends(operating(operating(system, 1, &[Read]), 2, &[Read]), [(0, 1), (1, 1), (2, 1)])
 }
 
-/// Any message may arrive again at any time.
+/// Any message may be duplicated at any time.
 pub fn duplicating<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let network = Network::unordered().duplication(Limit::Unlimited);
     let system = operating(termination(super::atomic(actors).network(network)), 0, &[Write(1), Write(2)]);
@@ -294,7 +294,7 @@ fn writing_again<A: Abdlike>(actors: Vec<A>, network: Network, reads: &[Operatio
     properties::writes_again(properties::recoveries(system, 0, 2))
 }
 
-/// The writer crashes, perhaps inside its write, recovers, and writes another value.
+/// The writer crashes, possibly during its write, then recovers and writes another value.
 pub fn restarted_writer<A: Abdlike>(actors: Vec<A>, reads: &[Operation<Value>]) -> System<A, Atomic> {
     writing_again(actors, any_network(), reads)
 }
@@ -303,13 +303,13 @@ fn restarted_owner<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     writing_again(actors, Network::unordered().loss(Limit::Unlimited), &[Read])
 }
 
-/// A reader crashes, perhaps inside its read, recovers, and reads again.
+/// A reader crashes, possibly during its read, then recovers and reads again.
 pub fn restarted_reader<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = restarted(actors, any_network(), Faults::at_most(1).among([1]), &[Write(1)], &[Read, Read]);
     properties::recoveries(system, 1, 2)
 }
 
-/// A process crashes and recovers that neither reads nor writes.
+/// A replica that neither reads nor writes crashes and recovers.
 pub fn restarted_replica<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = restarted(actors, any_network(), Faults::at_most(1).among([2]), &[Write(1)], &[Read]);
     properties::replicas_never_go_back(properties::recoveries(system, 1, 1))
@@ -333,7 +333,7 @@ fn partition<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     properties::everything_ends(system, [(0, 1), (1, 2)])
 }
 
-/// Requests that come too early, or to the wrong process, have no effect.
+/// Requests that arrive too early, or at the wrong process, must have no effect.
 pub fn impatience<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = impatient(termination(super::atomic(actors)), 0, &[Write(1), Read]);
     properties::refusals(impatient(system, 1, &[Write(2), Read]))

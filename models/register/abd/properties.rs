@@ -11,24 +11,24 @@ pub type Timestamp = (u64, usize);
 /// A version: its timestamp, and its value.
 pub type Version = (Timestamp, Value);
 
-/// An actor that runs ABD: the library's, or a mutant of it. Tells the properties what its data mean.
+/// An actor that runs ABD: the library's, or a mutant of it. Exposes its data to the properties.
 pub trait Abdlike: Keeping {
     /// The version that a process has stored.
     fn stored(storage: &Self::Storage) -> Option<Version>;
-    /// Whether what a process believes is what it has stored.
+    /// Returns `true` if a process's in-memory state matches its stable storage.
     fn is_stored(state: &Self::State, storage: &Self::Storage) -> bool;
-    /// What a message says about a version.
+    /// Returns the information that `message` carries about a version.
     fn said(message: &Self::Wire) -> Option<Said>;
 }
 
-/// What a message says about a version.
+/// The information that a message carries about a version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Said {
-    /// The sender has it.
+    /// The sender has this version.
     Has(Version),
-    /// The receiver is to keep it.
+    /// The receiver must store this version.
     Keep(Version),
-    /// The sender has that of this timestamp, or a later one.
+    /// The sender has the version with this timestamp, or a later one.
     Kept(Timestamp),
 }
 
@@ -81,13 +81,13 @@ const _: () = {
 
 type Systems<A, J> = System<A, Operations<J>>;
 
-/// Nowhere do two values have one timestamp.
+/// Adds the invariant that no two values have the same timestamp.
 pub fn one_value_for_each_timestamp<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     let written = history(|operations: &Operations<J>| !operations.writes.is_empty());
     system.always("one value for each timestamp").given(written).everything(has_one_value_for_each_timestamp)
 }
 
-/// What a process believes is stored.
+/// Adds the invariant that each process's in-memory state matches its stable storage.
 pub fn what_is_believed_is_stored<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.always("what is believed is stored").processes(|p| {
         p.iter().all(|(_, process)| match (process.state(), &process.storage) {
@@ -97,7 +97,8 @@ pub fn what_is_believed_is_stored<A: Abdlike, J: JudgeOfRegisters>(system: Syste
     })
 }
 
-/// What a process believes is stored; what it has told others of is stored, or something later: replicas never go back.
+/// Adds the invariants that in-memory state matches stable storage, and that replicas never regress: each stores the
+/// version that it has reported to others, or a later one.
 pub fn replicas_never_go_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     let tells = |said| matches!(said, Some(Said::Has(_) | Said::Kept(_)));
     what_is_believed_is_stored(system)
@@ -125,7 +126,7 @@ fn has_one_value_for_each_timestamp<A: Abdlike, H>(view: View<'_, A, H>) -> bool
     stored.chain(said).all(|(timestamp, value)| *values.entry(timestamp).or_insert(value) == value)
 }
 
-/// A read does not find a write quorum with the version that it returns, and tells it to others.
+/// Requires a run in which a read writes back its version, because it did not find it at a write quorum.
 pub fn writes_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a read writes back").messages(|m| {
         m.iter().any(|envelope| match A::said(&envelope.message) {
@@ -135,7 +136,7 @@ pub fn writes_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Sy
     })
 }
 
-/// A version is on its way to a replica that has a later one.
+/// Requires a state in which a version is in flight to a replica that has a later one.
 pub fn overtaking<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a version is overtaken").everything(|view: View<'_, A, _>| {
         view.messages.iter().any(|envelope| {
@@ -146,7 +147,7 @@ pub fn overtaking<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Sys
     })
 }
 
-/// Two writers, who know nothing of one another, use the same number.
+/// Requires a run in which two concurrent writers choose the same timestamp number.
 pub fn ties<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("timestamps of one number").processes(|p| {
         let stamps = || p.stored().filter_map(|(_, storage)| A::stored(storage)).map(|(timestamp, _)| timestamp);
@@ -160,7 +161,7 @@ fn has_ended<A: Keeping>(processes: Processes<'_, A>, process: usize, operations
     process.is_up() && process.asked == operations && process.waiting.is_none()
 }
 
-/// Each of these processes has the answers to so many requests.
+/// Requires a run in which each process in `operations` completes the number of operations paired with it.
 pub fn everything_ends<A: Keeping, J: JudgeOfRegisters, const N: usize>(
     system: Systems<A, J>,
     operations: [(usize, u16); N],
@@ -170,14 +171,16 @@ pub fn everything_ends<A: Keeping, J: JudgeOfRegisters, const N: usize>(
         .processes(move |p| operations.iter().all(|(process, operations)| has_ended(p, *process, *operations)))
 }
 
-/// A process stops for good, and another one has the answers to so many requests nevertheless.
+/// Requires a run in which `process` completes `operations` operations although another process has crashed
+/// permanently.
 pub fn stops<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>, process: usize, operations: u16) -> Systems<A, J> {
     system
         .sometimes("operations end though a process has stopped")
         .everything(move |view: View<'_, A, _>| view.spent.stops > 0 && has_ended(view.processes, process, operations))
 }
 
-/// Whoever has crashed has recovered, and the process has the answer to the last of so many requests.
+/// Requires a run with a crash in which all processes recover, and `process` completes the last of its `operations`
+/// operations.
 pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
     system: Systems<A, J>,
     process: usize,
@@ -189,8 +192,8 @@ pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
     })
 }
 
-/// The writer of a value that was cut off has written another since, and somebody has the one of the two, and somebody
-/// the other.
+/// Requires a run in which a writer crashes during a write and then writes another value, while each of the two values
+/// is stored at some replica.
 pub fn writes_again<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a restarted writer writes again").everything(|view: View<'_, A, _>| {
         let stored = |value| view.processes.stored().any(|(_, s)| A::stored(s).is_some_and(|(_, v)| v == value));
@@ -198,7 +201,7 @@ pub fn writes_again<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> S
     })
 }
 
-/// Messages are lost, and the process has the answers to so many requests.
+/// Requires a run in which `process` completes `operations` operations despite message loss.
 pub fn losses<A: Abdlike, J: JudgeOfRegisters>(
     system: Systems<A, J>,
     process: usize,
@@ -209,14 +212,14 @@ pub fn losses<A: Abdlike, J: JudgeOfRegisters>(
         .everything(move |view: View<'_, A, _>| view.spent.losses > 0 && has_ended(view.processes, process, operations))
 }
 
-/// The network is cut, and heals.
+/// Requires a run in which `process` completes `operations` operations during a network partition.
 pub fn cuts<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>, process: usize, operations: u16) -> Systems<A, J> {
     system.sometimes("operations end on the side of the many").everything(move |view: View<'_, A, _>| {
         view.spent.cut.is_some() && has_ended(view.processes, process, operations)
     })
 }
 
-/// A request is refused, and one is not.
+/// Requires a run in which a request is rejected, and a run in which one is accepted.
 pub fn refusals<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system
         .sometimes("a request is refused")

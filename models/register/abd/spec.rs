@@ -12,7 +12,7 @@ use synod::register::{Indication, Request};
 use synod::system::{Envelope, Observation, ObservationOf, Process, Script, System, View};
 use tla_eval::{State, Value as Spec};
 
-/// ABD, held against its spec.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite {
         instances: vec![write_and_read(owned(Majority::new(3))).taking(10_131).besides("a recovery")],
@@ -26,7 +26,7 @@ pub fn suite() -> Suite {
     }
 }
 
-/// What the spec knows of the applications.
+/// The history of the applications, as the specification needs it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Applications {
     /// The operations that have ended, and found or wrote a value.
@@ -92,7 +92,7 @@ fn operating<A: Worded>(
     conformance.constant("Script", script(scripts)).constant("MaxCrashes", number(crashes))
 }
 
-/// Processes that keep a register over majorities, which everyone may write, do what `scripts` says.
+/// Creates a conformance check for a multi-writer register with majority quorums, whose processes run `scripts`.
 pub fn sharing<A: Worded>(actors: Vec<A>, scripts: &[&[Operation<Value>]], crashes: u8) -> Conformance {
     let processes = actors.len();
     operating("MCAbdManyWriters", actors, scripts, crashes)
@@ -160,16 +160,16 @@ fn ended(ended: &BTreeSet<Ended>) -> Spec {
     set(ended.iter().map(|(kind, written)| tuple([string(kind), value(Some(*written))])))
 }
 
-/// The operation that a process conducts, if any.
+/// The operation that a process is running, if any.
 #[derive(Default)]
 pub struct Conducted {
-    /// What it was asked for, and in which phase it is.
+    /// The request and its current phase.
     pub phase: Option<(Request<Value>, &'static str)>,
-    /// Phase 1: who has answered.
+    /// Phase 1: the processes that have responded.
     pub from: ProcessSet,
     /// Phase 1: the latest version so far; phase 2: the version of the operation.
     pub latest: Option<Version>,
-    /// Who holds it.
+    /// The processes that hold that version.
     pub holders: ProcessSet,
 }
 
@@ -190,10 +190,10 @@ impl Conducted {
     }
 }
 
-/// The name of a query: the incarnation, and the number since.
+/// The identifier of a query: the incarnation, and a sequence number within it.
 pub type Query = (u64, u64);
 
-/// A message, in data that are the same for all actors.
+/// A message, in a form that is independent of the actor's type.
 pub enum Says {
     /// An ask message.
     Ask(Query),
@@ -223,15 +223,15 @@ fn message<A: Worded>(envelope: &Envelope<A::Wire>, n: usize) -> Spec {
     }
 }
 
-/// An actor that runs ABD, whose data can be put into the words of the spec: the library's, or a mutant of it.
+/// An actor that runs ABD and whose data can be mapped to the specification: the library's, or a mutant of it.
 pub trait Worded: Abdlike {
-    /// How often a process has started.
+    /// Returns the number of times that a process has started.
     fn incarnation(storage: &Self::Storage) -> u64;
-    /// How many queries it has made since.
+    /// Returns the number of queries that the process has made since it last started.
     fn queries(state: &Self::State) -> u64;
-    /// The operation that it conducts.
+    /// Returns the operation that the process is running.
     fn conducted(state: &Self::State) -> Option<Conducted>;
-    /// What a message says.
+    /// Returns the contents of `message`.
     fn says(message: &Self::Wire) -> Says;
 }
 

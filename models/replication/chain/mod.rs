@@ -13,7 +13,7 @@ use synod::replication::primary_backup::MessageOf;
 use synod::replication::view::View;
 use synod::stack::Stack;
 
-/// Chain replication in all its places.
+/// Returns the registry entry for chain replication.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "chain",

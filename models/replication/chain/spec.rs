@@ -13,7 +13,7 @@ use tla_eval::Value;
 /// Three processes that may be members. A fourth makes the commands, and a fifth gives the views.
 const SERVERS: usize = 3;
 
-/// How it is held against the specification.
+/// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::of(held(&[&[0, 1, 2], &[0, 2]], 2).taking(1_300), held(&[&[0, 1], &[1, 0, 2], &[0, 2]], 3))
 }

@@ -12,7 +12,7 @@ use synod::system::{Network, Script, System};
 
 pub mod spec;
 
-/// The snapshot of Chandy and Lamport in all its places.
+/// Returns the registry entry for the Chandy-Lamport snapshot.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "chandy_lamport",
@@ -53,10 +53,10 @@ fn paying(system: System<Process, Snapshots>) -> System<Process, Snapshots> {
     )
 }
 
-/// A purse of which snapshots can be taken.
+/// A process that holds a purse and takes part in snapshots.
 pub type Process = Stack<ChandyLamport<Purse>, PlainLinks<Message<Coin>>>;
 
-/// Processes with so many coins.
+/// Returns one process for each entry of `coins`, which is its initial number of coins.
 pub fn group<const N: usize>(coins: [u8; N]) -> Vec<Process> {
     let process = |coins| Stack::new(ChandyLamport::new(N, Purse { processes: N, coins }), PlainLinks::new());
     coins.map(process).into()

@@ -11,7 +11,7 @@ use synod::snapshot::chandy_lamport::Message;
 use synod::system::{Network, System, View};
 use tla_eval::{State, Value};
 
-/// Two processes are explored, and three sampled.
+/// Returns a suite that checks two processes exhaustively and samples three.
 pub fn suite() -> Suite {
     let in_order = |group: Vec<Process>, coins| system(group, coins, [0]).network(Network::fifo());
     Suite {
@@ -22,7 +22,7 @@ pub fn suite() -> Suite {
     }
 }
 
-/// Holds a system of two processes against the specification.
+/// Creates a conformance check for a system of two processes.
 pub fn conformance(system: System<Process, Snapshots>) -> Conformance {
     Conformance::new("Snapshot", "MCSnapshotTwo", system, |view| state(&view))
 }
