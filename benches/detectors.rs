@@ -1,6 +1,7 @@
-//! What a failure detector costs, and how good it is: messages per second of 3, 9 and 33 nodes in memory, how long it
-//! takes until a stop is suspected, and how often somebody is suspected who is up, while the processors are busy with
-//! something else. `cargo bench -p synod-benches --bench detectors`.
+//! The cost and quality of failure detectors: messages per second among 3, 9 and 33 in-memory nodes, the time to detect
+//! a crash, and the rate of false suspicions while other work loads the CPUs.
+//!
+//! `cargo bench -p synod-benches --bench detectors`
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread;

@@ -1,4 +1,4 @@
-//! Benchmarks of synod's engine beside stateright's checkers, on the same systems.
+//! Benchmarks that compare Synod's model checker with stateright's checkers, on the same systems.
 //!
 //! ```text
 //! cargo bench -p synod-benches --bench throughput      criterion: states generated per second, by each checker
@@ -6,9 +6,9 @@
 //! cargo bench -p synod-benches --bench store           criterion: saves per second of the durable store
 //! ```
 //!
-//! Both sides explore the same `System` completely, evaluate the same properties and find the same numbers of states;
-//! that is asserted before anything is measured. The sides share one program, one allocator and one release profile. On
-//! one thread each: what several threads bring depends on the machine.
+//! Both sides explore the same `System` exhaustively, evaluate the same properties and find the same number of states,
+//! which is asserted before any measurement. They share one executable, allocator and release profile. Each runs on one
+//! thread, because the parallel speedup depends on the machine.
 
 use criterion::{BenchmarkId, Criterion, Throughput};
 use std::num::NonZeroUsize;

@@ -1,7 +1,7 @@
-//! The judge of recorded histories: operations judged per second.
+//! Throughput of the linearizability checker, in operations per second.
 //!
-//! 100,000 operations of 32 clients on 16 keys, of which one in a hundred is pending; as they were, and with one stale
-//! read near the end, which is explained too.
+//! The history has 100,000 operations by 32 clients on 16 keys, of which 1% are pending. It is checked unmodified, and
+//! with one stale read near the end, which the checker also explains.
 #![allow(missing_docs)]
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};

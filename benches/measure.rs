@@ -1,5 +1,5 @@
-//! Processor time and memory of whole explorations, each a process of its own, so that its peak of resident memory is
-//! its own. Figures are read from the kernel (Linux).
+//! Measures the CPU time and memory of exhaustive searches. Each runs in a separate process, so that its peak resident
+//! memory is isolated. The figures come from the Linux kernel.
 
 use std::fs;
 use std::process::Command;

@@ -1,8 +1,10 @@
-//! Messages per second between two nodes on loopback, beside `stateright::actor::spawn`: the same actors, the same
-//! encoding of messages, the same number of messages on their way. `cargo bench -p synod-benches --bench ping_pong`.
+//! Messages per second between two nodes on loopback, compared with `stateright::actor::spawn`. Both use the same
+//! actors, message encoding and number of messages in flight.
 //!
-//! stateright's runs over UDP, each message in a packet and each packet a call of the kernel; ours over TCP, whatever
-//! is waiting in one write. Neither stores anything.
+//! `cargo bench -p synod-benches --bench ping_pong`
+//!
+//! stateright uses UDP, with one packet and one system call per message. Synod uses TCP, and sends all queued messages
+//! in one write. Neither persists anything.
 
 #[path = "volley.rs"]
 mod volley;

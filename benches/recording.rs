@@ -1,6 +1,7 @@
-//! What it costs a node to record what it does: messages per second between two nodes in memory, which do nothing with
-//! them but send them back, with a record and without. No actor that does anything is held up as much. `cargo bench -p
-//! synod-benches --bench recording`.
+//! The overhead of recording: messages per second between two in-memory nodes that only echo them, with and without
+//! recording. This is the worst case: an actor that does real work is slowed down less.
+//!
+//! `cargo bench -p synod-benches --bench recording`
 #![allow(missing_docs)]
 
 #[path = "volley.rs"]

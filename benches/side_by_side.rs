@@ -1,6 +1,6 @@
-//! Processor time and memory of whole explorations, by the engine and by stateright's checkers, as a ratio.
+//! The CPU time and memory of exhaustive searches by Synod's model checker and by stateright's checkers, as a ratio.
 //!
-//! The sides take turns, and the median of five is printed.
+//! The sides run alternately, and the median of five runs is printed.
 
 mod measure;
 

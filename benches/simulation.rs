@@ -1,13 +1,13 @@
 //! Events per second of the simulation, on one core.
 //!
-//! **The workload** goes on for ever: three processes run Paxos, and the application above each proposes a value of its
-//! own every 2 to 6 ms of virtual time, whether or not anything was decided. Each proposal starts a new ballot, above
-//! all that the process has promised; most ballots go through both phases, some are overtaken by another's. Messages
-//! take 0.1 to 1 ms; one in a hundred is lost and one in a hundred arrives twice; one batch in a thousand meets a
-//! crash, before its commit or after some of its departures; who crashed is back after 5 to 50 ms.
+//! **The workload** never ends. Three processes run Paxos, and each one's application proposes its own value every 2 to
+//! 6 ms of virtual time, whether or not a value was decided. Each proposal starts a new ballot, above any that the
+//! process has promised. Most ballots complete both phases, and some are preempted by another process's ballot.
+//! Messages take 0.1 to 1 ms; 1% are lost and 1% are duplicated. One batch in a thousand is interrupted by a crash,
+//! before its commit or after some of its outputs are released. A crashed process restarts after 5 to 50 ms.
 //!
-//! An event is a delivery, a timer, a request or a fault, with its handler run. A message that is lost, or that arrives
-//! at a process that is down, is no event.
+//! An event is a delivery, a timeout, a request or a fault, including its handler. A message that is lost, or that
+//! arrives at a crashed process, does not count as an event.
 #![allow(missing_docs)]
 
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};

@@ -1,6 +1,6 @@
-//! Saves per second of the durable store, beside what the disk can do at all: writing a page and `fdatasync`.
+//! Saves per second of on-disk node storage, compared with the disk's limit: one page write followed by `fdatasync`.
 //!
-//! The stores are in a folder beneath the target folder of cargo, so that it is a disk that is measured and not memory.
+//! The storage is under cargo's target directory, so that the benchmark measures a disk and not memory.
 #![allow(missing_docs)]
 use criterion::{BenchmarkGroup, Criterion, Throughput, criterion_group, criterion_main, measurement::WallTime};
 use std::collections::BTreeMap;

@@ -1,5 +1,5 @@
-//! The engine beside stateright's checkers, on two systems of each algorithm: `--bench throughput -- paxos` runs those
-//! of one.
+//! Compares Synod's model checker with stateright's checkers, on two systems per algorithm. `--bench throughput --
+//! paxos` selects one algorithm.
 #![allow(missing_docs)]
 
 use criterion::{Criterion, criterion_group, criterion_main};

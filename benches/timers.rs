@@ -1,6 +1,7 @@
-//! How late timers fire, of ten thousand that are armed in one node: each in a step of its own, and each firing arms
-//! the timer anew, in the same step; or all of them in one step, of which the first must not be held up by the others.
-//! `cargo bench -p synod-benches --bench timers`.
+//! Timer lateness with 10,000 timers armed in one node. In one case, each timer is armed in its own step and rearmed in
+//! the step in which it fires. In the other, all are armed in one step, and the rest must not delay the first.
+//!
+//! `cargo bench -p synod-benches --bench timers`
 
 use std::borrow::Cow;
 use std::sync::{Arc, Mutex};

@@ -1,6 +1,8 @@
-//! How many small messages a transport carries: one way as fast as it goes, and back and forth with 64 on their way.
+//! Transport throughput for small messages: one way at full speed, and round trips with 64 messages in flight.
 //!
-//! Two nodes without actors in one program, over loopback; `cargo bench -p synod-benches --bench transport [SECONDS]`.
+//! Two nodes without actors run in one program, over loopback.
+//!
+//! `cargo bench -p synod-benches --bench transport [SECONDS]`
 
 use std::time::{Duration, Instant};
 use synod::runtime::transport::memory::Hub;

@@ -1,4 +1,4 @@
-//! The actor of the benches that count messages: it sends back what it gets.
+//! The echo actor of the benchmarks that count messages.
 
 use std::borrow::Cow;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
-//! Accounts on three shards. Three tellers move money between them at once, the bank restarts, and none is lost or
-//! made.
+//! Distributed transactions on accounts in three shards. Three tellers transfer money concurrently and the bank
+//! restarts, yet the total never changes.
 
 use std::error::Error;
 use std::time::Duration;
@@ -20,7 +20,8 @@ struct Teller {
 }
 
 impl Teller {
-    /// Returns what a transaction has found; `None` if that is not what it expected.
+    /// Runs a transaction, retrying after a timeout or conflict. Returns the values read, or `None` if an expected
+    /// value did not match.
     async fn submit(&mut self, transaction: Transaction<u8, i64>) -> Fallible<Option<Values<u8, i64>>> {
         loop {
             self.requests += 1;
@@ -33,7 +34,7 @@ impl Teller {
         }
     }
 
-    /// Moves 10 from an account to each of the five others.
+    /// Transfers 10 from an account to each of the other five.
     async fn pay_all(&mut self, from: u8) -> Fallible<()> {
         for to in (0..6).filter(|to| *to != from) {
             while let Some(found) = self.submit(Transaction::default().read(from).read(to)).await? {

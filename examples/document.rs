@@ -1,7 +1,7 @@
-//! A text of the CRDT library yrs on three servers, each a process of its own, which are killed and started again.
+//! Replicates a text document of the CRDT library yrs on three server processes, which are killed and restarted.
 //!
-//! A server saves nothing itself. It gives its updates to the logged broadcast, applies what that delivers, and gives a
-//! snapshot when asked.
+//! A server persists nothing itself. It passes its updates to the logged broadcast, applies the delivered updates, and
+//! provides a snapshot on request.
 
 use std::error::Error;
 use std::io::{BufRead, BufReader, Lines, Write, stdin};
@@ -17,7 +17,7 @@ use yrs::{Doc, GetString, ReadTxn, StateVector, Text, Transact, Update};
 type Fallible<T = ()> = Result<T, Box<dyn Error>>;
 type Store = Disk<Log<Bytes, Bytes>, Changes>;
 
-/// All that connects the two libraries.
+/// Handles an indication of the broadcast. This is all the glue between the two libraries.
 async fn take(
     told: Indication<Bytes, Bytes>,
     document: &Doc,
@@ -33,23 +33,23 @@ async fn take(
             node.request(Request::Snapshot(Snapshot { version, parts })).await?;
         }
         Indication::Lacking(_) => {}
-        // The document may have an edit now that nobody else will get. A restart forgets that.
+        // The document may now contain an edit that no other server will receive. A restart discards it.
         Indication::Error(error) => return Err(error.into()),
     }
     Ok(())
 }
 
-/// A server: it prints its address, reads those of all, and then answers each line with its text.
+/// Runs a server. It prints its address, reads all servers' addresses, and then answers each input line with its text.
 #[tokio::main(flavor = "current_thread")]
 async fn serve(id: usize, folder: &Path) -> Fallible {
     let port = Tcp::bind("127.0.0.1:0").await?;
     println!("{}", port.address());
     let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
     let addresses = read_line().await?.ok_or("no addresses")?;
-    // The period is short, so that a server which was away needs a snapshot.
+    // The period is short, so that a server that was down needs a snapshot.
     let node = Node::builder(Logged::bytes(3).period(200)).id(id).addresses(addresses.split(' ')).transport(port);
     let node = node.store(Store::open(folder.join(id.to_string()), &owner(id))?).start().await?;
-    // Each start has a new client id, so that yrs uses no number twice either.
+    // Each start has a new client ID, so yrs never reuses a sequence number either.
     let document = Doc::new();
     let (text, mut indications, mut line) = (document.get_or_insert_text("text"), node.indications(), read_line());
     loop {
@@ -87,7 +87,7 @@ fn owner(id: usize) -> Owner {
     Owner { cluster: "notes".into(), node: id.into(), algorithm: "yrs on logged".into() }
 }
 
-/// A server, from outside. To drop it kills it.
+/// A server's child process, which is killed on drop.
 struct Server(Child, Lines<BufReader<ChildStdout>>);
 
 impl Server {

@@ -1,7 +1,8 @@
-//! The key-value machine on two nodes, as primary and backup. Three others, on Raft, decide who takes over.
+//! Primary-backup replication of the key-value state machine on two nodes. A three-node Raft cluster arbitrates
+//! failover.
 //!
-//! A view is a key that is put if it is absent, so no number is given twice. One flag for all views, as in a textbook's
-//! test-and-set, would allow a single failover.
+//! Each view is a key written with put-if-absent, so no view number is assigned twice. One flag for all views, as in
+//! the textbook test-and-set, would allow only a single failover.
 
 use std::error::Error;
 use synod::consensus::raft;
@@ -40,7 +41,7 @@ async fn main() -> Fallible<()> {
         Ok(matches!(answer, raft::Indication::Applied { output: Output::Done { .. }, .. }))
     };
 
-    // A store has no data here. It tells a node that it has restarted, and lost its copy.
+    // The node storage holds no data here. It only lets a node detect that it has restarted and lost its state.
     let (folder, hub) = (tempfile::tempdir()?, Hub::default());
     let start = async |id: usize, is_new| -> Fallible<_> {
         let (folder, owner) = (

@@ -1,4 +1,4 @@
-//! Three nodes agree on who leads, as long as nobody stops; then on another one. Failure detectors tell who is up.
+//! Leader election with failure detectors: three nodes agree on a leader, and elect another when it stops.
 
 use std::time::Duration;
 use synod::detector::eventually_perfect::EventuallyPerfect;
@@ -16,7 +16,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     let addresses: Vec<String> = ports.iter().map(|port| port.address().to_string()).collect();
     let mut nodes = Vec::new();
     for (id, port) in ports.into_iter().enumerate() {
-        // Who is silent for 50 ms is suspected; after mistakes, for up to a second.
+        // A node is suspected after 50 ms of silence. False suspicions raise the timeout, up to one second.
         let detector = EventuallyPerfect::new(3, Duration::from_millis(50), Duration::from_secs(1));
         let node = Node::builder(Stack::new(Monarch::new(3), detector)).id(id).addresses(&addresses);
         nodes.push(node.transport(port).store(Memory::new()).start().await?);
@@ -24,7 +24,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     for leader in [2, 1] {
         for node in &nodes {
             let mut told = node.indications();
-            // A suspicion may be wrong, and is taken back.
+            // A suspicion may be false and later withdrawn, so wait for the expected leader.
             while told.next().await.ok_or("a node has ended")? != Leads(Id::from(leader)) {}
         }
         println!("{leader} leads");

@@ -1,5 +1,4 @@
-//! A type of one's own: a counter that three servers raise without waiting for one another, and that survives their
-//! restarts.
+//! A custom CRDT: a grow-only counter that three servers increment without coordination, and that survives restarts.
 
 use std::error::Error;
 use synod::broadcast::logged::Logged;
@@ -9,14 +8,14 @@ use synod::runtime::{Node, transport::memory::Hub};
 use synod::stack::Stack;
 use synod::time::vector::VectorClock;
 
-/// The likes that each server has taken. A sum alone could not be merged with another.
+/// The number of likes that each server has accepted. Totals alone could not be merged.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 struct Likes([u64; 3]);
 
 impl Crdt for Likes {
-    type Edit = u64; // so many more
+    type Edit = u64; // the increment
     type Update = u64;
-    type Change = u64; // so many in all
+    type Change = u64; // the new total
 
     fn prepare(&self, _: Dot, more: u64) -> Result<u64, Refusal> {
         Ok(more)
@@ -57,7 +56,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         let replica = Stack::new(Replica::on_log(Likes::default()), Logged::new(3).period(4));
         Ok(Node::builder(replica).id(id).processes(3).transport(hub.transport()).store(store?).start().await?)
     };
-    // Each counts while both others are down.
+    // Each server accepts likes while the other two are down.
     for id in 0..3 {
         let alone = start(id, true).await?;
         for number in 1..=10 {

@@ -1,6 +1,6 @@
-//! A lock with fencing, kept by Raft. Whoever holds it may be slow, and believe that it holds the lock when another has
-//! it already. So each holder gets a number that is larger than all before, and whatever the lock protects refuses
-//! smaller ones.
+//! A lock with fencing tokens, replicated with Raft. A slow client may believe that it still holds the lock after
+//! another has acquired it. Each holder therefore gets a token that is larger than all earlier ones, and the protected
+//! resource rejects tokens below the largest it has seen.
 
 use serde::{Deserialize, Serialize};
 use synod::consensus::raft::{Configuration, Indication, Raft, Request, StateMachine};
@@ -9,13 +9,13 @@ use synod::runtime::{Handle, Node, store::Memory};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 enum Command {
-    /// Gives the lock to this client, if nobody has it.
+    /// Grants the lock to this client if it is free.
     Acquire(String),
-    /// Takes the lock from the holder with this number, at its own wish or because it is taken for dead.
+    /// Releases the lock held with this token, either at the holder's request or because the holder is presumed dead.
     Release(u64),
 }
 
-/// Who holds the lock, if anybody does, and the number of the last who did.
+/// The current holder, if any, and the last fencing token issued.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 struct Lock {
     holder: Option<String>,
@@ -24,7 +24,7 @@ struct Lock {
 
 impl StateMachine for Lock {
     type Command = Command;
-    type Output = Option<u64>; // the number of the new holder
+    type Output = Option<u64>; // the new holder's fencing token
     type Part = Lock;
 
     fn apply(&mut self, command: &Command) -> Option<u64> {
@@ -50,7 +50,7 @@ impl StateMachine for Lock {
     }
 }
 
-/// A file, a disk or a printer: it remembers the largest number that it has seen.
+/// The protected resource, such as a file, disk or printer. It remembers the largest token that it has seen.
 #[derive(Default)]
 struct Protected {
     largest: u64,
@@ -80,7 +80,7 @@ async fn ask(server: &Server, number: u64, command: Command) -> Result<Option<u6
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
-    // One server, so that the program is short; `counter` has three.
+    // A single server keeps the example short; `counter` has three.
     let voters = Configuration::new(ProcessSet::all(1))?;
     let server = Node::builder(Raft::new(voters, Lock::default())).addresses(["127.0.0.1:0"]).store(Memory::new());
     let server = server.start().await?;
@@ -88,7 +88,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
 
     let ann = ask(&server, 1, Command::Acquire("Ann".into())).await?.expect("nobody has the lock");
     assert_eq!(ask(&server, 2, Command::Acquire("Bob".into())).await?, None, "Ann has it");
-    // Ann says nothing for so long that she is taken for dead.
+    // Ann stays silent until she is presumed dead.
     ask(&server, 3, Command::Release(ann)).await?;
     let bob = ask(&server, 4, Command::Acquire("Bob".into())).await?.expect("nobody has the lock");
     println!("Bob, with number {bob}, may write: {}", file.write(bob, "Bob was here"));

@@ -1,4 +1,4 @@
-//! Each program runs and says what it should; and what the pages show of programs is what stands here.
+//! Runs each example and checks its output, and checks that the programs in the docs match the examples.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -6,7 +6,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-/// What a program prints.
+/// Runs a program and returns its standard output.
 fn run(program: &str) -> String {
     let ended = Command::new(program).output().expect("it starts");
     let said = String::from_utf8(ended.stdout).expect("text");
@@ -109,7 +109,7 @@ fn replicated_data_survives_its_servers() {
     assert_eq!(run(env!("CARGO_BIN_EXE_failover")), "node 1 alone has \"tea\"\nnode 0 alone has \"tea\"\n");
 }
 
-/// A block of Rust on a page is a whole program, and one of these.
+/// Every Rust block in the docs must be a complete program from this directory.
 #[test]
 fn programs_on_pages_are_those_that_run() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the project's folder");
@@ -132,13 +132,13 @@ fn programs_on_pages_are_those_that_run() {
         }
     }
     assert!(shown > 0);
-    // What a search says that is compiled without optimisation stands wherever somebody may look for it.
+    // The profile that an unoptimized search recommends must appear wherever a user may look for it.
     let profile = "[profile.dev.package.synod]\nopt-level = 3";
     for place in ["docs/checking.md", "docs/protocols.md", "examples/Cargo.toml", "src/verify/check/remarks.rs"] {
         let text = fs::read_to_string(root.join(place)).expect("text").replace("\n# ", "\n");
         assert!(text.contains(profile), "{place} does not have {profile}");
     }
-    // Whoever copies a program copies these dependencies.
+    // Users who copy a program also copy these dependencies.
     let own = fs::read_to_string(root.join("examples/Cargo.toml")).expect("text");
     let (_, page) = pages.iter().find(|(page, _)| page.ends_with("protocols.md")).expect("it has them");
     let listed = page.split("\n[dependencies]\n").nth(1).and_then(|rest| rest.split("\n\n").next()).expect("a table");

@@ -12,11 +12,11 @@ use synod::stateright::{Checker, Model, Property, StateRecorder};
 enum Instruction {
     /// Reads the counter.
     Load,
-    /// Writes one more than was read.
+    /// Writes the value read, plus one.
     Increment,
     Lock(usize),
     Unlock(usize),
-    /// Tells the wait group that a thread is done.
+    /// Notifies the wait group that a thread is done.
     Done,
     /// Waits until this many threads are done.
     Wait(u8),
@@ -87,7 +87,7 @@ impl Program {
         buffered.chain(met).collect()
     }
 
-    /// Returns how the program can end: with what the first thread has read, or in a deadlock.
+    /// Returns the possible outcomes of the program: the values that the first thread has read, or a deadlock.
     fn ends(self) -> BTreeSet<String> {
         let (recorder, states) = StateRecorder::new_with_accessor();
         let checker = self.checker().visitor(recorder).spawn_bfs().join();

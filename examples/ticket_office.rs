@@ -1,5 +1,5 @@
-//! A ticket office: process 0 hands out numbers, and nobody may be told a number that somebody else was told, also
-//! after a crash. The same actor is checked, and then runs with its store on disk.
+//! A ticket office: process 0 issues numbers, and must never issue the same number twice, even after a crash. The same
+//! actor is model-checked and then run with on-disk storage.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -20,7 +20,7 @@ enum Wire {
 }
 
 impl Actor for Office {
-    type Msg = Event<(), u8, Wire>; // request: a ticket, please; indication: here is its number
+    type Msg = Event<(), u8, Wire>; // request: take a ticket; indication: its number
     type State = u8; // the next ticket
     type Storage = u8;
     type Timer = ();
@@ -36,7 +36,7 @@ impl Actor for Office {
             Event::Wire(Wire::Ask) => {
                 out.wire(from, Wire::Ticket(**next));
                 *next.to_mut() += 1;
-                out.save(**next); // durable before the ticket leaves; without this line the first check fails
+                out.save(**next); // durable before the ticket is sent; without this line the first check fails
             }
             Event::Wire(Wire::Ticket(number)) => out.indicate(id, number),
             Event::Indication(_) => {}
@@ -65,13 +65,13 @@ fn system(network: Network) -> System<Office, Vec<u8>> {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("{}", check(&system(Network::unordered().loss(Limit::Unlimited))).verified());
-    // On a network that duplicates, a ticket arrives twice: request, ask, ticket, and the ticket again.
+    // If the network duplicates messages, a ticket arrives twice: request, ask, ticket, and the ticket again.
     let duplicating = Network::unordered().loss(Limit::Unlimited).duplication(1);
     println!("{}", check(&system(duplicating)).violates("no number twice", 4));
 
-    let folder = tempfile::tempdir()?; // in earnest, a folder that stays
+    let folder = tempfile::tempdir()?; // in production, use a permanent directory
     let owner = Owner { cluster: "theatre".into(), node: Id::from(0), algorithm: "tickets".into() };
-    Disk::<u8>::create(folder.path(), &owner)?; // once: a node never makes a store by itself
+    Disk::<u8>::create(folder.path(), &owner)?; // only once: a node never creates its own storage
     for expected in 0..3 {
         let store = store::open(folder.path(), &owner)?;
         let office = Node::builder(Office).addresses(["127.0.0.1:0"]).store(store).start().await?;

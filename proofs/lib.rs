@@ -37,7 +37,7 @@
 //!    wrong.
 //! 2. Apply it to the real function in a harness:
 //!    `#[kani::proof] #[kani::unwind(N)] fn two_majorities_of_one_system_meet() { two_majorities_meet(majority) }`.
-//!    `N` is one more than the longest loop runs. No heap where it can be avoided: arrays and integers.
+//!    `N` is one more than the longest loop's iteration count. Prefer arrays and integers to heap allocation.
 //! 3. Apply it to at least one mutant in `NAME/mutants.rs`, with `kani::stand_in::assert_refuted`: a law
 //!    that rejects no mutant proves nothing.
 

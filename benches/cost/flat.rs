@@ -1,4 +1,4 @@
-//! The work of an operation does not grow with the load. It is counted, not timed.
+//! Checks that the work per operation does not grow with the load. The work is counted, not timed.
 
 use std::time::Duration;
 use synod_cost::algorithms::{self, Algorithm};

@@ -1,9 +1,11 @@
-//! Messages that `broadcast::agreed` delivers in a second, beside the puts of the key-value store.
-//! `cargo bench -p synod-peers --bench agreed`.
+//! Messages per second that `broadcast::agreed` (total order broadcast) delivers, compared with puts to the key-value
+//! store.
 //!
-//! Both sides are three nodes in this process, with TCP between them and a store on disk each, and without HTTP. Each
-//! node has the same number of clients, so it does not matter which one leads. A client sends 100 bytes, and waits
-//! until its node has delivered or applied them.
+//! `cargo bench -p synod-peers --bench agreed`
+//!
+//! Each side runs three nodes in this process, with TCP and on-disk storage, and without HTTP. Every node has the same
+//! number of clients, so it does not matter which is the leader. A client sends 100 bytes, and waits until its node has
+//! delivered or applied them.
 
 use std::time::{Duration, Instant};
 use synod::broadcast::agreed::{self, Agreed};

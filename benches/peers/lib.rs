@@ -1,15 +1,14 @@
-//! synod's Raft beside omnipaxos, raft-rs and openraft: how fast they commit, and how often they allocate.
+//! Compares Synod's Raft with omnipaxos, raft-rs and openraft: commit throughput and number of allocations.
 //!
 //! ```text
 //! cargo bench -p synod-peers --bench raft                commits per second
 //! cargo bench -p synod-peers --bench raft_allocations    allocations for each command and server
 //! ```
 //!
-//! Replicated logs without input and output: three servers in one thread, storage in memory, commands of 16 bytes.
+//! The replicated logs run without I/O: three servers on one thread, in-memory storage, and 16-byte commands.
 //!
-//! Every side does the same: a batch of commands is proposed to the leader, messages are delivered in the order in
-//! which they were sent until there are none, and the batch counts once the leader has said of each of its commands
-//! that it is committed.
+//! All sides do the same work. A batch of commands is proposed to the leader, and messages are delivered in FIFO order
+//! until none remain. The batch counts once the leader has reported all its commands as committed.
 
 pub mod omnipaxos;
 pub mod openraft;

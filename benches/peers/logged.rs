@@ -1,8 +1,8 @@
-//! The logged broadcast beside y-sync, the protocol of yrs. `cargo bench -p synod-peers --bench logged`.
+//! Compares the logged broadcast with y-sync, the protocol of yrs. `cargo bench -p synod-peers --bench logged`.
 //!
-//! Three servers in one thread type letters into a text of yrs, in turn. Each message is encoded, counted and decoded;
-//! nothing is written to a disk. The broadcast keeps its log and takes snapshots besides, which y-sync leaves to its
-//! user. Then the third server misses some updates, and asks the first.
+//! Three servers on one thread take turns typing characters into a yrs text. Each message is encoded, counted and
+//! decoded; nothing is written to disk. The broadcast also maintains its log and takes snapshots, which y-sync leaves
+//! to the application. The third server then misses some updates, and requests them from the first.
 
 use std::collections::VecDeque;
 use std::time::Instant;

@@ -1,4 +1,4 @@
-//! omnipaxos, with its storage in memory.
+//! omnipaxos, with in-memory storage.
 
 use super::{Cluster, LEADER, SERVERS, command};
 use omnipaxos::macros::Entry;

@@ -1,10 +1,9 @@
-//! openraft, with its storage in memory.
+//! openraft, with in-memory storage.
 //!
-//! It has no form without input and output: each server is several tasks of an asynchronous runtime, which hand
-//! everything to one another through channels. Here all of them run in one thread, a message is a call of the other
-//! server, and no election or sign of life is due by the clock. So its runtime is measured with the algorithm. And a
-//! command counts when the leader has applied it and answered, as it does on the other sides, while a message to the
-//! second follower may still be on the way.
+//! openraft has no sans-I/O interface: each server is several async tasks that communicate through channels. Here all
+//! tasks run on one thread, a message is a direct call to the other server, and no election or heartbeat timer fires.
+//! The measurement therefore includes the async runtime. As on the other sides, a command counts once the leader has
+//! applied it and responded, although a message to the second follower may still be in flight.
 
 use super::{Cluster, LEADER, SERVERS, command};
 use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};

@@ -1,7 +1,7 @@
-//! Commits per second of Raft and Multi-Paxos beside omnipaxos, raft-rs and openraft; see [`synod_peers`] for what is
-//! measured. Every 1,000th round the three logs are compared, off the clock.
+//! Commits per second of Raft and Multi-Paxos, compared with omnipaxos, raft-rs and openraft; [`synod_peers`] describes
+//! the workload. Every 1,000th round, the three logs are compared outside the timed section.
 //!
-//! The sides take turns, and the median of five is printed, with its ratio to that of omnipaxos.
+//! The sides run alternately. The median of five runs is printed, with its ratio to that of omnipaxos.
 
 use std::time::{Duration, Instant};
 use synod_peers::{BATCHES, Cluster, median, omnipaxos, openraft, raft_rs, synod};

@@ -1,6 +1,5 @@
-//! How often memory is allocated for a command that Raft commits, at each server, beside omnipaxos, raft-rs and
-//! openraft; see [`synod_peers`] for what is measured. Its allocator counts, which takes time: so this is not the
-//! program that measures time.
+//! Allocations per committed command and server for Raft, compared with omnipaxos, raft-rs and openraft;
+//! [`synod_peers`] describes the workload. The counting allocator adds overhead, so a separate program measures time.
 
 use synod_peers::{BATCHES, Cluster, SERVERS, omnipaxos, openraft, raft_rs, synod};
 

@@ -1,5 +1,5 @@
-//! raft-rs, the Raft of TiKV, with its storage in memory. It is driven as its documentation asks: what is ready is
-//! stored, and its messages leave when that may be.
+//! raft-rs, TiKV's Raft, with in-memory storage. It is driven as its documentation prescribes: the ready state is
+//! persisted, and its messages are sent as soon as that is allowed.
 
 use super::{Cluster, LEADER, SERVERS, command};
 use raft::prelude::{Entry, Message};

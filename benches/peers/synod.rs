@@ -1,8 +1,8 @@
-//! Raft and Multi-Paxos of this library, each server in a [`Core`]. Effects are taken in the order that its contract
-//! asks for: what a step saves replaces what was stored, then its messages leave.
+//! Synod's Raft and Multi-Paxos, with each server in a [`Core`]. Effects are applied in the order that its contract
+//! requires: a step's saved value replaces the stored one, and then its messages are sent.
 //!
-//! Entries are never changed, so that logs and messages share them. Here the three servers do too, as they are in one
-//! process; with a network between them each has its own, which it has decoded and does not copy again.
+//! Entries are immutable, so logs and messages share them. Here the three servers share them too, because they are in
+//! one process. Over a network, each server would decode its own copy and not copy it again.
 
 use super::{Cluster, LEADER, SERVERS, command};
 use std::collections::VecDeque;

@@ -1,8 +1,8 @@
-//! The text of `crdt` beside yrs and cola. `cargo bench -p synod-peers --bench text`.
+//! Compares the text type of `crdt` with yrs and cola. `cargo bench -p synod-peers --bench text`.
 //!
-//! Three writers begin with the same 100,000 characters, and make 10,000 edits without hearing of one another: mostly a
-//! letter at their cursor, which jumps now and then. The first merges the encoded updates of the others. Its text is
-//! saved, opened again, and read.
+//! Three writers start from the same 100,000 characters and make 10,000 concurrent edits, mostly one character at a
+//! cursor that occasionally jumps. The first writer merges the others' encoded updates. Its text is then saved,
+//! reopened and read.
 
 use std::time::Instant;
 use synod::crdt::{Splice, Versioned, text};

@@ -1,4 +1,4 @@
-//! One connection to a node, kept alive: one request after the other.
+//! A keep-alive connection to a node, which sends requests sequentially.
 
 use crate::Error;
 use http_body_util::{BodyExt, Full};

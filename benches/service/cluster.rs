@@ -1,4 +1,4 @@
-//! Three nodes of a side on loopback, with their data in a folder that is removed at the end.
+//! A three-node cluster of one side on loopback, with its data in a temporary directory.
 
 use crate::Error;
 use crate::client::Connection;

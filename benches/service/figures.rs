@@ -1,4 +1,4 @@
-//! What is said of a load: rate, quantiles, costs.
+//! The statistics of a load: throughput, latency quantiles and resource usage.
 
 use crate::load::Load;
 use crate::meters::Spent;

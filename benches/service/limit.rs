@@ -1,4 +1,4 @@
-//! What the client can do at most: the same requests to a server that answers at once, from a thread beside it.
+//! The client's maximum throughput: the same requests, sent to a server on another thread that responds immediately.
 
 use crate::Error;
 use crate::client::Connection;

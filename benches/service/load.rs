@@ -1,4 +1,4 @@
-//! Clients at work: each connection makes one request after the other, and each request is timed.
+//! The closed-loop load generator: each connection sends requests sequentially, and each request is timed.
 
 use crate::Error;
 use crate::client::Connection;

@@ -1,4 +1,4 @@
-//! The key-value store beside etcd: puts and linearizable gets per second, how long they take, what they cost the disk.
+//! Compares the key-value store with etcd: throughput, latency and disk usage of puts and linearizable gets.
 //!
 //! ```text
 //! cargo run --release -p synod-service-bench                                a look, in a minute
@@ -7,14 +7,14 @@
 //!                                                                           worst latency with 300 MB stored
 //! ```
 //!
-//! **Both sides do the same work.** Three processes on loopback keep their data on the same disk, and what they have
-//! acknowledged is synced. One client, in one thread, asks over connections that are kept alive, each of which has one
-//! request under way; connection number c of round r goes to node (c + r) mod 3, so all three are asked, and a single
-//! connection asks another in each round. Keys and values are drawn from the same seed. etcd is asked through its JSON
-//! gateway, the way to it over plain HTTP; its gets are linearizable, as they are unless one asks for less.
+//! **Both sides do the same work.** Three processes on loopback keep their data on the same disk, and sync everything
+//! that they acknowledge. One single-threaded client uses keep-alive connections, each with one request in flight.
+//! Connection c of round r goes to node (c + r) mod 3, so all three nodes receive requests, and a single connection
+//! uses a different node in each round. Keys and values come from the same seed. etcd is accessed through its JSON
+//! gateway, its interface for plain HTTP; its gets are linearizable, which is its default.
 //!
-//! The sides take turns, round by round, each time with clusters that have just been made; the figures are medians.
-//! What the client could do at most is measured first, against a server that answers at once.
+//! The sides alternate in each round, always on fresh clusters, and the figures are medians. The client's own maximum
+//! throughput is measured first, against a server that responds immediately.
 
 mod arguments;
 mod client;

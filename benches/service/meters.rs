@@ -1,4 +1,4 @@
-//! What nodes spend, as they and the operating system say.
+//! The nodes' resource usage, as reported by the nodes and by the operating system.
 
 use crate::Error;
 use crate::client::Connection;

@@ -1,4 +1,4 @@
-//! A node as a process: it is ended in good order, or killed when this is dropped.
+//! A node's child process, which is shut down gracefully, or killed on drop.
 
 use crate::Error;
 use rustix::process::{Pid, Signal, kill_process};

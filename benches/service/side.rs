@@ -1,4 +1,4 @@
-//! The two sides: which program it is, and how it is asked for the same things.
+//! The two sides of the comparison: each one's executable, and its form of the same requests.
 
 use crate::Error;
 use base64::Engine as _;

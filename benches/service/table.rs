@@ -1,4 +1,4 @@
-//! How figures are shown.
+//! Formats the results.
 
 use crate::Cell;
 use crate::figures::Figures;

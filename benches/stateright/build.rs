@@ -1,7 +1,7 @@
-//! Takes stateright's examples from where cargo has put its package, so that they are compiled here without being here.
+//! Copies stateright's examples from its cargo package, so that they are compiled here without being vendored.
 //!
-//! Each becomes a module in `OUT_DIR`: the example's own text up to its `main`, whose dependencies nobody needs, and
-//! behind it a few lines from `doors/`, since what the example defines is private to it.
+//! Each becomes a module in `OUT_DIR`. It contains the example's source up to `main`, whose dependencies are not
+//! needed, followed by a few lines from `doors/` that give access to the example's private items.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

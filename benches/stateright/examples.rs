@@ -1,7 +1,8 @@
-//! The engine beside stateright's checkers on stateright's own examples: processor time, memory, counts.
+//! Compares Synod's model checker with stateright's checkers on stateright's own examples: CPU time, memory and state
+//! counts.
 //!
-//! The sides take turns, and the median of five is printed. Counts have to be equal. What takes stateright minutes is
-//! recorded, with its date, and measured anew with `--anew`.
+//! The sides run alternately, and the median of five runs is printed. The counts must be equal. Baselines that take
+//! stateright minutes are recorded with their date; `--anew` measures them again.
 
 #[path = "../measure.rs"]
 mod measure;

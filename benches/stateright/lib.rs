@@ -1,4 +1,5 @@
-//! synod's engine beside stateright's checkers, on stateright's own examples, which are compiled from its package.
+//! Compares Synod's model checker with stateright's checkers on stateright's own examples, which are compiled from its
+//! package.
 //!
 //! ```text
 //! cargo bench -p synod-stateright                 the table: processor time, memory and counts of whole explorations

@@ -1,9 +1,10 @@
-//! Gray and Lamport's two-phase commit (*Consensus on Transaction Commit*, 2006, §3), action by action, as actors.
+//! Gray and Lamport's two-phase commit (*Consensus on Transaction Commit*, 2006, §3), translated action by action into
+//! actors.
 //!
-//! What the specification's actions do at any time, timers do here: a manager that works prepares or aborts; the
-//! coordinator commits when all have prepared, or aborts. State and timers follow from one another and messages are a
-//! set, as in the specification, so the states are the specification's. stateright's example is that specification,
-//! too. The library's tests of symmetry have the same actors.
+//! Timers model the specification's spontaneous actions: a working resource manager prepares or aborts, and the
+//! coordinator aborts, or commits once all have prepared. State and timers determine each other, and messages form a
+//! set as in the specification, so the states are the specification's. stateright's example implements the same
+//! specification. The library's symmetry tests use the same actors.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

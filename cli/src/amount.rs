@@ -1,4 +1,4 @@
-//! Parses amounts on the command line: numbers, sizes and times. Refuses zero, and amounts that are beyond any use.
+//! Parses command-line amounts: counts, sizes and durations. Rejects zero and implausibly large values.
 
 use std::num::NonZeroUsize;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Handles Ctrl-C: the first one ends the search in good order, the second one ends the program at once.
+//! Handles Ctrl-C: the first stops the search gracefully, and the second exits immediately.
 
 use crate::exit::{INTERRUPTED, Refusal};
 use signal_hook::consts::SIGINT;

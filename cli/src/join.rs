@@ -1,7 +1,6 @@
-//! `synod join`: combines the results of several machines, each of one share, into those that one machine would have
-//! printed.
+//! `synod join`: combines the results of several shards into the output that a single machine would have printed.
 //!
-//! All shares are needed: a missing one might have found a violation.
+//! All shards are required, because a missing one might have found a violation.
 
 mod errors;
 

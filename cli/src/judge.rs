@@ -1,4 +1,4 @@
-//! Compares the verdict on a system with the expected one, in words.
+//! Compares a system's verdict with the expected one, and describes the result.
 
 use crate::exit::Exit;
 use crate::text;

@@ -1,4 +1,4 @@
-//! `synod mutants`: known-wrong variants of the algorithms, each of which must be caught.
+//! `synod mutants`: checks that every mutant (a deliberately wrong variant of an algorithm) is detected.
 
 use crate::args;
 use crate::exit::{Exit, Refusal};

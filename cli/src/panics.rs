@@ -1,4 +1,4 @@
-//! Builds systems. Refuses one that contradicts itself in one line, where Rust would print a panic.
+//! Builds systems, and reports an inconsistent one as a one-line error instead of a panic.
 
 use crate::exit::Refusal;
 use std::panic::{self, AssertUnwindSafe};

@@ -1,4 +1,4 @@
-//! A sample algorithm for the tests of this program, with systems that are as expected and others that are not.
+//! A sample algorithm for this program's tests, with systems that have expected and unexpected verdicts.
 
 use std::borrow::Cow;
 use std::sync::Arc;

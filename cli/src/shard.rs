@@ -1,4 +1,4 @@
-//! `--shard K/N`: does one of several equal shares of a command's work, and marks the results with it.
+//! `--shard K/N`: runs one of N equal shards of a command's work, and labels the results with the shard.
 
 use crate::exit::Exit;
 use serde::de::DeserializeOwned;

@@ -1,4 +1,4 @@
-//! The file into which a diagram is written.
+//! The SVG output file for a diagram.
 
 use crate::exit::Refusal;
 use std::fmt::Display;

@@ -1,4 +1,4 @@
-//! Formats numbers and lists for people.
+//! Formats numbers and lists for display.
 
 /// Returns a number with its digits in groups of three: 1,234,567.
 pub fn grouped(number: u64) -> String {

@@ -1,4 +1,4 @@
-//! Judges a system by random walks: they can show that it is not as expected, and never that it is.
+//! Checks a system with random walks, which can refute its expected verdict but never confirm it.
 
 use crate::exit::Exit;
 use crate::judge::{Judgement, cut, found_as_expected, violation};

@@ -1,16 +1,16 @@
-//! The types with arbitrary values.
+//! Types that can produce arbitrary values.
 
 use std::any::type_name;
 
 use crate::domain::Domain;
 use crate::search;
 
-/// A type any value of which can be asked for.
+/// A type that can produce an arbitrary value.
 ///
-/// Small domains are enumerated. The large integers have the trait as well, so that a harness for Kani compiles, but to
-/// ask for one fails with the advice to bound it.
+/// Small domains are enumerated. The large integer types also implement this trait, so that a Kani harness compiles,
+/// but requesting such a value fails with advice to bound it.
 pub trait Arbitrary: Sized {
-    /// Any value of the type.
+    /// Returns an arbitrary value of the type.
     fn any() -> Self;
 }
 

@@ -11,7 +11,7 @@
 //!
 //! Extensions that Kani lacks are in [`stand_in`].
 //!
-//! A harness passes when its assertions held in every run, and there was a run. It fails
+//! A harness passes if at least one run was accepted and its assertions held in every run. It fails
 //!
 //! - on the first failing assertion, with the choices that led there;
 //! - when no run was accepted, because then it has shown nothing (*vacuous*);
@@ -35,8 +35,8 @@
 //!
 //! # Limits
 //!
-//! Kani also looks for undefined behaviour and for arithmetic overflow. Here overflow is found because the tests are
-//! built with overflow checks; undefined behaviour is not looked for.
+//! Kani also checks for undefined behavior and arithmetic overflow. Here, overflow is detected because the tests are
+//! built with overflow checks; undefined behavior is not detected.
 
 mod arbitrary;
 mod domain;
@@ -45,8 +45,8 @@ mod search;
 pub mod stand_in;
 
 pub use arbitrary::Arbitrary;
-/// Makes a function a harness: `cargo test` runs it through every choice. It has no parameters, no result, and carries
-/// [`#[kani::unwind(N)]`](macro@unwind) beneath.
+/// Marks a function as a harness, which `cargo test` runs with every sequence of choices. The function must have no
+/// parameters and no return value, and [`#[kani::unwind(N)]`](macro@unwind) must follow this attribute.
 ///
 /// ```compile_fail
 /// #[kani::proof]
@@ -59,7 +59,7 @@ pub use arbitrary::Arbitrary;
 /// fn a_harness_bounds_its_loops() {}
 /// ```
 pub use kani_macros::proof;
-/// Bounds the loops of a harness for Kani. Here they run to their end.
+/// Sets Kani's loop unwinding bound for a harness. This crate runs loops to completion.
 ///
 /// ```compile_fail
 /// #[kani::proof]
@@ -68,32 +68,32 @@ pub use kani_macros::proof;
 /// ```
 pub use kani_macros::unwind;
 
-/// Any value of `T`: the harness is run with each.
+/// Returns an arbitrary value of `T`. The harness runs once for each value.
 ///
 /// # Panics
 ///
-/// Outside a harness.
+/// Panics if called outside a harness.
 pub fn any<T: Arbitrary>() -> T {
     T::any()
 }
 
-/// Any value of `T` of which `condition` holds: the harness is run with each.
+/// Returns an arbitrary value of `T` that satisfies `condition`. The harness runs once for each such value.
 ///
-/// The condition depends on the value and on earlier choices alone. Unlike Kani, which takes any `FnOnce`, this crate
-/// tries the condition on one value after the other, which is far cheaper than to [`assume`] it afterwards.
+/// The condition must depend only on the value and on earlier choices. Kani accepts any `FnOnce`, but this crate calls
+/// the condition on each value in turn, which is far cheaper than calling [`assume`] afterwards.
 ///
 /// # Panics
 ///
-/// Outside a harness.
+/// Panics if called outside a harness.
 pub fn any_where<T: Arbitrary, F: Fn(&T) -> bool>(condition: F) -> T {
     search::any_such(T::any, condition)
 }
 
-/// Goes on only where `condition` holds. Where it does not, the run ends here and does not count.
+/// Assumes that `condition` holds. If it does not, the current run ends and is discarded.
 ///
 /// # Panics
 ///
-/// Outside a harness.
+/// Panics if called outside a harness.
 pub fn assume(condition: bool) {
     if !condition {
         search::prune();

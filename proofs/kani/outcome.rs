@@ -3,15 +3,15 @@
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
 
-/// A harness that holds, and how far that was looked into.
+/// The result of a harness that passed, with the extent of the search.
 #[non_exhaustive]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The runs that came to their end.
+    /// The number of runs that completed.
     pub accepted: u64,
-    /// The runs that an assumption ended.
+    /// The number of runs that an assumption discarded.
     pub pruned: u64,
-    /// The bounds that the harness set itself.
+    /// The bounds that the harness declared.
     pub bounds: Vec<String>,
 }
 
@@ -25,27 +25,27 @@ impl Display for Report {
     }
 }
 
-/// Why a harness does not count as proved.
+/// The reason why a harness is not proved.
 #[non_exhaustive]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
     /// An assertion failed.
     Refuted {
-        /// What it said.
+        /// The assertion's message.
         message: String,
         /// The choices of this run, in order.
         choices: Vec<String>,
-        /// The runs that had been accepted before.
+        /// The number of runs accepted before this one.
         accepted: u64,
     },
     /// No run was accepted.
     Vacuous {
-        /// The runs that an assumption ended.
+        /// The number of runs that an assumption discarded.
         pruned: u64,
     },
     /// The harness cannot be enumerated.
     Refused {
-        /// Why not.
+        /// The reason.
         reason: String,
     },
 }

@@ -11,11 +11,11 @@ pub use crate::outcome::{Failure, Report};
 use crate::domain::Domain;
 use crate::search;
 
-/// Any number of the range, which is printed with the result as a bound of the proof.
+/// Returns an arbitrary number in `range`. The range is printed with the result as a bound of the proof.
 ///
 /// # Panics
 ///
-/// Outside a harness, and if the range is empty or reaches beyond `i64`.
+/// Panics if called outside a harness, or if the range is empty or exceeds `i64`.
 pub fn bounded(name: &'static str, range: RangeInclusive<u64>) -> u64 {
     assert!(!range.is_empty(), "{name} has no value: its range is empty");
     let signed = |end: u64| i64::try_from(end).expect("a bound within i64");
@@ -24,44 +24,45 @@ pub fn bounded(name: &'static str, range: RangeInclusive<u64>) -> u64 {
     range.start() + search::choose(name, domain)
 }
 
-/// Any set of the numbers below `width`, as bits; `width` is printed with the result as a bound of the proof.
+/// Returns an arbitrary set of numbers below `width`, as a bit mask. `width` is printed with the result as a bound of
+/// the proof.
 ///
 /// # Panics
 ///
-/// Outside a harness.
+/// Panics if called outside a harness.
 pub fn subset(name: &'static str, width: u32) -> u64 {
     let domain = Domain::Subsets { width };
     search::note_bound(name, domain);
     search::choose(name, domain)
 }
 
-/// Any value that `make` chooses and of which `holds` holds: what [`any_where`](crate::any_where) is for a type.
+/// Returns an arbitrary value from `make` that satisfies `holds`, as [`any_where`](crate::any_where) does for a type.
 ///
 /// # Panics
 ///
-/// Outside a harness.
+/// Panics if called outside a harness.
 pub fn any_such<T>(make: impl Fn() -> T, holds: impl Fn(&T) -> bool) -> T {
     search::any_such(make, holds)
 }
 
-/// Runs a harness with every sequence of choices and says what came of it.
+/// Runs a harness with every sequence of choices, and returns the result.
 ///
 /// # Errors
 ///
-/// A [`Failure`] if an assertion failed, no run was accepted, or the runs cannot all be tried.
+/// Returns a [`Failure`] if an assertion failed, no run was accepted, or the runs cannot be enumerated.
 ///
 /// # Panics
 ///
-/// Inside a harness.
+/// Panics if called inside a harness.
 pub fn examine(harness: impl Fn()) -> Result<Report, Failure> {
     search::explore(harness)
 }
 
-/// Runs a harness with every sequence of choices and prints what was proved: what `#[kani::proof]` makes of one.
+/// Runs a harness with every sequence of choices, and prints what was proved. `#[kani::proof]` expands to this call.
 ///
 /// # Panics
 ///
-/// Panics if the harness fails, and inside another one.
+/// Panics if the harness fails, or if called inside another harness.
 pub fn prove(name: &str, harness: impl Fn()) {
     match examine(harness) {
         Ok(report) => println!("{name} {report}"),
@@ -69,8 +70,7 @@ pub fn prove(name: &str, harness: impl Fn()) {
     }
 }
 
-/// Requires that a law is false, with a message that contains `expected`: for mutants, which the law must
-/// refuse.
+/// Asserts that a law is violated, with a message that contains `expected`. Use it to show that a law rejects a mutant.
 ///
 /// # Panics
 ///

@@ -1,4 +1,4 @@
-//! Page ownership: a difference brings any earlier version of a page up to date.
+//! Page ownership: a diff brings any earlier version of a page up to date.
 
 use crate::choices::any_within;
 use synod::shared_memory::ownership::Page;

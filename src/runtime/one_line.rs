@@ -1,4 +1,4 @@
-//! Escaping, so that sentences about bad input stay one line.
+//! Escaping that keeps error messages about invalid input on one line.
 
 use std::fmt::{self, Display, Formatter, Write};
 

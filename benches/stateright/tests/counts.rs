@@ -1,4 +1,4 @@
-//! What is measured is the same work: equal counts, and the ones that are known.
+//! Checks that both sides do the same work: their counts equal each other and the known values.
 
 use synod::check::Verdict;
 use synod_stateright::{Explorer, Found, examples, explore, two_phase_commit};

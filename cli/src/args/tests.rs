@@ -1,4 +1,4 @@
-//! The command line and its help, held against what there is.
+//! Checks the command line and its help against the implementation.
 
 use super::*;
 use crate::{list, select};

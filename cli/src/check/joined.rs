@@ -1,7 +1,7 @@
 //! Combines the results of random walks on several machines.
 //!
-//! Walks and steps are added up. States are not, because several machines may have seen the same ones: the largest
-//! number that one of them saw is a lower bound. A run may be shorter through states that others have seen, so depths
+//! Walks and steps are summed. States are not, because several machines may have visited the same ones: the largest
+//! count of any machine is a lower bound. A shorter run may exist through states that other machines visited, so depths
 //! and lengths are upper bounds.
 
 use super::json::{PropertyRow, Row, WalkedRow};

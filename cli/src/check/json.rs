@@ -1,4 +1,4 @@
-//! A line of JSON for each system that was checked.
+//! JSON output: one line per checked system.
 
 use super::Checked;
 use crate::shard::Origin;

@@ -1,5 +1,5 @@
-//! The table of `synod check`: a row for each system as soon as it is checked; beneath it the reports of those that are
-//! not as they should be, or of the only one that was named, and what it all comes to.
+//! The table of `synod check`. Each system's row is printed as soon as it is checked. Below the table come the reports
+//! of systems with unexpected verdicts (or of the only selected system), and a summary.
 
 use super::{Checked, Others};
 use crate::exit::Exit;

@@ -1,4 +1,4 @@
-//! `synod check` on systems of which some are not as they should be.
+//! Tests `synod check` on systems of which some have unexpected verdicts.
 
 use super::*;
 use crate::args::{Effort, Walking};

@@ -1,4 +1,4 @@
-//! Values as lists of fields, with marks at the fields that the last step has changed.
+//! Renders values as lists of fields, and highlights the fields that the last step changed.
 
 use super::value::{Part, Value};
 use maud::{Markup, html};

@@ -1,4 +1,4 @@
-//! The frame of all pages.
+//! The layout shared by all pages.
 
 use maud::{DOCTYPE, Markup, html};
 

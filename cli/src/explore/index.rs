@@ -1,4 +1,4 @@
-//! The page of all algorithms.
+//! The index page, which lists all algorithms.
 
 use super::frame;
 use super::searches::{self, Known, Searches};

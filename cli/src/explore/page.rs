@@ -1,4 +1,4 @@
-//! The page of a state: the run that leads to it, its parts, and the steps that are possible.
+//! The page of a state: the run that leads to it, its components, and the enabled steps.
 
 use super::change::{self, Before};
 use super::searches::{Known, Run, properties};

@@ -1,7 +1,7 @@
-//! The searches of this process and their results.
+//! The Explorer's searches and their results.
 //!
-//! Each system has at most one search at a time. A report has the run of its first violation only; the runs of other
-//! properties are searched for on request.
+//! Each system has at most one search at a time. A report contains the trace of its first violation only; traces for
+//! other properties are searched for on demand.
 
 use super::walk;
 use crate::judge;

@@ -1,12 +1,12 @@
 //! The routes of the Explorer.
 //!
-//! | path | answer |
+//! | path | response |
 //! | --- | --- |
 //! | `/` | the system that the command names, or else all algorithms |
 //! | `/algorithms` | all algorithms |
-//! | `/NAME/SYSTEM/0/3/1` | the state at the end of a run, given by the places of the initial state and of each step |
+//! | `/NAME/SYSTEM/0/3/1` | the state at the end of a run, given by the indices of the initial state and of each step |
 //! | `…?at=1` | the state after the first step of that run |
-//! | `/NAME/SYSTEM?run=2` | a redirection to the end of a shortest run that decides the third property |
+//! | `/NAME/SYSTEM?run=2` | a redirect to the end of a shortest run that decides the third property |
 //! | `/NAME/SYSTEM/.states/0/3`, `/NAME/SYSTEM/.status` | the interface of stateright's Explorer, as JSON |
 
 use super::page::{self, Scene};

@@ -1,6 +1,7 @@
-//! The verdicts on systems and properties: found by a search of this process, or else expected.
+//! The verdicts on systems and properties: the result of a search in this process if there is one, and otherwise the
+//! expected verdict.
 //!
-//! The expected verdicts are part of each system, and `cargo test` checks them. They are always shown as expected.
+//! Expected verdicts are part of each system, and `cargo test` checks them. They are always labeled as expected.
 
 use super::searches::{Known, properties};
 use crate::{judge, text};

@@ -1,6 +1,6 @@
-//! Parses the `Debug` text of a value into its parts.
+//! Parses the `Debug` output of a value into its parts.
 //!
-//! A text in another form than that of `derive(Debug)` has no parts.
+//! Output that is not in the format of `derive(Debug)` has no parts.
 
 /// The text of a value, and its parts.
 #[derive(Clone, Debug, PartialEq, Eq)]

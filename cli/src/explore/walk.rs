@@ -1,4 +1,4 @@
-//! Runs through a system, given by the places of their steps among those that are possible.
+//! Runs of a system, identified by the index of each step among the enabled steps.
 
 use super::state;
 use synod::stateright::Model;

@@ -1,4 +1,4 @@
-//! The events of a history, in the notations in which it may be saved: a list in EDN or JSON, or a log of Jepsen.
+//! Parses the events of a history from an EDN list, a JSON list or a Jepsen log.
 
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::Code;

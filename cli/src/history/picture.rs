@@ -1,4 +1,4 @@
-//! A few operations as bars in the order of their events, a row for each client.
+//! Draws a few operations as bars in event order, with one row per client.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;

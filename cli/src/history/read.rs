@@ -1,7 +1,7 @@
-//! Reading histories: as Jepsen and Porcupine write them, and the same in JSON.
+//! Reads histories in the formats of Jepsen and Porcupine, and their JSON equivalent.
 //!
-//! An operation begins with an event of the type `invoke`, and ends with `ok`; with `fail` if it certainly has had no
-//! effect; with `info` if nobody knows.
+//! An operation begins with an `invoke` event. It ends with `ok` if it succeeded, `fail` if it certainly had no effect,
+//! or `info` if its outcome is unknown.
 
 use super::events::{Event, Kind, events, name};
 use super::store::{Access, Store, Told, Value};

@@ -1,5 +1,4 @@
-//! A store of values under keys, as the systems are whose clients wrote the histories: registers, key-value stores,
-//! lists that grow.
+//! The sequential model that histories are checked against: registers, key-value stores and append-only lists.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};

@@ -1,5 +1,5 @@
-//! Errors that a program has made in algorithms (`synod mutants --generated --json`), a line for each. They are
-//! numbered, so that each is there once can be seen without knowing the shares.
+//! Joins the results of generated mutants (`synod mutants --generated --json`), one line per mutant. Mutants are
+//! numbered, so missing and duplicate ones can be detected without knowing the shards.
 
 use super::Line;
 use crate::exit::{Exit, Refusal};

@@ -1,4 +1,4 @@
-//! What shares say together is what one machine says.
+//! Checks that the joined results of shards equal the results of a single machine.
 
 use super::*;
 use crate::args::{Check, Effort, Simulate, Walking};

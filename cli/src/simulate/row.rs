@@ -1,4 +1,4 @@
-//! A line of JSON for each system that was simulated, and what the lines of several shares say together.
+//! JSON output: one line per simulated system. Also combines the lines of several shards.
 
 use crate::shard::{Origin, Shared};
 use serde::{Deserialize, Serialize};

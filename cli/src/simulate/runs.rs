@@ -1,5 +1,5 @@
-//! Runs that are counted, and not their events: each is the same whatever the others do, so they can be made on several
-//! machines.
+//! Simulation bounded by the number of runs rather than events. The runs are independent, so they can be distributed
+//! across machines.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use synod::runtime::simulation::{End, RUN_EVENTS, Unsimulated};

@@ -5,8 +5,8 @@
 //! | [`frames`] | a stream of messages |
 //! | [`handshake`] | the handshake of a connection |
 //! | [`config`] | the configuration of a node |
-//! | [`record`] | the records of nodes, through replay and merge |
-//! | [`store`] | the store of a node |
+//! | [`record`] | node recordings, through replay and merge |
+//! | [`store`] | node storage |
 //!
 //! Each target has a function `read`, which panics if the reader violates its contract, and `seeds`, its initial
 //! corpus. No target may exceed its [`memory`] budget. `proofs/fuzz/run` builds and runs them on the stable toolchain,

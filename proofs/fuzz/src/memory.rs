@@ -1,6 +1,6 @@
-//! A budget for the memory that a reader takes.
+//! A memory budget for the reader under test.
 //!
-//! The allocator is the crate `cap`, around that of the system.
+//! The allocator is the `cap` crate, which wraps the system allocator.
 
 use cap::Cap;
 use std::alloc::System;

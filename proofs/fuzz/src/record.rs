@@ -1,4 +1,4 @@
-//! The records of nodes, read, replayed and merged.
+//! Node recordings, which are read, replayed and merged.
 
 use crate::folder::temporary;
 use crate::memory::within;

@@ -5,11 +5,10 @@
 
 use proc_macro::{Delimiter, Group, Ident, TokenStream, TokenTree};
 
-/// Makes a harness of a function without parameters: a test that enumerates every run of its body.
+/// Turns a function without parameters into a harness: a test that enumerates every run of its body.
 ///
-/// Refused, with a message at compile time: parameters, a return value, an argument to the attribute, and a harness
-/// without `#[kani::unwind(N)]`. The last is a rule of this workspace, not of Kani: without a bound on its loops, Kani
-/// might never end.
+/// Parameters, a return value, an argument to the attribute, and a missing `#[kani::unwind(N)]` are compile errors. The
+/// last is a rule of this workspace, not of Kani: without a loop bound, Kani might not terminate.
 #[proc_macro_attribute]
 pub fn proof(arguments: TokenStream, item: TokenStream) -> TokenStream {
     if !arguments.is_empty() {
@@ -21,8 +20,8 @@ pub fn proof(arguments: TokenStream, item: TokenStream) -> TokenStream {
     }
 }
 
-/// Says how often Kani may unwind a loop of the harness. The stand-in runs loops to their end and needs no bound, so it
-/// only checks the form.
+/// Sets how many times Kani may unwind each loop of the harness. The substitute runs loops to completion and needs no
+/// bound, so it checks only the syntax.
 #[proc_macro_attribute]
 pub fn unwind(bound: TokenStream, item: TokenStream) -> TokenStream {
     match bound.to_string().parse::<u32>() {

@@ -1,4 +1,4 @@
-//! The stand-in itself: harnesses that must hold, and harnesses that must not.
+//! Tests of the Kani substitute: harnesses that must pass, and harnesses that must fail.
 
 use std::cell::{Cell, RefCell};
 

@@ -1,4 +1,4 @@
-//! Puts a node together and starts it.
+//! The builder that configures and starts a node.
 
 use super::calls::Calls;
 use super::committer::Committer;

@@ -1,9 +1,9 @@
-//! The thread that makes batches durable, so that waiting for the disk blocks no task.
+//! The commit thread, which makes batches durable so that no task blocks on the disk.
 //!
-//! A save that fails for a reason that [may pass](Store::may_pass) is tried again until it succeeds, of the same value.
-//! Meanwhile the process is ahead of the disk; but no effect leaves before it is durable, so a disk that is full for an
-//! hour is like one that is slow for an hour. The alternative, to restart the process with the contents of the disk,
-//! would be a crash: allowed too, but it would cut off waiting requests that only lack room on the disk.
+//! After a [transient](Store::may_pass) failure, the thread retries the same value until the save succeeds. Meanwhile
+//! the process is ahead of the disk, but no effect is released before it is durable, so a disk that is full for an hour
+//! looks like one that is slow for an hour. Restarting the process from the disk's contents would also be safe, since
+//! that is a crash, but it would fail pending requests that only need disk space.
 
 use super::error::{Cause, Error, said};
 use super::suspension::{Failing, Trouble};

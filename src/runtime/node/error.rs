@@ -1,4 +1,4 @@
-//! The reasons why a node could not start, or has stopped.
+//! Node errors.
 
 use super::config::ConfigError;
 use crate::runtime::store::Owner;

@@ -1,4 +1,4 @@
-//! The handle by which an application uses a running node.
+//! The application's handle to a running node.
 
 use super::calls::Matcher;
 use super::error::Error;

@@ -1,5 +1,5 @@
-//! The messages that the transport hands over. They are taken from its queue many at a time, because taking costs about
-//! as much as handling a small message.
+//! Messages received from the transport. They are dequeued in batches, because a dequeue costs about as much as
+//! handling a small message.
 
 use crate::runtime::transport::Letter;
 use tokio::sync::mpsc;

@@ -1,7 +1,7 @@
-//! The indications that the application has not read yet.
+//! The queue of indications that the application has not read yet.
 //!
-//! No indication is dropped. The bound of the queue is a threshold: while it is reached, the node takes nothing in, so
-//! the queue never holds more than its bound and the indications of one batch.
+//! No indication is dropped. The capacity is a threshold: while the queue is at or above it, the node handles no input.
+//! The queue therefore exceeds its capacity by at most the indications of one batch.
 
 use futures_core::Stream;
 use std::collections::VecDeque;

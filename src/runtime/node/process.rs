@@ -1,4 +1,5 @@
-//! The process that a node runs, with its clock and its dice: takes steps and gathers their effects in a batch.
+//! The process that a node runs, with its clock and random number generator. It takes steps and collects their effects
+//! in a batch.
 
 use super::timers::{Durations, Timers};
 use crate::event::Module;

@@ -1,7 +1,7 @@
-//! The loop of a node: wait for something to do, do all that there is, make it durable, release it.
+//! The node's event loop: wait for events, handle the pending ones, persist the batch, and release its effects.
 //!
-//! One task runs the loop, so it shares no state but [`Told`]. While the disk writes one batch, the loop takes no
-//! further steps: events that arrive meanwhile make the next batch, which is the larger the slower the disk is.
+//! One task runs the loop, and shares no state except [`Told`]. The loop takes no steps while a batch is being written.
+//! Events that arrive meanwhile form the next batch, so a slower disk produces larger batches.
 
 use super::calls::{Answer, Calls, Matcher};
 use super::committer::{Committer, Work};

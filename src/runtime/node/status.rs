@@ -1,4 +1,4 @@
-//! The status of a node: a snapshot that can be shown.
+//! A snapshot of a node's status, for monitoring.
 
 use super::suspension::Suspension;
 use crate::runtime::transport::Traffic;

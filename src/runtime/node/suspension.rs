@@ -1,4 +1,4 @@
-//! Suspensions: a node's store cannot save at the moment.
+//! Suspension of a node whose storage is temporarily unable to save.
 
 use super::error::Cause;
 use super::meters::Meters;

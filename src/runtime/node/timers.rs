@@ -1,7 +1,7 @@
-//! The armed timers, and their durations.
+//! Armed timers and their durations.
 //!
-//! An actor passes a range of nominal durations to `set_timer`. [`Durations`] turns them into real ones, as the
-//! deployment chooses, and draws one from the range for each arming.
+//! An actor passes a range of nominal durations to `set_timer`. [`Durations`] converts it to real durations, as
+//! configured, and draws one from the range each time the timer is armed.
 
 use crate::random::Random;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! Chooses the node's transport: one that the program gives, or a port that the node opens as its configuration says.
+//! Selects the node's transport: one that the application supplies, or TCP as configured.
 
 use super::config::Config;
 use super::error::Error;

@@ -1,4 +1,4 @@
-//! The store of processes that save nothing.
+//! Node storage for processes that save nothing.
 
 use crate::runtime::Store;
 use std::convert::Infallible;

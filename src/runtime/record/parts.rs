@@ -1,4 +1,4 @@
-//! The files of a record: parts of a bounded size, of which the oldest are removed.
+//! File rotation for recordings: parts have a size limit, and the oldest are deleted.
 
 use super::form::Head;
 use super::settings::Settings;

@@ -1,4 +1,4 @@
-//! The place and the size of a record.
+//! The location and size limits of a recording.
 
 use serde::{Deserialize, Serialize};
 use std::num::{NonZeroU64, NonZeroUsize};

@@ -1,4 +1,4 @@
-//! The record of one incarnation in the making.
+//! The writer of one incarnation's recording.
 
 use super::form::{FORMAT, Head, In, Line, LineOf};
 use super::parts::Parts;

@@ -1,4 +1,4 @@
-//! The translation of an actor's values into JSON and back.
+//! Encodes an actor's values as JSON, and decodes them.
 
 use super::form::{In, Line, LineOf, Out, Packed, Sent};
 use crate::event::Module;

@@ -1,4 +1,4 @@
-//! The parts of a record that a replay compares.
+//! Selects which parts of a recording a replay compares.
 
 use crate::runtime::record::Saving;
 

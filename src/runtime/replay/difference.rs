@@ -1,4 +1,4 @@
-//! Differences between a record and the actor that it is replayed with.
+//! Differences between a recording and the actor that replays it.
 
 use super::comparison::Comparison;
 use super::error::Place;

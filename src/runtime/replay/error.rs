@@ -1,4 +1,4 @@
-//! The reasons why records cannot be read, or do not fit together.
+//! Errors for unreadable or inconsistent recordings.
 
 use crate::runtime::one_line::OneLine;
 use crate::runtime::record::form::FORMAT;

@@ -1,4 +1,4 @@
-//! The files of records: sorted by node, life and part, and read line by line.
+//! Recording files, sorted by node, incarnation and part, and read line by line.
 
 use super::error::{Error, Place};
 use crate::runtime::record::form::{FORMAT, Head, Line};

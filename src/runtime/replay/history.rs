@@ -1,4 +1,4 @@
-//! The history of a node in the types of its actor: the steps in its record that the actor has confirmed.
+//! A node's history in its actor's types: the recorded steps that a replay has reproduced.
 
 use super::error::Place;
 use crate::event::Module;

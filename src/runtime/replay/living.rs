@@ -1,4 +1,4 @@
-//! One incarnation of a process, run again with the inputs of its record.
+//! Replays one incarnation of a process from its recorded inputs.
 
 use super::comparison::Comparison;
 use super::difference::{Difference, between};

@@ -1,13 +1,13 @@
-//! The records of all nodes as one run.
+//! Merges the recordings of all nodes into one run.
 //!
-//! Nobody's clock is trusted: a message that was received carries who sent it, in which life and as which number, and
-//! that orders the steps of different nodes as far as anything can. Of the orders in which nothing is received before
-//! it was sent one is chosen; to the processes they are all the same.
+//! The merge trusts no clock. Each received message carries its sender, the sender's incarnation and a sequence number,
+//! which determine the causal order of steps on different nodes. The merge picks one order in which no message is
+//! received before it is sent; the processes cannot distinguish such orders.
 //!
-//! A batch happens when it is committed. Of the last batch before a crash, the node's record may not tell whether it
-//! was. Then it counts as if: the messages of it that nobody received are lost with the crash, and if it saved
-//! anything, the node's next start does tell. A node with a record sends nothing before its step is durable, so a
-//! message of a step that a crash has undone is a defect.
+//! A batch takes effect when it is committed. A recording may not show whether the last batch before a crash was
+//! committed. The merge then assumes that it was: its undelivered messages count as lost in the crash, and if the batch
+//! saved anything, the node's next start shows the actual outcome. A recording node sends nothing before its step is
+//! durable, so a message from a step that a crash undid indicates a bug.
 
 use super::error::Place;
 use super::history::{Act, History, LastBatch, Past};

@@ -1,4 +1,4 @@
-//! The requests and indications in the records of all nodes, in one order.
+//! The requests and indications in the recordings of all nodes, in one order.
 
 use super::error::{Error, Place};
 use super::files::{Life, Record, Records};

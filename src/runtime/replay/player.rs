@@ -1,4 +1,4 @@
-//! Replays one node's record through the actor, incarnation after incarnation.
+//! Replays one node's recording through the actor, one incarnation at a time.
 
 use super::comparison::Comparison;
 use super::difference::Difference;

@@ -1,4 +1,4 @@
-//! A call on its way from a handle to the state machine.
+//! A pending call from a handle to the state machine.
 
 use super::Error;
 use super::encoding::Blob;

@@ -1,9 +1,10 @@
-//! What a replica knows of itself and its peers, in a file beside its log: addresses, and the identities of stores.
+//! A replica's metadata file, next to its log: the addresses and storage IDs of the replica and its peers.
 //!
-//! An empty directory looks the same after a lost disk as at the first start. Only the peers can tell, and only if they
-//! have recorded the earlier store. So a new replica takes no part in consensus until it is *admitted*: a founder once
-//! all other founders have recorded its store, a later replica once a majority of the others have. A second store
-//! under the same id then cannot be admitted without meeting a peer that knows the first.
+//! An empty directory looks the same after a lost disk as at the first start. Only peers that have recorded the earlier
+//! storage ID can distinguish the two. A new replica therefore does not participate in consensus until it is
+//! *admitted*: a founder once all other founders have recorded its storage ID, and a later replica once a majority of
+//! the others have. New storage under the same replica ID then cannot be admitted without contacting a peer that knows
+//! the old one.
 
 use super::members::Roster;
 use super::{Error, Options};

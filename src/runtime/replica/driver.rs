@@ -1,7 +1,7 @@
-//! The task between the handles and the node: it submits calls in batches, reads all indications, and follows the
-//! members.
+//! The task between the handles and the node. It submits calls in batches, reads all indications, and tracks the
+//! membership.
 //!
-//! A call is submitted again only after a refusal, which means that it had no effect. Once the engine has accepted a
+//! A call is resubmitted only after a refusal, which means that it had no effect. Once the engine has accepted a
 //! proposal, the engine itself carries it across leader changes and applies it once.
 
 use super::Error;

@@ -1,7 +1,8 @@
-//! Commands and snapshots as bytes.
+//! The encoding of commands and snapshots.
 //!
-//! A command is encoded once, where it is proposed; the log, the messages and the store share those bytes. The parts of
-//! a snapshot are encoded as one stream and cut into chunks, so the size of a message does not depend on theirs.
+//! A command is encoded once, on the replica that proposes it; the log, the messages and the storage share those bytes.
+//! The parts of a snapshot are encoded as one stream and split into chunks, so message size is independent of part
+//! size.
 
 use super::MachineError;
 use crate::runtime::round_trip;

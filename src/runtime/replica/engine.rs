@@ -1,4 +1,4 @@
-//! What a replica needs to know of Raft and of Multi-Paxos.
+//! The replica's common interface to Raft and Multi-Paxos.
 
 use super::machine::{Application, Command, Machine, Output, Part};
 use super::members::Roster;

@@ -1,4 +1,4 @@
-//! The errors of a replica, and what each means for a command.
+//! Replica errors, and the outcome of a command that each implies.
 
 use crate::runtime::node::{self, Cause};
 use std::fmt::{self, Display, Formatter};

@@ -1,4 +1,4 @@
-//! The handle by which an application uses a replica.
+//! The application's handle to a replica.
 
 use super::applied::Applied;
 use super::call::{Call, Claim, Input};

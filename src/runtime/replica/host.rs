@@ -1,13 +1,14 @@
-//! The actor of a replica: the engine, and the messages between replicas that are not the engine's.
+//! The actor of a replica: it wraps the engine, and carries the messages between replicas that are not the engine's.
 //!
 //! The host interferes with the engine in two ways: it drops messages, and it postpones the election timer. The models
-//! of both engines allow either at any time, so what is checked of their safety holds here. A message is dropped when
+//! of both engines allow either at any time, so their model-checked safety properties still hold. A message is dropped
+//! if:
 //!
-//! - the replica is new, and its peers have not recorded its store yet;
-//! - it comes from a replica with another origin;
-//! - it begins a snapshot that the machine on disk has not reached. The application is told, and fetches the state. So
-//!   a replica never acknowledges a snapshot without having its data;
-//! - it carries commands, and too many wait for the machine on disk.
+//! - the replica is new, and its peers have not recorded its storage ID yet;
+//! - it comes from a replica with a different origin checksum;
+//! - it begins a snapshot that is ahead of the on-disk state machine. The application is notified and fetches the
+//!   state, so a replica never acknowledges a snapshot without having its data;
+//! - it carries commands, and the backlog of the on-disk state machine is too large.
 
 use super::encoding::Blob;
 use super::engine::{Consensus, ELECTION_TIMEOUT, Load};

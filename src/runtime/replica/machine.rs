@@ -1,4 +1,4 @@
-//! The state machine that the engine replicates: the application's, the members, and the count of commands.
+//! The state machine that the engine replicates: the application's machine, the membership, and the command count.
 
 use super::encoding::{self, Blob};
 use super::members::{Role, Roster};

@@ -1,5 +1,5 @@
-//! The members that the cluster is to have. They are replicated data, so any replica can ask for a change, and
-//! whichever replica leads brings Raft's configuration in line with them.
+//! The desired membership of the cluster. It is replicated, so any replica can request a change, and the current leader
+//! reconciles Raft's configuration with it.
 
 use crate::consensus::replicated_log::Configuration;
 use crate::quorum::ProcessSet;

@@ -1,5 +1,5 @@
-//! Chances and spans of time, as they are drawn: integers, so that a draw costs a multiplication and is the same
-//! everywhere.
+//! Probabilities and time ranges as integers, so that a random draw costs one multiplication and gives the same result
+//! on every platform.
 
 use crate::random::Random;
 use std::ops::Range;

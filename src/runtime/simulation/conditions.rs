@@ -1,7 +1,7 @@
-//! Conditions of a simulation: the rates of faults, and the durations of everything.
+//! Simulation conditions: fault rates and durations.
 //!
-//! The faults themselves are those that the [`System`](crate::system::System) allows: a rate of loss has no effect on a
-//! network that loses nothing.
+//! The [`System`](crate::system::System) determines which faults are possible: a loss rate has no effect on a lossless
+//! network.
 
 use std::ops::Range;
 use std::time::Duration;

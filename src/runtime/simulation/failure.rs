@@ -1,4 +1,4 @@
-//! Runs that violate a property, and their reduction to small ones.
+//! Counterexamples from a simulation, and their shrinking.
 
 use super::{Run, Simulation, scripted};
 use crate::event::{Data, Module};

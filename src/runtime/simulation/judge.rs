@@ -1,4 +1,4 @@
-//! The properties of a system, judged while a run goes on.
+//! Checks a system's properties during a run.
 
 use crate::event::{Data, Module};
 use crate::system::{Kind, Plain, Property, Reads, State, System};

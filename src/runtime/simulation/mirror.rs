@@ -1,8 +1,8 @@
-//! The simulated run as a run of its [`System`], which is judged, recorded and shown.
+//! Mirrors the simulated run as a run of its [`System`], which is checked, recorded and displayed.
 //!
-//! A batch happens there at the moment of its commit, its steps one after the other; see
-//! [`batch`](crate::runtime::batch) for why that is the same run. What one process does in a step is the system's own
-//! code; the state that the step led to is taken from the simulated process, so nothing is computed twice.
+//! In the mirrored run, a batch's steps happen consecutively at the moment of its commit;
+//! [`batch`](crate::runtime::batch) explains why the runs are equivalent. The system's own code applies each step, but
+//! the resulting process state is taken from the simulated process, so nothing is computed twice.
 
 use super::judge::{Depth, Judge};
 use crate::event::{Data, Module};

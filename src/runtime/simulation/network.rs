@@ -1,4 +1,4 @@
-//! The links between simulated processes: delays, losses, cuts.
+//! The links between simulated processes: delays, message loss and partitions.
 
 use super::chance::{Chance, Span};
 use super::conditions::Conditions;

@@ -1,4 +1,4 @@
-//! A simulated process: its core, the events that wait for it, and its disk.
+//! A simulated process: its core, its pending events and its disk.
 
 use super::mirror::Footprint;
 use crate::event::Module;

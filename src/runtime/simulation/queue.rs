@@ -1,7 +1,7 @@
-//! The queue of future events, in the order of their time.
+//! The queue of future events, ordered by time.
 //!
-//! A heap of small numbers over a slab of things: a thing is moved in once and out once, and nothing is allocated once
-//! the queue has reached its size. Things at the same time come in the order in which they were put in.
+//! It is a heap of small keys over a slab of events. Each event is moved in once and out once, and nothing is allocated
+//! after the queue has reached its peak size. Simultaneous events are returned in insertion order.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

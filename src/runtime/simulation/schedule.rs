@@ -1,4 +1,4 @@
-//! Arranged incidents, besides those that come by chance.
+//! Scheduled faults, which are injected in addition to the random ones.
 
 use std::time::Duration;
 

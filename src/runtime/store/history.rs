@@ -1,9 +1,9 @@
-//! The history of a store, by which other nodes recognise an old copy of it.
+//! The history of a node's storage, which lets peers detect a rollback to an old copy.
 //!
-//! A node whose store is replaced by an old copy has forgotten its later promises, and the copy itself does not show
-//! that. But the node's peers have seen the store at later [moments](Moment), which are not in the history of the copy.
-//! Each start of a process draws a mark at random, so a copy cannot catch up by being written to as often as the store
-//! was.
+//! A node whose storage is replaced by an old copy has forgotten its later promises, and cannot detect that from the
+//! copy. Its peers, however, have seen the storage at later [positions](Moment), which the copy's history does not
+//! contain. Each incarnation has a random mark, so a copy cannot hide the rollback by reaching the same number of
+//! writes.
 
 use serde::{Deserialize, Serialize};
 use std::hash::{BuildHasher, RandomState};

@@ -1,4 +1,4 @@
-//! A store in memory, for tests and for clusters within one program: it survives the node, but not the program.
+//! In-memory node storage, for tests and for clusters within one program. It outlives the node, but not the program.
 
 use super::Store;
 use std::convert::Infallible;

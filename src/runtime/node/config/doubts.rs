@@ -1,5 +1,5 @@
-//! Checks for settings in a file that are certainly mistakes. A program that puts a configuration together itself may
-//! use such settings: to it, addresses can be mere names.
+//! Rejects settings in a configuration file that are certainly mistakes. A configuration built in code may use them:
+//! its addresses, for example, can be placeholders.
 
 use super::{Config, ConfigError, wrong};
 use std::collections::BTreeMap;

@@ -1,4 +1,4 @@
-//! The text of a configuration file, in the encodings in which editors save it.
+//! Decodes a configuration file from UTF-8 or UTF-16.
 
 use std::fs::File;
 use std::io::{self, Read};

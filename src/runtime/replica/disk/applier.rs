@@ -1,4 +1,4 @@
-//! The thread that owns a machine on disk.
+//! The thread that owns an on-disk state machine.
 
 use super::receiver::{Mailbox, Receiver, Work};
 use super::sender::Sender;

@@ -1,7 +1,7 @@
 //! State machines that keep their state on disk.
 //!
-//! The engine replicates only the commands. They are indicated once they are committed, and a thread of its own applies
-//! them. Until the machine reports them as durable they stay in the engine's snapshots, so compaction never loses one.
+//! The engine replicates only the commands. It indicates them once they are committed, and a dedicated thread applies
+//! them. They stay in the engine's snapshots until the machine reports them as durable, so compaction never loses one.
 
 mod applier;
 mod receiver;

@@ -1,4 +1,4 @@
-//! From a batch to its commit, or its end.
+//! The lifecycle of a batch, until it is committed or lost.
 
 use super::*;
 

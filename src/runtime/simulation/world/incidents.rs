@@ -1,4 +1,4 @@
-//! Cuts, heals, and what was arranged.
+//! Network partitions, their healing, and scheduled faults.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! The run itself: what comes next in virtual time, and what it makes of the processes.
+//! The simulation loop: takes the next event in virtual time and applies it to the processes.
 
 mod arrivals;
 mod commits;

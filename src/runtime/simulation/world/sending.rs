@@ -1,4 +1,4 @@
-//! The way of messages from a process through the network.
+//! Sends a process's messages through the simulated network.
 
 use super::*;
 

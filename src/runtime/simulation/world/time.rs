@@ -1,8 +1,8 @@
-//! Virtual time where the system counts it in ticks: one passes at each multiple of the unit, before what happens at
-//! the same moment.
+//! Virtual time for systems with tick-based timing. A tick occurs at each multiple of the unit, before any simultaneous
+//! event.
 //!
-//! So as many ticks pass until a timer fires as the system says, and a message that takes a unit at most arrives before
-//! the second.
+//! A timer therefore fires after the number of ticks that the system specifies, and a message that takes at most one
+//! unit arrives before the second tick.
 
 use super::*;
 use crate::system::Timing;

@@ -1,4 +1,4 @@
-//! Creates new stores: each durably and in a folder of its own, or not at all.
+//! Creates new storage in its own directory, durably or not at all.
 
 use super::database::Contained;
 use super::folder::sync_folder;

@@ -1,4 +1,4 @@
-//! The database of a store, wrapped so that no content of its file can crash the program.
+//! The storage's database, wrapped so that a corrupt file cannot crash the program.
 
 use super::medium::{Body, Medium, Rehearsal};
 use super::{Fault, head};

@@ -1,4 +1,4 @@
-//! The entries of a store's journal, and how much they weigh: when changes are folded into a whole value.
+//! Journal entries and their weights, which determine when changes are compacted into a whole value.
 
 use super::Fault;
 use super::record::{Kind, Sealed};

@@ -1,4 +1,4 @@
-//! The errors of a store on disk, each with a sentence that says what to do.
+//! Errors of on-disk storage. Each message states the remedy.
 
 use super::Owner;
 use std::error;

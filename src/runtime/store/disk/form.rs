@@ -1,4 +1,4 @@
-//! The forms in which a store writes values: whole, or as changes.
+//! How the storage writes values: whole, or as changes.
 
 use crate::runtime::round_trip::{self, Misread};
 use crate::runtime::store::Patch;

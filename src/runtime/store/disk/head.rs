@@ -1,27 +1,27 @@
-//! The first page of a store: its owner, its format, witnesses of durable commits, the mark of a failed sync, and the
-//! beginnings of processes.
+//! The header page of the storage: its owner, format version, commit witnesses, failed-sync marker, and the starting
+//! positions of incarnations.
 //!
-//! | bytes | what |
+//! | bytes | contents |
 //! | --- | --- |
-//! | 0 .. 20 | the magic bytes, the number of the format, and the checksum of both; the same in every format |
-//! | 20 .. 1024 | the [`Owner`], and the checksum of everything before, computed with the number of the first format |
-//! | 1024 .. 1044 | after a failed sync: the boot of the machine in which it failed, and a checksum |
-//! | 1044 .. 2048 | the last [beginnings](History) of processes, and a checksum |
+//! | 0 .. 20 | the magic bytes, the format version, and a checksum of both; the same in every format |
+//! | 20 .. 1024 | the [`Owner`], and a checksum of all preceding bytes, computed with the first format's version |
+//! | 1024 .. 1044 | after a failed sync: the machine's boot ID at the failure, and a checksum |
+//! | 1044 .. 2048 | the [starting positions](History) of the latest incarnations, and a checksum |
 //! | 2048 .. 2060, 3072 .. 3084 | two witnesses |
 //!
-//! A **witness** contains the number of the last durable record. It is written after each save and each commit, over
-//! the earlier of the two witnesses, and becomes durable together with the next commit, so nothing waits for it. That
-//! is enough to tell damage from a crash: a record that is not whole was cut off by a crash and is given up, unless a
-//! witness says that it was durable. A torn witness is ignored.
+//! A **witness** contains the number of the last durable record. After each save and each commit, it overwrites the
+//! older of the two witnesses. It becomes durable with the next commit, so nothing waits for it. This suffices to
+//! distinguish corruption from a crash: an incomplete record is discarded as truncated by a crash, unless a witness
+//! shows that it was durable. A torn witness is ignored.
 //!
-//! A new store has the **first format**. The second one may have values in [pieces](super::pieces). A store gets the
-//! third with the first start of a process, which begins its [log](super::log). Earlier versions of synod refuse the
-//! formats that they do not know.
+//! New storage has the **first format**. The second allows values in [pieces](super::pieces). Storage is upgraded to
+//! the third at the first start of a process, which creates its [log](super::log). Earlier versions of Synod reject
+//! formats that they do not support.
 //!
-//! The mark of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never. It
-//! is read from the cache of the operating system, to which it was written; so it is there as long as that cache may
-//! contradict the disk. Versions of synod that know neither this mark nor the beginnings have zeros there, or leave
-//! them unchanged.
+//! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
+//! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from
+//! the disk. Versions of Synod that support neither this marker nor the starting positions write zeros there, or leave
+//! those bytes unchanged.
 
 use super::{Fault, Owner};
 #[cfg(doc)]

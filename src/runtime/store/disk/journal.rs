@@ -1,17 +1,17 @@
-//! The journal of a store: a table of the database, from numbers to [records](Record).
+//! The journal: a database table that maps sequence numbers to [records](Record).
 //!
-//! An entry is written by a start or a save. It consists of one record, or of several if it is long; all but the last
-//! are parts.
+//! Each start or save writes one entry. An entry consists of one record, or of several if it is long; all but the last
+//! are marked as parts.
 //!
-//! The first entry has a whole value, or says that there is none yet; starts and changes follow without a gap. When the
-//! changes would weigh more than the value, a save folds them: it writes a whole value and removes the earlier entries.
-//! So reading the journal costs at most about twice as much as reading the value, and a save, in the long run, about
-//! twice its change.
+//! The first entry holds a whole value, or states that there is none yet. Starts and changes follow without gaps. When
+//! the changes would outweigh the value, a save compacts them: it writes a whole value and removes the earlier entries.
+//! Reading the journal therefore costs at most about twice as much as reading the value, and the amortized cost of a
+//! save is about twice the size of its change.
 //!
-//! A value in [pieces](super::pieces) replaces all entries up to a number. Another table holds that number and the
-//! places of the pieces. The replaced entries are not read any more, and are removed a few at a time.
+//! A value in [pieces](super::pieces) supersedes all entries up to a sequence number. A second table holds that number
+//! and the locations of the pieces. Superseded entries are no longer read, and are removed incrementally.
 //!
-//! The last entries may be in the [log](super::log), whose name is in a third table, until a commit takes them over.
+//! The latest entries may be in the [log](super::log), which a third table identifies, until a commit checkpoints them.
 
 use super::Fault;
 use super::database::guarded;

@@ -1,22 +1,22 @@
-//! The log of a store: a file beside it that never grows, where a save appends its entry.
+//! The write-ahead log: a fixed-size file next to the database, to which each save appends its entry.
 //!
-//! A commit of the database writes some six blocks in different places, and a disk takes about three times as long for
-//! them as for one. So a save writes its entry here, and the journal takes over the entries of many saves in one
-//! commit. Then the log begins anew.
+//! A database commit writes about six scattered blocks, which takes a disk about three times as long as one block. A
+//! save therefore writes its entry here, and the entries of many saves are checkpointed into the journal in one commit.
+//! The log is then reused from its start.
 //!
-//! | bytes | what |
+//! | bytes | contents |
 //! | --- | --- |
 //! | 8 | the key of the log |
-//! | 8 | the number of the record |
+//! | 8 | the sequence number of the record |
 //! | 4 | the length of the record |
 //! | … | the [record](super::record) |
 //!
-//! Each record begins a sector of the disk, so no write touches a record that is durable.
+//! Each record starts on a sector boundary, so no write touches a durable record.
 //!
-//! The journal has the [name](Name) of the log: its length, and a **key** that each start of the process draws at
-//! random. What another incarnation or another store has left there is not read. Nor is a record that the journal has
-//! taken over, which it tells by the number. A last record that is not whole was cut off by a crash. If another one
-//! follows it, it was durable, and the store is damaged.
+//! The journal holds the log's [name](Name): its length, and a **key** that is drawn at random at each start of the
+//! process. Records left by another incarnation or other storage are ignored. So are checkpointed records, which are
+//! recognized by their sequence numbers. An incomplete last record was truncated by a crash. If another record follows
+//! it, it was durable, and the storage is corrupt.
 
 use super::Fault;
 use super::entry::Entry;

@@ -1,5 +1,5 @@
-//! The medium of a store: a file, or a simulation of one in tests. It has both the [head](super::head) and the
-//! database. Beside it there may be others, with the [log](super::log) and with [pieces](super::pieces).
+//! The storage medium: a file, or a simulated file in tests. It holds both the [header](super::head) and the database.
+//! Sibling files may hold the [log](super::log) and the [pieces](super::pieces).
 
 use super::folder::sync_folder;
 use super::head::{self, Boot};

@@ -1,8 +1,8 @@
-//! The file beside a store that holds the pieces of a large value.
+//! The file that holds the pieces of a large value.
 //!
-//! The store's journal names the pieces, with their places and checksums. A new piece is written to free space, and is
-//! on the disk before the journal names it. So a crash at any moment leaves all pieces that the journal names; all
-//! other space is free.
+//! The journal references the pieces by location and checksum. A new piece is written to free space, and is durable
+//! before the journal references it. A crash at any moment therefore preserves every referenced piece; all other space
+//! is free.
 
 use super::Fault;
 use super::medium::{self, Medium, PIECES_FILE};

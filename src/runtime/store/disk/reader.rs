@@ -1,4 +1,4 @@
-//! Reads the journal of a store, and its last entries from the log.
+//! Reads the journal, and the latest entries from the write-ahead log.
 
 use super::Fault;
 use super::database::guarded;

@@ -1,12 +1,11 @@
-//! The records of the journal. A start or a save writes one, or several if its entry is long; each is sealed with a
-//! checksum.
+//! Journal records, each with a checksum. A start or a save writes one, or several if its entry is long.
 //!
-//! | bytes | what |
+//! | bytes | contents |
 //! | --- | --- |
 //! | 1 | the kind |
 //! | 8 | the incarnation that wrote it |
 //! | … | the body |
-//! | 4 | the checksum of the record's number and of everything before |
+//! | 4 | a checksum of the record's sequence number and all preceding bytes |
 
 use crc32fast::Hasher;
 

@@ -1,4 +1,4 @@
-//! Writes a large value in [pieces](super::pieces), a part of it at a time.
+//! Writes a large value incrementally, in [pieces](super::pieces).
 
 use super::Fault;
 use super::entry::{decode, encode, unwritable};

@@ -1,12 +1,12 @@
-//! The identities of stores: a node that has lost its store and starts with an empty one has forgotten its promises,
-//! and is refused.
+//! Storage IDs: a node that has lost its storage and starts with an empty one has forgotten its promises, so its peers
+//! reject it.
 //!
-//! Each store has a random number of its own. Nodes exchange the numbers when they connect, and each keeps those of the
-//! others durably. The node that dials also names the store by which it knows the other, so that both notice a change.
+//! Each node's storage has a random ID. Nodes exchange these IDs when they connect, and each persists those of its
+//! peers. The dialing node also sends the storage ID that it has recorded for the peer, so both sides detect a change.
 //!
-//! The number of a store stands above that of the life in what a handshake calls the incarnation. So a node of an
-//! earlier version, which has no such number, understands it all the same: as a life later than any that it has seen.
-//! In the same way it stands above the id of the node that is looked for, where that has said it before.
+//! The storage ID occupies the high bits of the handshake's incarnation field, above the incarnation number. An earlier
+//! release, which has no storage IDs, therefore reads the field as an incarnation later than any that it has seen.
+//! Likewise, the peer's storage ID, if the peer has sent one before, occupies the bits above the expected node ID.
 
 use super::handshake::{self, BELOW, Failure, life, number};
 use super::{Error, Tcp};

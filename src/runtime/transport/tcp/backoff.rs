@@ -1,5 +1,4 @@
-//! The pauses before a connection is made again: twice as long each time, up to a limit, and different from node to
-//! node.
+//! Exponential backoff for reconnecting: the delay doubles up to a limit, with jitter that differs between nodes.
 
 use crate::random::Random;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! A connection, in the clear or under TLS, before anything is said on it.
+//! A plaintext or TLS connection, before Synod's handshake.
 
 use super::handshake::Failure;
 use crate::runtime::transport::Identity;

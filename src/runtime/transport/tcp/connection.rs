@@ -1,15 +1,16 @@
-//! A connection from the end of its handshake to its own end: the messages on it, and their direction.
+//! An established connection, from the end of its handshake until it closes: which messages it carries, and in which
+//! direction.
 //!
-//! Of two nodes, the one with the smaller id keeps a connection to the other, and the messages of both go on it: the
-//! *common* connection. An answer then carries the acknowledgement of what it answers, which would cost a packet of its
-//! own on a connection that is read only.
+//! Of two nodes, the one with the lower ID maintains the *common* connection, which carries the messages of both. A
+//! response then piggybacks the TCP acknowledgment of its request, which would need a separate packet on a one-way
+//! connection.
 //!
-//! While there is none, because the smaller id has not dialled yet or cannot reach the other, the larger dials too.
-//! What it dials brings its own messages alone, and it ends that between two messages as soon as the common one is
-//! there; the smaller reads the one to its end before it reads on the other. So when both dial at once nothing is lost,
-//! and the order stays.
+//! While there is no common connection, because the lower node has not dialed yet or cannot reach its peer, the higher
+//! node dials too. That connection carries only the higher node's messages, and the higher node closes it at a message
+//! boundary as soon as the common one exists. The lower node drains it before reading from the common one. If both
+//! nodes dial at once, no message is therefore lost or reordered.
 //!
-//! Signs of life go both ways on every connection.
+//! Keepalives flow in both directions on every connection.
 
 use super::acquaintances;
 use super::channel::{Stream, Writer};

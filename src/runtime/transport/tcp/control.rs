@@ -1,9 +1,9 @@
-//! Control frames: fragments of large messages, and the confirmation of messages that were handled.
+//! Control frames: fragments of large messages, and confirmations of handled messages.
 //!
-//! A control frame starts with a zero that is encoded in two bytes, as no message number is. Its third byte is its
-//! kind. Earlier releases close the connection at such a frame, so it is sent only to a peer that has shown that it
-//! knows them: the accepting node shows it in its [handshake](super::handshake), and the dialling node then starts with
-//! a control frame.
+//! A control frame starts with a zero encoded in two bytes, an encoding that no sequence number uses. Its third byte is
+//! its kind. Earlier releases close the connection on such a frame, so it is sent only to a peer that has signaled
+//! support. The accepting node signals it in its [handshake](super::handshake), and the dialing node then starts with a
+//! control frame.
 
 use super::Settings;
 use super::frame::CHUNK;

@@ -1,5 +1,5 @@
-//! Connections that this node makes: one to each peer, again whenever it breaks. With a peer of a smaller id only while
-//! there is no [common](super::connection) one, which that peer makes.
+//! Outgoing connections: one to each peer, reopened whenever it breaks. A peer with a lower ID is dialed only while
+//! there is no [common](super::connection) connection, which that peer opens.
 
 use super::acquaintances::addressee;
 use super::backoff::Backoff;

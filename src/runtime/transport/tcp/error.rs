@@ -1,4 +1,4 @@
-//! The reasons why the transport over TCP could not start.
+//! Startup errors of the TCP transport.
 
 use std::error;
 use std::fmt::{self, Display, Formatter};

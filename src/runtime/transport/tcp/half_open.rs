@@ -1,7 +1,7 @@
-//! A bound on the connections that are in their handshake.
+//! A limit on the number of concurrent incoming handshakes.
 //!
-//! When there is one too many, the oldest is cut off, not the newest refused: a node is through in milliseconds, who
-//! holds connections open without a word is not, and so cannot keep the nodes out.
+//! When the limit is exceeded, the oldest handshake is aborted rather than the newest rejected. A real node completes
+//! its handshake in milliseconds, so a client that holds idle connections open cannot lock nodes out.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

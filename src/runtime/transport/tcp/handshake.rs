@@ -1,13 +1,13 @@
-//! The handshake of two nodes: the node that dials gives its identity and names the one that it looks for; the other
-//! gives its identity, or the reason of a refusal.
+//! The handshake between two nodes. The dialing node sends its identity and names the node that it expects. The
+//! accepting node replies with its identity, or with the reason for a rejection.
 //!
-//! Each says the six bytes `SYNOD\n`, the version of the protocol (two bytes, most significant first), the length of
-//! what follows (two bytes), and that in postcard's format. The first ten bytes are the same in every version, so that
-//! a later one can tell an earlier one why they do not understand each other. Nothing that is longer than 256 bytes is
-//! read, and nothing beyond the handshake. Two nodes that name their stores go on in the same form: see `past`.
+//! Each side sends the six bytes `SYNOD\n`, the protocol version (two bytes, big-endian), the payload length (two
+//! bytes), and the payload in postcard's format. The first ten bytes have the same layout in every version, so a later
+//! version can report a mismatch to an earlier one. No payload above 256 bytes is read, and nothing beyond the
+//! handshake. Two nodes that send storage IDs continue in the same format; see `past`.
 //!
-//! A node that knows control frames encodes the length of the cluster's name in its welcome with one byte more than
-//! necessary. Earlier releases read the same length, and would refuse any other addition.
+//! A node that supports control frames signals this in its reply, by encoding the length of the cluster name with one
+//! redundant byte. Earlier releases decode the same length, whereas they would reject any other extension.
 
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;

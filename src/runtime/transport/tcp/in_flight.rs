@@ -1,8 +1,8 @@
-//! The messages to a peer that are queued, on the connection, or not handled yet.
+//! Tracks the messages to a peer that are queued, in transit, or not yet handled.
 //!
-//! TCP loses nothing while a connection lives, so a retransmission of such a message only takes the place of useful
-//! ones. A message is in flight until the peer [confirms](super::control) it, the queue drops it, or the connection
-//! ends. With a peer that does not confirm, it is in flight until it is written.
+//! A live TCP connection loses nothing, so retransmitting such a message only displaces useful ones. A message is in
+//! flight until the peer [confirms](super::control) it, the queue drops it, or the connection closes. If the peer does
+//! not send confirmations, a message is in flight until it is written.
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, VecDeque};

@@ -1,4 +1,4 @@
-//! Follows how far the node has handled the messages of a peer: for confirmations, and to bound the inbox in bytes.
+//! Tracks how many of a peer's messages the node has handled, to send confirmations and to bound the inbox in bytes.
 
 use super::queue::Queue;
 use std::collections::VecDeque;

@@ -1,4 +1,4 @@
-//! Connections that other nodes make: they are accepted and identified.
+//! Accepts incoming connections and identifies the remote node.
 
 use super::channel::{Channel, Proof, Stream};
 use super::connection::{self, Connection};

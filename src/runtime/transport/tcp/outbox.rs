@@ -1,4 +1,4 @@
-//! The sending side: each message is encoded at once, into the queue of its recipient.
+//! The sending side: each message is encoded immediately into its recipient's queue.
 
 use super::frame::{self, HEADER};
 use super::in_flight::Repeats;

@@ -1,9 +1,9 @@
-//! Detection of old copies: a node whose store is older than its peers have seen it has forgotten its promises since.
+//! Rollback detection: a node whose storage is older than its peers last saw it has forgotten its later promises.
 //!
-//! Two nodes that name their stores go on after the handshake: each says at which [moment](Moment) its store is, and at
-//! which it last saw the other's. Who finds that moment in its own past says so, and both remember the new one. Who
-//! does not find it says that, and has nothing to do with anybody any more. While they are connected, each tells the
-//! other with its signs of life how far it is.
+//! After the handshake, two nodes that have sent storage IDs each send the current [position](Moment) of their own
+//! storage and the last position that they saw of the peer's. A node that finds the latter in its own history confirms
+//! it, and both record the new positions. A node that does not find it reports that, and stops communicating with all
+//! peers. While connected, each node reports its current position with its keepalives.
 
 use super::acquaintances::Known;
 use super::frame;

@@ -1,4 +1,4 @@
-//! The present peers, and the state of the connections to each.
+//! The current peers, and the state of the connections to each.
 
 use super::Settings;
 use super::acquaintances::{self, Known};

@@ -1,16 +1,16 @@
-//! The queue to a peer: whole frames, bounded in number and in bytes.
+//! The send queue for one peer: whole frames, bounded in number and in bytes.
 //!
-//! Where there is no room, the oldest are dropped: a peer that is slow or away costs no more memory than the bounds,
-//! and what it gets when it is back is the newest. Frames lie one behind the other, so that many leave in one write.
+//! When the queue is full, the oldest frames are dropped. A slow or unreachable peer therefore uses bounded memory, and
+//! receives the newest messages when it returns. Frames are stored contiguously, so one write sends many.
 //!
-//! While the task that keeps the connection has nothing to write, it lends the connection to the queue, and what is
-//! flushed is handed to the operating system at once, by whoever flushes: a task that is to be woken for each message
-//! costs as much as the message. What the system does not take at once is left to the task. Only one of the two has the
-//! connection, and frames leave the queue in its hands alone, so their order is that in which they were appended.
+//! While the connection's task has nothing to write, it lends the connection to the queue. The caller of a flush then
+//! writes directly to the socket, because waking a task for each message costs as much as the message itself. The task
+//! writes whatever the operating system does not accept immediately. Only the current holder of the connection removes
+//! frames from the queue, so they are sent in the order in which they were appended.
 //!
-//! A message above `frame_limit` leaves in [fragments](super::control), at its place in that order. Such messages have
-//! a bound of their own, so that they and small ones do not push one another out. A retransmission of a message that is
-//! still [in flight](super::in_flight) is not queued.
+//! A message above `frame_limit` is sent in [fragments](super::control), at its position in that order. Such messages
+//! have a separate limit, so that large and small messages do not evict each other. A retransmission of a message that
+//! is still [in flight](super::in_flight) is not queued.
 
 use super::Settings;
 use super::control::Control;

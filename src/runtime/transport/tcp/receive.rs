@@ -1,4 +1,4 @@
-//! The receiving side of a connection: messages of the peer, as long as the node has room for them, and signs of life.
+//! The receiving side of a connection: reads keepalives, and the peer's messages while the node has room for them.
 
 use super::Settings;
 use super::control::{self, Control};

@@ -1,4 +1,4 @@
-//! The sending side of a connection: the messages that wait for the peer, and signs of life.
+//! The sending side of a connection: writes queued messages and keepalives.
 
 use super::Settings;
 use super::acquaintances::Known;

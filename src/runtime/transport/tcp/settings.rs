@@ -1,4 +1,4 @@
-//! The settings of the transport over TCP.
+//! The settings of the TCP transport.
 
 use super::Error;
 use super::frame::HEADER;
