@@ -108,6 +108,8 @@
 //! it has them only as long as no other crate in the build selects one of those three.
 
 #![warn(missing_docs)]
+// A few crate-private helpers of other modules are called only by the checkers and by replay.
+#![cfg_attr(not(checkers), allow(dead_code))]
 
 // Derived code names the library as its users do.
 extern crate self as synod;
