@@ -3,7 +3,7 @@
 //! The comparison is strict: a changed signature counts as a break even where every caller would still compile.
 
 use crate::Result;
-use rustdoc_types::{Attribute, Crate, Id, Item, ItemEnum, StructKind, VariantKind};
+use rustdoc_types::{Attribute, Crate, Id, Item, ItemEnum, ItemKind, StructKind, VariantKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
@@ -15,8 +15,10 @@ type Members = BTreeSet<String>;
 pub struct Interface {
     /// The items, by their signatures.
     items: BTreeMap<String, Option<Members>>,
-    /// The path at which each public type or trait is defined, by its public path. Signatures refer to the former.
+    /// The path at which each public type or trait is defined, by each of its public paths.
     definitions: BTreeMap<String, String>,
+    /// The paths at which all types and traits of the crate are defined, including those that programs cannot name.
+    defined: Vec<String>,
 }
 
 impl Interface {
@@ -31,12 +33,15 @@ impl Interface {
         let implied = methods_of_trait_impls(&whole);
         let described = items.items().filter(|item| !implied.contains(&item.id())).map(|item| {
             let members = whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item));
-            (with_sorted_bounds(without_details(item.to_string())), members)
+            (without_details(item.to_string()), members)
         });
         let definitions = items.items().filter_map(|item| {
             Some((declared_type(&item.to_string())?.to_string(), whole.paths.get(&item.id())?.path.join("::")))
         });
+        let is_type = |kind| matches!(kind, ItemKind::Struct | ItemKind::Enum | ItemKind::Trait | ItemKind::TypeAlias);
+        let defined = whole.paths.values().filter(|item| item.crate_id == 0 && is_type(item.kind));
         Ok(Interface {
+            defined: defined.map(|item| item.path.join("::")).collect(),
             items: described.filter(|(signature, _)| is_promise(signature)).collect(),
             definitions: definitions.collect(),
         })
@@ -49,12 +54,8 @@ impl Interface {
 
     /// Returns a line for each change that breaks a program written against `before`.
     pub fn breaks_of(&self, before: &Interface) -> Vec<String> {
-        // A type may move, as long as it is re-exported at its old path.
-        let moves = self.definitions.iter().filter_map(|(public, now)| Some((now, before.definitions.get(public)?)));
-        let moves = BTreeMap::from_iter(moves.map(|(now, then)| (now.as_str(), then.as_str())));
-        let unmoved = self.items.iter().map(|(signature, members)| (with_paths(signature, &moves), members));
-        let items = BTreeMap::from_iter(unmoved.map(|(signature, members)| (with_sorted_bounds(signature), members)));
-        let broken = |(signature, old): (&String, &Option<Members>)| match (old, items.get(signature)) {
+        let items = self.in_terms_of(before);
+        let broken = |(signature, old): (String, &Option<Members>)| match (old, items.get(&signature)) {
             (_, None) => Some(format!("removed or changed: {signature}")),
             (Some(_), Some(None)) => Some(format!("has gained a private member: {signature}")),
             (Some(old), Some(Some(new))) if !new.is_subset(old) => {
@@ -62,7 +63,28 @@ impl Interface {
             }
             _ => None,
         };
-        before.items.iter().filter_map(broken).collect()
+        before.in_terms_of(before).into_iter().filter_map(broken).collect()
+    }
+
+    /// Returns the items, with each type that they refer to named by its definition in `before`. So a type may move,
+    /// as long as it keeps its public paths.
+    fn in_terms_of(&self, before: &Interface) -> BTreeMap<String, &Option<Members>> {
+        let last_segments = self.defined.iter().filter_map(|path| Some((&**path, path.rsplit("::").next()?)));
+        let mut names = BTreeMap::from_iter(last_segments);
+        for (public, definition) in &self.definitions {
+            names.extend(before.definitions.get(public).map(|old| (&**definition, &**old)));
+        }
+        for (public, definition) in &self.definitions {
+            names.extend(names.get(&**definition).copied().map(|name| (&**public, name)));
+        }
+        let renamed = |signature: &str| {
+            // A declaration keeps its own path, because each public path is a promise.
+            let own = declared_type(signature).filter(|path| self.definitions.contains_key(*path));
+            let (head, rest) =
+                signature.split_at(own.and_then(|own| Some(signature.find(own)? + own.len())).unwrap_or(0));
+            with_sorted_bounds(format!("{head}{}", with_names(rest, &names)))
+        };
+        self.items.iter().map(|(signature, members)| (renamed(signature), members)).collect()
     }
 }
 
@@ -77,11 +99,12 @@ fn declared_type(signature: &str) -> Option<&str> {
     Some(rest.split(|letter| !is_in_path(letter)).next()?.trim_end_matches(':'))
 }
 
-/// Replaces the whole paths in a signature that are keys of `replacements`.
-fn with_paths(signature: &str, replacements: &BTreeMap<&str, &str>) -> String {
+/// Replaces the paths of types in a signature, also where a member or a variant's field follows.
+fn with_names(signature: &str, names: &BTreeMap<&str, &str>) -> String {
     let pieces = signature.split_inclusive(|letter| !is_in_path(letter)).flat_map(|piece| {
-        let path = piece.trim_end_matches(|letter| letter == ':' || !is_in_path(letter));
-        [replacements.get(path).copied().unwrap_or(path), &piece[path.len()..]]
+        let whole = piece.trim_end_matches(|letter| letter == ':' || !is_in_path(letter));
+        let mut prefixes = std::iter::successors(Some(whole), |path| Some(path.rsplit_once("::")?.0));
+        prefixes.find_map(|path| Some([*names.get(path)?, &piece[path.len()..]])).unwrap_or([piece, ""])
     });
     pieces.collect()
 }

@@ -24,6 +24,7 @@ fn each_kind_of_break_is_found() {
     let changes = [
         ("Variant", "pub enum Variant { A }", "pub enum Variant { A, B }"),
         ("InVariant::A", "pub enum InVariant { A { a: u8 } }", "pub enum InVariant { A { a: u8, b: u8 } }"),
+        ("alias::Path", "pub struct Path; pub mod alias { pub use crate::Path; }", "pub struct Path; pub mod alias {}"),
         ("Field", "pub struct Field { pub a: u8 }", "pub struct Field { pub a: u8, pub b: u8 }"),
         ("Private", "pub struct Private { pub a: u8 }", "pub struct Private { pub a: u8, b: u8 }"),
         ("Typed::a", "pub struct Typed { pub a: u8 }", "pub struct Typed { pub a: u16 }"),
