@@ -157,22 +157,24 @@ fn a_masking_quorum_is_more_than_byzantine_quorums_need() {
 
 #[test]
 fn liars_may_be_silent() {
-    assert_refuted("by their silence", || the_correct_are_a_quorum(all_of_them, tolerates_lies));
-    assert_refuted("by their silence", || the_correct_are_a_quorum(all_of_them, tolerates_unsigned_lies));
+    assert_refuted("the correct processes are not a quorum", || the_correct_are_a_quorum(all_of_them, tolerates_lies));
+    assert_refuted("the correct processes are not a quorum", || {
+        the_correct_are_a_quorum(all_of_them, tolerates_unsigned_lies)
+    });
 }
 
 #[test]
 fn a_third_of_liars_is_too_many() {
     let third: fn(usize, usize) -> bool = |processes, faulty| processes >= 3 * faulty;
     assert_refuted("the fault bound is too high", || tolerance_is_exact(one_correct, third));
-    assert_refuted("by their silence", || the_correct_are_a_quorum(byzantine_quorum, third));
+    assert_refuted("the correct processes are not a quorum", || the_correct_are_a_quorum(byzantine_quorum, third));
 }
 
 #[test]
 fn a_quarter_of_liars_is_too_many_if_they_can_forge() {
     let quarter: fn(usize, usize) -> bool = |processes, faulty| processes >= 4 * faulty;
     assert_refuted("the fault bound is too high", || tolerance_is_exact(more_correct_than_faulty, quarter));
-    assert_refuted("by their silence", || the_correct_are_a_quorum(masking_quorum, quarter));
+    assert_refuted("the correct processes are not a quorum", || the_correct_are_a_quorum(masking_quorum, quarter));
 }
 
 #[test]

@@ -78,5 +78,5 @@ fn a_message_from_nobody_is_a_mark_at_its_receiver() {
     );
     let report = check(&model).violates("nothing is heard", 1);
     let trace = report.property("nothing is heard").trace.as_ref().expect("a run");
-    assert_eq!(trace.steps[0].marks, [Mark::Local("p7 says 1".to_string())]);
+    assert_eq!(trace.steps[0].marks, [Mark::Local("p7 sends 1".to_string())]);
 }

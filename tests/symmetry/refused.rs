@@ -137,7 +137,11 @@ fn properties_that_name_processes() {
         refused(finally, 0..count, &["\"0 is up\" gives different results"]);
         let everything = stops.clone().sometimes("0 stops").everything(|view| !view.processes.get(0.into()).is_up());
         refused(everything, 0..count, &["\"0 stops\" gives different results"]);
-        refused(stops.explore_while("0 is up").processes(|p| p.get(0.into()).is_up()), 0..count, &["a cut"]);
+        refused(
+            stops.explore_while("0 is up").processes(|p| p.get(0.into()).is_up()),
+            0..count,
+            &["a state constraint"],
+        );
     }
 }
 

@@ -62,7 +62,7 @@ fn a_record_of_a_node_that_came_later_is_run_again() {
         assert_eq!(nodes.node(id).ended().code(), Some(0), "{}", tail(&nodes.log(id)));
     }
     let (code, said) = replay("raft_key_value", &record);
-    assert_eq!((code, said.matches("the actor does the same").count()), (Some(0), 2), "{said}");
+    assert_eq!((code, said.matches("the replay matches").count()), (Some(0), 2), "{said}");
 }
 
 fn record_and_alter(engine: Engine, algorithm: &str) {
@@ -84,11 +84,11 @@ fn record_and_alter(engine: Engine, algorithm: &str) {
     let (code, said) = replay(algorithm, &record);
     let lines: Vec<_> = said.lines().collect();
     assert_eq!((code, lines.len()), (Some(0), 4), "{said}");
-    for (node, lives) in [(0, "1 life"), (1, "1 life"), (2, "2 lives")] {
+    for (node, lives) in [(0, "1 incarnation"), (1, "1 incarnation"), (2, "2 incarnations")] {
         let line = lines[node];
-        assert!(line.starts_with(&format!("node {node}: {lives}, ")) && line.ends_with("the actor does the same"));
+        assert!(line.starts_with(&format!("node {node}: {lives}, ")) && line.ends_with("the replay matches"));
     }
-    assert_eq!(lines[3], format!("spec: not judged: records of {algorithm} are not mapped to its spec"));
+    assert_eq!(lines[3], format!("spec: not judged: recordings of {algorithm} have no mapping to a specification"));
 
     let file = record.join("node-0.life-1.part-0.ndjson");
     let text = fs::read_to_string(&file).expect("a record");
@@ -103,8 +103,8 @@ fn record_and_alter(engine: Engine, algorithm: &str) {
     let (code, said) = replay(algorithm, &record);
     assert_eq!(code, Some(1), "{said}");
     let (name, line) = (file.display(), place + 1);
-    assert!(said.contains("node 0: 1 life, ") && said.contains("then the actor differs"), "{said}");
+    assert!(said.contains("node 0: 1 incarnation, ") && said.contains("then the replay diverges"), "{said}");
     let difference = said.lines().find(|text| text.contains(&format!("{name}"))).expect("the file is named");
     assert!(difference.contains(&format!("{line}: ")) && difference.contains("changed: recorded "), "{said}");
-    assert!(said.contains("spec: not judged: what the actor does not do is no run of it"), "{said}");
+    assert!(said.contains("spec: not judged: a recording differs from the actor's behavior"), "{said}");
 }

@@ -57,7 +57,7 @@ fn another_nodes_store_is_refused() {
     for wanted in others {
         let fault = refused(&folder, &wanted);
         assert!(matches!(&fault, Fault::Foreign { found, .. } if **found == owner()), "{fault}");
-        let said = format!("it belongs to node 1 of cluster \"kitchen\" (cooking), not to {wanted};");
+        let said = format!("belongs to node 1 of cluster \"kitchen\" (cooking), not to {wanted};");
         assert!(fault.to_string().starts_with(&said), "{fault}");
     }
 }
