@@ -4,8 +4,9 @@
 //! message that a process sends to itself is handled in the same step, and an event addressed to a process that cannot
 //! receive it is an error.
 
+use crate::crash_stop;
 use crate::event::{Event, Module};
-use crate::{crash_stop, size};
+use crate::size;
 use replace_with::replace_with_or_abort_and_return;
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;

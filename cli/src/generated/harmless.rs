@@ -40,7 +40,7 @@ impl Harmless {
 }
 
 fn read(text: &str) -> Result<BTreeMap<String, String>, (usize, &'static str)> {
-    const NO_REASON: &str = "this error has no reason: say in a line below, after a blank, why it does no harm";
+    const NO_REASON: &str = "this mutant has no reason: explain why it is harmless on an indented line below it";
     let mut reasons: BTreeMap<String, String> = BTreeMap::new();
     // The last name, and its line.
     let mut last: Option<(usize, String)> = None;
@@ -57,7 +57,7 @@ fn read(text: &str) -> Result<BTreeMap<String, String>, (usize, &'static str)> {
                 return Err(refusal);
             }
             if reasons.insert(words.to_string(), String::new()).is_some() {
-                return Err((number, "this error is listed twice: one of the two can go"));
+                return Err((number, "this mutant is listed twice: remove one entry"));
             }
             last = Some((number, words.to_string()));
         } else if let Some(reason) = last.as_ref().and_then(|(_, name)| reasons.get_mut(name)) {
@@ -66,7 +66,7 @@ fn read(text: &str) -> Result<BTreeMap<String, String>, (usize, &'static str)> {
         } else {
             return Err((
                 number,
-                "this reason has no error: its name stands in the line above, without a blank before it",
+                "this reason has no mutant: put the mutant's name on the line above, without indentation",
             ));
         }
     }
@@ -90,9 +90,9 @@ mod tests {
     #[test]
     fn what_is_incomplete_is_refused_with_its_line() {
         let refused = |text: &str| read(text).map_err(|(line, why)| (line, why.split(':').next().unwrap_or(why)));
-        assert_eq!(refused("a\n\nb\n  why\n"), Err((1, "this error has no reason")));
-        assert_eq!(refused("a\n  why\nb\n"), Err((3, "this error has no reason")));
-        assert_eq!(refused("  why\n"), Err((1, "this reason has no error")));
-        assert_eq!(refused("a\n  why\na\n  why\n"), Err((3, "this error is listed twice")));
+        assert_eq!(refused("a\n\nb\n  why\n"), Err((1, "this mutant has no reason")));
+        assert_eq!(refused("a\n  why\nb\n"), Err((3, "this mutant has no reason")));
+        assert_eq!(refused("  why\n"), Err((1, "this reason has no mutant")));
+        assert_eq!(refused("a\n  why\na\n  why\n"), Err((3, "this mutant is listed twice")));
     }
 }

@@ -216,11 +216,11 @@ impl Tally {
         }
     }
 
-    /// "13 errors: 12 caught, 1 counted".
+    /// "13 mutants: 12 caught, 1 counted".
     fn summary(&self) -> String {
         let word = |standing: &Standing| format!("{standing:?}").to_lowercase();
         let parts: Vec<_> = self.counts.iter().map(|(standing, count)| format!("{count} {}", word(standing))).collect();
-        let all = text::counted(self.counts.values().sum(), "error");
+        let all = text::counted(self.counts.values().sum(), "mutant");
         if parts.is_empty() { all } else { format!("{all}: {}", parts.join(", ")) }
     }
 }
@@ -292,7 +292,7 @@ mod tests {
             (tally.summary(), lines)
         };
         let (summary, lines) = tell(false);
-        assert_eq!(summary, "4 errors: 1 caught, 1 counted, 1 missed, 1 unviable");
+        assert_eq!(summary, "4 mutants: 1 caught, 1 counted, 1 missed, 1 unviable");
         let name = "\n    a.rs: f: leave out g()\n";
         let counted = "src/a.rs:1:2: counted in small: 3 states, and 4 are pinned";
         assert_eq!(lines, format!("src/a.rs:1:2: MISSED{name}{counted}{name}"));

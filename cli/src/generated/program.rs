@@ -42,8 +42,7 @@ impl Program {
         ]);
         let build = cargo("build");
         let output = generator.arg(build.get_program()).args(build.get_args()).stdin(Stdio::null()).output();
-        let output =
-            output.map_err(|error| format!("cargo, which builds what is needed, cannot be started: {error}"))?;
+        let output = output.map_err(|error| format!("cannot start cargo to build the mutants: {error}"))?;
         serde_json::from_slice(&output.stdout).map_err(|_| {
             let said = String::from_utf8_lossy(&output.stderr).trim().to_string();
             format!("cannot build the mutants of {module}: {said}")

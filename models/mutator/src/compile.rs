@@ -55,7 +55,7 @@ pub fn build(cargo: &mut Command) -> Result<Built, String> {
         _ if complaints.is_empty() => {
             let said = String::from_utf8_lossy(&output.stderr);
             let why = said.lines().find(|line| line.starts_with("error")).unwrap_or("it does not say why");
-            Err(format!("cargo cannot build an algorithm with errors: {why}"))
+            Err(format!("cargo cannot build the mutants: {why}"))
         }
         _ => Ok(Built::Refused(complaints)),
     }

@@ -75,7 +75,10 @@ impl<'a> Errors<'a> {
         for complaint in complaints {
             let blamed = blamed(complaint, files).filter(|numbers| !numbers.is_empty());
             self.unviable.extend(blamed.ok_or_else(|| {
-                format!("{} does not compile, and no error is to blame:\n{}", self.target.mutated.name, complaint.text)
+                format!(
+                    "{} does not compile, and no mutant is the cause:\n{}",
+                    self.target.mutated.name, complaint.text
+                )
             })?);
         }
         Ok(())
@@ -154,6 +157,6 @@ mod tests {
         errors.exclude(&complaint(ALTERED), &files).expect("one is to blame");
         assert_eq!(told(&errors), [first, second(false)]);
         let refusal = errors.exclude(&complaint("systems"), &files).expect_err("none is to blame");
-        assert!(refusal.starts_with("flood does not compile, and no error is to blame:\nno"), "{refusal}");
+        assert!(refusal.starts_with("flood does not compile, and no mutant is the cause:\nno"), "{refusal}");
     }
 }
