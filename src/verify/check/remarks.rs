@@ -27,6 +27,8 @@ Add this to your workspace's Cargo.toml:
 
 [profile.dev.package.synod]
 opt-level = 3
+debug = false
+incremental = false
 
 ";
 
