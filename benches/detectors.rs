@@ -85,9 +85,7 @@ fn mistakes(nodes: &[Detector]) -> usize {
 }
 
 fn main() {
-    println!(
-        "nodes  messages/s  until all suspect who has stopped  suspicions of who is up, in {LOOK:?} on busy processors"
-    );
+    println!("nodes  messages/s  time until all suspect the crashed  false suspicions, in {LOOK:?} on busy processors");
     for processes in [3, 9, 33] {
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().expect("there are threads");
         runtime.block_on(async {
@@ -95,7 +93,7 @@ fn main() {
             let messages = messages_per_second(&nodes).await;
             let noticed = time_to_notice(&mut nodes).await;
             let mistakes = mistakes(&nodes);
-            println!("{processes:5}  {messages:10.0}  {noticed:>33.0?}  {mistakes}");
+            println!("{processes:5}  {messages:10.0}  {noticed:>34.0?}  {mistakes}");
         });
     }
 }

@@ -98,7 +98,7 @@ fn recording(criterion: &mut Criterion) {
         let with = rate(&mut group, "recorded", balls, Some(folder.path()));
         let (ratio, cost) = (without / with, 1e6 / with - 1e6 / without);
         println!(
-            "{balls} under way: {without:.0} messages/s, recorded {with:.0}: {ratio:.2} ×, {cost:.2} µs a message\n"
+            "{balls} in flight: {without:.0} messages/s, recorded {with:.0}: {ratio:.2} ×, {cost:.2} µs a message\n"
         );
     }
     group.finish();

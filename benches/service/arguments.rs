@@ -18,7 +18,7 @@ Examples:
                                                  how long anybody waits while 300 MB are held
   service-bench --engine abd                     our store without a leader
 
-etcd has to be installed: Debian has it as etcd-server. Without it, our figures stand alone.")]
+etcd has to be installed: Debian has it as etcd-server. Without it, only Synod is measured.")]
 pub struct Arguments {
     /// Measures each row for so long in each round
     #[arg(long, value_name = "S", default_value = "4")]
@@ -56,7 +56,7 @@ fn connections(text: &str) -> Result<usize, String> {
     const MAX: usize = 1024;
     match text.parse() {
         Ok(number) if (1..=MAX).contains(&number) => Ok(number),
-        _ => Err(format!("a number from 1 to {MAX} is wanted")),
+        _ => Err(format!("must be between 1 and {MAX}")),
     }
 }
 
@@ -84,7 +84,7 @@ impl Arguments {
             match Program::etcd(&self.etcd) {
                 Ok(program) => programs.push(program),
                 Err(error) if self.only.is_some() => return Err(error),
-                Err(error) => println!("{error}; our figures stand alone"),
+                Err(error) => println!("{error}; measuring Synod only"),
             }
         }
         Ok(programs)
@@ -94,7 +94,7 @@ impl Arguments {
     pub fn folder(&self) -> Result<PathBuf, Error> {
         let own = || -> Result<PathBuf, Error> {
             let program = std::env::current_exe()?;
-            Ok(program.parent().ok_or("this program lies in no folder")?.to_path_buf())
+            Ok(program.parent().ok_or("cannot find the directory of this program")?.to_path_buf())
         };
         self.data.clone().map_or_else(own, Ok)
     }

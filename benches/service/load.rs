@@ -65,11 +65,11 @@ async fn fill_some(
         let (key, value) = (key(number), value(&mut Rng::with_seed(number as u64), length));
         let (status, body) = one.ask(side.put(&key, &value)).await?;
         if !side.answers(Operation::Put, length, status, &body) {
-            return Err(format!("{side} does not write: {}", excerpt(&body)).into());
+            return Err(format!("{side} rejected a write: {}", excerpt(&body)).into());
         }
         let (_, body) = other.ask(side.get(&key)).await?;
         if side.value(&body).as_ref() != Some(&value) {
-            return Err(format!("{side} does not give back what was written: {}", excerpt(&body)).into());
+            return Err(format!("{side} did not return the written value: {}", excerpt(&body)).into());
         }
     }
     Ok(())

@@ -1,10 +1,12 @@
 //! Compares the key-value store with etcd: throughput, latency and disk usage of puts and linearizable gets.
 //!
 //! ```text
-//! cargo run --release -p synod-service-bench                                a look, in a minute
-//! cargo run --release -p synod-service-bench -- --seconds 30 --rounds 3     what docs/store.md says
-//! cargo run --release -p synod-service-bench -- --keys 60000 --value 5000 --connections 16 --seconds 60
-//!                                                                           worst latency with 300 MB stored
+//! # A quick comparison, in about a minute.
+//! cargo run --release -p synod-service-bench
+//! # The table in docs/store.md.
+//! cargo run --release -p synod-service-bench -- --seconds 5 --rounds 3 --connections 1,16,64,256
+//! # The slowest response with 300 MB stored.
+//! cargo run --release -p synod-service-bench -- --keys 60000 --value 5000 --connections 16 --seconds 20
 //! ```
 //!
 //! **Both sides do the same work.** Three processes on loopback keep their data on the same disk, and sync everything

@@ -57,7 +57,7 @@ fn metric(text: &str, name: &str) -> Option<f64> {
 /// How much a process has had in memory at most, in megabytes.
 pub fn memory(process: u32) -> Result<f64, Error> {
     let text = fs::read_to_string(format!("/proc/{process}/status"))?;
-    peak(&text).ok_or_else(|| format!("/proc/{process}/status cannot be understood").into())
+    peak(&text).ok_or_else(|| format!("cannot parse /proc/{process}/status").into())
 }
 
 fn peak(status: &str) -> Option<f64> {
@@ -71,7 +71,7 @@ pub fn processor_time(process: u32) -> Result<Duration, Error> {
     let text = fs::read_to_string(format!("/proc/{process}/stat"))?;
     processor_ticks(&text)
         .map(|ticks| Duration::from_secs_f64(ticks as f64 / clock_ticks_per_second() as f64))
-        .ok_or_else(|| format!("/proc/{process}/stat cannot be understood").into())
+        .ok_or_else(|| format!("cannot parse /proc/{process}/stat").into())
 }
 
 /// The user's and the system's: the fields 14 and 15, of which the second, a name in brackets, may hold anything.

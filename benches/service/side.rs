@@ -124,20 +124,20 @@ impl Program {
     /// Our side, as it is built from the sources as they stand.
     pub fn built() -> Result<Self, Error> {
         let own = std::env::current_exe()?;
-        let folder = own.parent().ok_or("this program lies in no folder")?;
+        let folder = own.parent().ok_or("cannot find the directory of this program")?;
         let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
         let arguments = ["build", "--release", "--quiet", "-p", "synod-kv"];
-        println!("building synod; --synod FILE takes one that is there");
+        println!("building synod; pass --synod FILE to use an existing binary");
         let built = Command::new(cargo).args(arguments).current_dir(env!("CARGO_MANIFEST_DIR")).status()?;
         if !built.success() {
-            return Err("synod does not build".into());
+            return Err("cannot build synod".into());
         }
         Program::synod(&folder.with_file_name("release").join("synod-kv"))
     }
 
     /// Our side.
     pub fn synod(file: &Path) -> Result<Self, Error> {
-        let says = version(file)?.ok_or_else(|| format!("{} is not there", file.display()))?;
+        let says = version(file)?.ok_or_else(|| format!("{} not found", file.display()))?;
         Ok(Program { side: Side::Synod, file: file.into(), says })
     }
 

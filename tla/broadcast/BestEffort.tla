@@ -1,17 +1,17 @@
 ----------------------------- MODULE BestEffort -----------------------------
-(* Best-effort broadcast: what a process broadcasts, it sends to each other process. While the sender lives, everybody
-   delivers it; if it crashes, some may deliver it and others not.
+(* Best-effort broadcast: the sender sends each message to every other process. If the sender stays up, every process
+   delivers the message. If it crashes, only some may deliver it.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui and
    Rodrigues (Bern 2020), section 7.
 
-   Model: asynchronous; crash-stop; links are reliable as long as the sender lives: what a crashed process has sent may
-   arrive or not.
+   Model: asynchronous; crash-stop; links are reliable while the sender is up: a message from a crashed process may
+   or may not arrive.
 
-   Nothing is durable, for nobody comes back. `delivered` is what the application has seen: it stays known when the
-   process has crashed, because uniform agreement speaks of it.
+   Nothing is durable, because no process recovers. `delivered` is what the application has seen. It survives a crash
+   because uniform agreement refers to it.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. *)
+   A process handles a message to itself within the step that sends it. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

@@ -1,19 +1,19 @@
 ------------------------------- MODULE Causal -------------------------------
-(* Causal order over eager reliable broadcast. A message carries a clock: how many messages of each process its sender had
-   delivered, and how many it had broadcast itself. Who receives it sends it on, and delivers it when as many messages of
-   each process have been delivered. So whoever delivers a message has delivered all that happened before it.
+(* Causal order over eager reliable broadcast. A message carries a vector clock: the number of messages that its
+   sender had delivered from each process, and the number that it had broadcast itself. A receiver relays the
+   message, and delivers it once it has delivered that many messages from each process. A process that delivers a
+   message has therefore delivered all messages that happened before it.
 
-   Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 4.3, slide 85; lecture notes after Cachin, Guerraoui
-   and Rodrigues (Bern 2020), sections 7.7 and 8.2.
+   Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 4.3, slide 85; lecture notes after Cachin,
+   Guerraoui and Rodrigues (Bern 2020), sections 7.7 and 8.2.
 
-   Model: asynchronous; crash-stop, any number of crashes; links are reliable as long as the sender lives: what a
-   crashed process has sent may arrive or not.
+   Model: asynchronous; crash-stop, any number of crashes; links are reliable while the sender is up: a message from
+   a crashed process may or may not arrive.
 
-   Nothing is durable, for nobody comes back: `received` is volatile and gone with its process. `delivered` is what the
-   application has seen: it stays known when the process has crashed. `before` is known to nobody: the properties speak of
-   it.
+   Nothing is durable, because no process recovers: `received` is lost in a crash. `delivered` is what the
+   application has seen, and survives a crash. `before` is a history variable that only the properties read.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. *)
+   A process handles a message to itself within the step that sends it. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

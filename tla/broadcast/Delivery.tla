@@ -1,17 +1,17 @@
 ------------------------------ MODULE Delivery ------------------------------
-(* What links and broadcasts promise, whatever their protocol. A process sends a message to one process or to several; they
-   deliver it once at most, and in order, if an order is promised. A broadcast goes to all, its sender included, and a link
-   is a broadcast to one.
+(* What links and broadcasts guarantee, for any protocol. A process sends a message to one or more processes. Each
+   delivers it at most once, and in order if an order is required. A broadcast goes to all processes, including its
+   sender; a link is a broadcast to one process.
 
-   Source: Kleppmann, Distributed Systems (Cambridge 2021/22), sections 2.3 and 4.2; lecture notes after Cachin, Guerraoui
-   and Rodrigues (Bern 2020), sections 2.3, 7 and 8.3. Of the two definitions of total order there, this is the stronger one:
-   what one process has delivered is a prefix of what another has, and not merely in the same order.
+   Source: Kleppmann, Distributed Systems (Cambridge 2021/22), sections 2.3 and 4.2; lecture notes after Cachin,
+   Guerraoui and Rodrigues (Bern 2020), sections 2.3, 7 and 8.3. This is the stronger of their two definitions of
+   total order: one process's deliveries are a prefix of another's, and not merely in the same order.
 
    Model: asynchronous; any process may crash at any time.
 
-   There is an action for each thing that an observer sees. But a protocol may do several of them in one step: send a message
-   and deliver it to itself, deliver a message and all that have waited for it, crash in the middle. So who sends may deliver
-   in the same step, who delivers may deliver several messages, and either may crash at the end. *)
+   There is an action for each observable event. A protocol may combine several events in one step: send a message
+   and deliver it locally, deliver a message and those that waited for it, or crash partway. A send step may
+   therefore also deliver, a delivery step may deliver several messages, and either may end in a crash. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

@@ -1,18 +1,18 @@
 ------------------------------- MODULE Eager --------------------------------
-(* Eager reliable broadcast: whoever receives a message for the first time sends it on to all others and delivers it. So
-   all correct processes deliver the same messages, whoever crashes. What a crashed process has delivered, the others
-   need not deliver: its agreement is not uniform.
+(* Eager reliable broadcast: a process that receives a message for the first time relays it to all others and
+   delivers it. All correct processes therefore deliver the same messages, whichever processes crash. Agreement is
+   not uniform: the others need not deliver a message that a crashed process has delivered.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui and
    Rodrigues (Bern 2020), section 7.
 
-   Model: asynchronous; crash-stop, any number of crashes; links are reliable as long as the sender lives: what a
-   crashed process has sent may arrive or not.
+   Model: asynchronous; crash-stop, any number of crashes; links are reliable while the sender is up: a message from
+   a crashed process may or may not arrive.
 
-   Nothing is durable, for nobody comes back: `seen` is volatile and gone with its process. `delivered` is what the
-   application has seen: it stays known when the process has crashed, because uniform agreement speaks of it.
+   Nothing is durable, because no process recovers: `seen` is lost in a crash. `delivered` is what the application
+   has seen. It survives a crash because uniform agreement refers to it.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. *)
+   A process handles a message to itself within the step that sends it. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

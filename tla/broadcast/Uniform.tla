@@ -1,18 +1,19 @@
 ------------------------------ MODULE Uniform -------------------------------
-(* Uniform reliable broadcast: whoever receives a message for the first time sends it on to all others, which acknowledges
-   it, and whoever knows that a quorum has done so delivers it. One of the quorum does not crash, and what it has sent
-   arrives everywhere: so what any process delivers, be it crashed since, all correct ones deliver.
+(* Uniform reliable broadcast: a process that receives a message for the first time relays it to all others, which
+   also acknowledges it. A process delivers the message once it knows that a quorum has relayed it. At least one
+   member of that quorum is correct, and its copies reach every process. So if any process delivers a message, even
+   one that later crashes, all correct processes deliver it.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 4.3; lecture notes after Cachin, Guerraoui and
    Rodrigues (Bern 2020), section 7.6.
 
-   Model: asynchronous; crash-stop, the correct processes are a quorum, and every quorum meets them; links are reliable as
-   long as the sender lives: what a crashed process has sent may arrive or not.
+   Model: asynchronous; crash-stop; the correct processes form a quorum, and every quorum contains one of them; links
+   are reliable while the sender is up: a message from a crashed process may or may not arrive.
 
-   Nothing is durable, for nobody comes back: `acks` is volatile and gone with its process. `delivered` is what the
-   application has seen: it stays known when the process has crashed, because uniform agreement speaks of it.
+   Nothing is durable, because no process recovers: `acks` is lost in a crash. `delivered` is what the application
+   has seen. It survives a crash because uniform agreement refers to it.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. *)
+   A process handles a message to itself within the step that sends it. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

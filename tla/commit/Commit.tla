@@ -1,10 +1,12 @@
 ------------------------------- MODULE Commit -------------------------------
-(* What atomic commitment promises of one transaction, whatever the protocol: all decide the same, and commit only if all have voted yes.
+(* What atomic commit guarantees for one transaction, for any protocol: all processes reach the same decision, and
+   commit only if all have voted yes.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 7.1.
 
-   Model: asynchronous. A process that crashes takes no more steps, and its decision counts all the same. Since any process may seem to
-   have crashed, an abort needs no reason. A process may decide in the step of a request. *)
+   Model: asynchronous. A crashed process takes no more steps, but its decision still counts. Any process may be
+   suspected of having crashed, so an abort needs no justification. A process may decide in the step in which it
+   receives a request. *)
 
 EXTENDS Naturals
 

@@ -1,11 +1,12 @@
 ----------------------------- MODULE ThreePhase -----------------------------
-(* Three-phase commit of one transaction. Process 0 coordinates, and the others vote. When a leader stops, the next process takes over: it
-   brings everyone to its own phase, and then decides.
+(* Three-phase commit of one transaction. Process 0 coordinates, and the others vote. When a leader crashes, the next
+   process takes over: it brings all processes to its own phase, and then decides.
 
-   Source: Rudder, Distributed Systems (BU CS351, 2025), section 2.6.3, with another rule for the participants that are left alone.
+   Source: Rudder, Distributed Systems (BU CS351, 2025), section 2.6.3, with a different termination rule for the
+   remaining participants.
 
-   Model: processes stop for good, and a perfect detector says so. There are no messages: a process acts on a fact about another one at
-   any time after it has come about, also when that one has stopped since. *)
+   Model: crash-stop processes with a perfect failure detector. There are no messages: a process may act on a fact
+   about another process at any time after it became true, even if that process has since crashed. *)
 
 EXTENDS Naturals
 

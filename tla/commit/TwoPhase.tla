@@ -1,21 +1,21 @@
 ------------------------------ MODULE TwoPhase ------------------------------
-(* Two-phase commit: all parts of a transaction are committed, or all aborted. To commit takes the yes of every participant;
-   who has voted yes is in doubt until it hears of the decision, and may have to wait for ever: if the coordinator crashes,
-   until it is up again.
+(* Two-phase commit: all parts of a transaction commit, or all abort. A commit requires a yes vote from every
+   participant. A participant that has voted yes is in doubt until it learns the decision, and may block forever: if
+   the coordinator crashes, it waits until the coordinator recovers.
 
-   Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 7.1; Rudder, Distributed Systems (BU CS351, 2025),
-   section 2.6.2; Cambridge lecture slides on elections, commit and replication.
+   Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 7.1; Rudder, Distributed Systems (BU CS351,
+   2025), section 2.6.2; Cambridge lecture slides on elections, commit and replication.
 
-   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered. Whoever waits may have waited too
-   long at any time.
+   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered. Any timeout may fire at any
+   time.
 
-   Durable: at the coordinator that a transaction has begun, and its decision; at a participant its yes, and the decision; and
-   what applications have asked for (which is the environment's memory rather than the algorithm's). Volatile: the votes and
-   acknowledgements that have come, and whatever a participant knows before it votes.
+   Durable: at the coordinator, the start of a transaction and its decision; at a participant, its yes vote and the
+   decision; and the applications' requests (which belong to the environment, not the algorithm). Volatile: the votes
+   and acknowledgments received, and a participant's state before it votes.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. As msgs keeps every
-   message for ever, to say again what one has said is no step; so there are neither questions of those in doubt nor
-   repeated decisions. When an application has applied a decision, it may be forgotten; that is not here either. *)
+   A process handles a message to itself within the step that sends it. Since msgs keeps every message forever, a
+   retransmission is a stuttering step. In-doubt participants' queries and repeated decisions are therefore not
+   modeled. Neither is the garbage collection of decisions that an application has applied. *)
 
 EXTENDS Naturals, FiniteSets
 

@@ -1,10 +1,11 @@
 ------------------------------- MODULE Ballots -------------------------------
-(* Why Paxos is safe, without its messages: a ballot gets a value only if each lower one has that value, or is dead.
+(* The safety argument of Paxos, without messages: a ballot gets a value only if every lower ballot has that value or
+   is dead.
 
    Source: Lynch, MIT 6.852 (2009), class 23, the centralised safe algorithm.
 
-   It refines Consensus, and Paxos refines it (PaxosBallots). A process may do several things in one step, as a proposer does whose own
-   answer completes a quorum. *)
+   It refines Consensus, and Paxos refines it (PaxosBallots). A process may perform several actions in one step, as a
+   proposer does when its own response completes a quorum. *)
 
 EXTENDS Naturals
 

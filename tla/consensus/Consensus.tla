@@ -1,12 +1,13 @@
 ----------------------------- MODULE Consensus -----------------------------
-(* What consensus promises, whatever the protocol: of all values that were proposed, one is decided, by whoever decides.
+(* What consensus guarantees, for any protocol: all processes that decide choose the same value, and that value was
+   proposed.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 6.1.
 
    Model: asynchronous; any process may crash at any time.
 
-   There is an action for each thing that an observer sees. But a protocol may do several of them in one step: who proposes may
-   decide at once, and who proposes or decides may crash at the end of it. *)
+   There is an action for each observable event. A protocol may combine several events in one step: a process may
+   decide as it proposes, and may crash at the end of a step in which it proposes or decides. *)
 
 EXTENDS Naturals, FiniteSets
 

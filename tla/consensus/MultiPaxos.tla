@@ -1,12 +1,12 @@
 ----------------------------- MODULE MultiPaxos -----------------------------
-(* Multi-Paxos: one promise holds for all slots of a log, and each slot has votes of its own. The owner of a ballot votes first, and the
-   others follow it. Each server votes for the slots in their order, and for several at once.
+(* Multi-Paxos: one promise covers all slots of a log, and each slot has its own votes. A ballot's owner votes first,
+   and the other servers follow. Each server votes for slots in order, and may vote for several at once.
 
    Source: Lynch, MIT 6.852 (2009), class 23.
 
-   Model: asynchronous; servers crash and recover. There are no messages: promises and votes are durable and never taken back, so a server
-   may act on those of others at any later time, or never. The votes of a server below its promise are what it has told with it.
-   Snapshots and reads are not specified. *)
+   Model: asynchronous; crash-recovery. There are no messages: promises and votes are durable and never retracted, so
+   a server may act on those of other servers at any later time, or never. A server's votes below its promise are the
+   ones that it reported with that promise. Snapshots and reads are not specified. *)
 
 EXTENDS Naturals, Sequences
 

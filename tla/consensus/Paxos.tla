@@ -1,19 +1,19 @@
 ------------------------------- MODULE Paxos -------------------------------
-(* Consensus on a single value by ballots, each in two phases: at most one value is ever decided, and it is one that
-   somebody was asked to propose. That a decision is ever reached is not promised: two proposers can overtake one
-   another for ever.
+(* Single-decree Paxos: consensus on one value, in ballots of two phases. At most one value is decided, and it was
+   proposed. Termination is not guaranteed: two proposers can preempt each other forever.
 
-   Source: Lynch, MIT 6.852 (2009), class 23 (the safe algorithm, its distributed version with read and write quorums).
-   To abstain from a set of ballots is here to promise: not to vote below a ballot any more.
+   Source: Lynch, MIT 6.852 (2009), class 23 (the safe algorithm, its distributed version with read and write
+   quorums). Here a process abstains from ballots by promising not to vote below a given ballot.
 
-   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered. Every process is proposer,
-   acceptor and learner, and may start a ballot at any time.
+   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered. Every process is a proposer,
+   an acceptor and a learner, and may start a ballot at any time.
 
-   Durable at each process: its promise, its last vote, and how many requests it has taken (which is the environment's
-   memory rather than the algorithm's). Volatile: its running proposal and the decision it knows of.
+   Durable at each process: its promise, its last vote, and the number of requests that it has received (which
+   belongs to the environment, not the algorithm). Volatile: its current proposal and the decision that it has
+   learned.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. A process that is
-   down does nothing, so that its recovery is no step: it may simply go on. *)
+   A process handles a message to itself within the step that sends it. A crashed process takes no steps, so recovery
+   needs no action: the process simply continues. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

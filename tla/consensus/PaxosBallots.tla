@@ -1,5 +1,6 @@
 ---------------------------- MODULE PaxosBallots ----------------------------
-(* Paxos refines Ballots. A process of Paxos forgets all votes but its last, and its decision in a crash: two history variables keep them. *)
+(* Paxos refines Ballots. A Paxos process keeps only its last vote, and loses its decision in a crash, so two history
+   variables record the votes and decisions. *)
 
 EXTENDS Paxos
 

@@ -1,25 +1,19 @@
 ------------------------------- MODULE Raft -------------------------------
-(***************************************************************************)
-(* Raft: elections with pre-votes, replication, snapshots, change of the   *)
-(* membership by joint consensus, crash-recovery; the spec of              *)
-(* consensus::raft.                                                        *)
-(*                                                                         *)
-(* Ongaro and Ousterhout, In Search of an Understandable Consensus         *)
-(* Algorithm (2014); pre-votes: Ongaro's dissertation (2014), 9.6.         *)
-(*                                                                         *)
-(* What a leader says of its log is split into what it is made of: single  *)
-(* entries, each with the position before it, the snapshot that stands for *)
-(* those that it has forgotten, and commit indices. A message with several *)
-(* entries is several of these, and a follower may be told any that follow *)
-(* one another, with any commit index that was said. When a leader says    *)
-(* what, and to whom, is left open; so how it finds out where a follower's *)
-(* log agrees with its own, and when somebody who is to vote has caught    *)
-(* up, is no part of this spec, and a refusal of entries says nothing.     *)
-(*                                                                         *)
-(* Answers stay true for as long as the term lasts in which they are given,*)
-(* so nobody counts them: what a quorum has said is so. And who says that  *)
-(* something is so up to some index has said it for all before.            *)
-(***************************************************************************)
+(* Raft: elections with pre-vote, log replication, snapshots, membership changes by joint consensus, and
+   crash-recovery. This is the specification of consensus::raft.
+
+   Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014); pre-vote: Ongaro's
+   dissertation (2014), 9.6.
+
+   A leader's messages about its log are split into their components: single entries, each with the preceding
+   position; the snapshot that replaces compacted entries; and commit indices. A message with several entries
+   corresponds to several of these. A follower may receive any consecutive entries, with any commit index that was
+   sent. When a leader sends what, and to which follower, is left open. The specification therefore does not cover
+   how a leader finds where a follower's log matches its own, or when a future voter has caught up, and a rejection
+   of entries carries no information.
+
+   A response stays true for the rest of its term, so no server counts responses: a fact holds once a quorum has
+   stated it. A statement about an index also covers all earlier indices. *)
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS

@@ -1,13 +1,13 @@
 ---------------------------- MODULE Convergence ----------------------------
-(* What replicated data promises, whatever its type: a copy has only what the edits that it has seen have added and not removed, and
-   copies that have seen the same have the same.
+(* What replicated data types guarantee, for any type: a replica contains only elements that the edits it has seen
+   have added and not removed, and replicas that have seen the same edits have the same value.
 
-   A value is a set of elements, each of which is added once: the values of a map, or the characters of a text. Their order is not
-   specified here.
+   A value is a set of elements, each of which is added once: the values of a map, or the characters of a text. Their
+   order is not specified here.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), sections 7.3 and 8.1.
 
-   Model: asynchronous. A process sees the edits of each author in their order, and may see several at once. *)
+   Model: asynchronous. A process sees each author's edits in order, and may see several at once. *)
 
 EXTENDS Naturals, Sequences
 

@@ -1,12 +1,12 @@
 ------------------------------ MODULE Detector ------------------------------
-(* What a failure detector promises, whatever the protocol: it tells each process which others have stopped.
+(* What a failure detector guarantees, for any protocol: it reports to each process which others have crashed.
 
    Source: Cachin, Guerraoui, Rodrigues, Introduction to Reliable and Secure Distributed Programming, section 2.6.
 
-   Model: processes crash for good. A perfect detector never errs. Any other may err for a while, and how long, no state tells: that it
-   errs no more in the end is claimed of the algorithms.
+   Model: crash-stop. A perfect detector is never wrong. Any other may be wrong for a time that no state reveals, so
+   eventual accuracy is checked as a property of the algorithms instead.
 
-   There is an action for each thing that an observer sees: a process changes its mind about some others at once, or crashes. *)
+   There is an action for each observable event: a process changes its suspicions of one or more others, or crashes. *)
 
 EXTENDS Naturals
 

@@ -1,12 +1,15 @@
 ------------------------------ MODULE Election ------------------------------
-(* What leader election promises, whatever the protocol: each process names a leader, and another one when that has crashed.
+(* What leader election guarantees, for any protocol: each process names a leader, and names another when that leader
+   has crashed.
 
    Source: Cachin, Guerraoui, Rodrigues, Introduction to Reliable and Secure Distributed Programming, section 2.6.
 
-   Model: processes crash for good. An orderly election knows who has crashed. Any other may err for a while, and then no state tells a
-   wrong name from a right one: that all name the same process in the end is claimed of the algorithms.
+   Model: crash-stop. An orderly election knows which processes have crashed. Any other may be wrong for a time, and
+   no state then distinguishes a wrong leader from a right one, so eventual agreement on a leader is checked as a
+   property of the algorithms instead.
 
-   There is an action for each thing that an observer sees. At first some name a process, the same one, and the others nobody. *)
+   There is an action for each observable event. Initially some processes name the same leader, and the others name
+   none. *)
 
 EXTENDS Naturals, FiniteSets
 

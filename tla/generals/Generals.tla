@@ -1,10 +1,11 @@
 ------------------------------ MODULE Generals ------------------------------
-(* What the Byzantine generals have to achieve, whatever the protocol: all loyal generals obey the same order, and that of a loyal commander.
+(* What the Byzantine generals must achieve, for any protocol: all loyal generals obey the same order, which is the
+   commander's if the commander is loyal.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 2.2.
 
-   General 0 commands. It obeys its own order when it gets one, or else the default 0. Anybody may turn traitor at any time, and from then
-   on it is of no account what it has obeyed. *)
+   General 0 is the commander. It obeys its own order if it is given one, and otherwise the default, 0. Any general
+   may become a traitor at any time, after which the order that it obeyed is ignored. *)
 
 EXTENDS Naturals
 

@@ -1,10 +1,10 @@
 -------------------------------- MODULE Call --------------------------------
-(* What calls promise, whatever the protocol: how often a command is applied that one process asks of another, and what the caller may
-   be told.
+(* What remote procedure calls guarantee, for any protocol: how many times the callee applies a command, and which
+   responses the caller may receive.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 5.1, slides 88 to 90.
 
-   Model: asynchronous. A called process that has crashed recovers with what it has applied. Callers stay up. *)
+   Model: asynchronous. A callee that crashes recovers with the commands that it has applied. Callers do not crash. *)
 
 EXTENDS Naturals
 

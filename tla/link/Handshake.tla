@@ -1,11 +1,11 @@
 ------------------------------ MODULE Handshake ------------------------------
-(* What opening a connection promises, whatever the protocol: no request leads to more than one connection, and whoever is asked accepts
-   only what the other has opened, once.
+(* What connection setup guarantees, for any protocol: no request leads to more than one connection, and the
+   responder accepts only connections that the initiator has opened, each at most once.
 
    Source: Rudder, Distributed Systems (BU CS351, 2025), section 1.2.1, definition 2.7.
 
-   Model: asynchronous. Connections are numbered in the order in which they are opened by those who asked for them. What became of a
-   connection whose ends have crashed makes no difference here. *)
+   Model: asynchronous. Connections are numbered in the order in which their initiators open them. The fate of a
+   connection whose endpoints have crashed is not specified. *)
 
 EXTENDS Naturals
 

@@ -1,21 +1,21 @@
 ------------------------------ MODULE Perfect -------------------------------
-(* Perfect links over fair-loss links: what is sent is sent again until it is acknowledged, and what arrives again is
-   dropped. What a correct process sends to a correct process is delivered, once in each incarnation of its receiver at
-   most; and a window bounds what is on the way and what is remembered.
+(* Perfect links over fair-loss links: the sender retransmits a message until it is acknowledged, and the receiver
+   drops duplicates. A message between correct processes is delivered, at most once in each incarnation of its
+   receiver. A window bounds the messages in flight and the receiver's memory.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 2.3; lecture notes after Cachin, Guerraoui and
-   Rodrigues (Bern 2020), section 2.3. They remember every message for ever, and say nothing of recovery: incarnations,
-   the window and the base are an addition.
+   Rodrigues (Bern 2020), section 2.3. The sources remember every message forever and do not cover recovery:
+   incarnations, the window and its base are additions.
 
-   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered, but of a message that is sent
-   again and again some copy arrives.
+   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered, but a message that is
+   retransmitted forever eventually arrives.
 
-   Durable at each process: which incarnation it is, and how many requests it has taken (which is the environment's
-   memory rather than the algorithm's). Volatile: all else. `delivered` is what the application has seen since its
-   process last started.
+   Durable at each process: its incarnation number, and the number of requests that it has received (which belongs to
+   the environment, not the algorithm). Everything else is volatile. `delivered` is what the application has seen
+   since its process last started.
 
-   When a timer runs is left open: what was not acknowledged may be sent again at any time. What a process sends to
-   itself needs no link, and there is none. *)
+   Timers are not modeled: an unacknowledged message may be retransmitted at any time. A process has no link to
+   itself, because it needs none. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

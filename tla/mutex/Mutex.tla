@@ -1,12 +1,12 @@
 ------------------------------- MODULE Mutex -------------------------------
-(* What mutual exclusion promises, whatever the protocol: of all processes at most one is inside the critical section.
+(* What mutual exclusion guarantees, for any protocol: at most one process is in the critical section.
 
    Source: Cambridge lecture slides on elections, commit and replication.
 
-   Model: asynchronous; any process may crash at any time, and is not inside any more then. Some protocols let nobody in after
-   that, which is allowed here, and no promise.
+   Model: asynchronous; any process may crash at any time, and is then no longer in the critical section. Some
+   protocols admit no process after a crash. This specification allows that, but does not require it.
 
-   There is an action for each thing that an observer sees. But an application may be inside as soon as it asks. *)
+   There is an action for each observable event, but an application may enter in the same step as its request. *)
 
 EXTENDS Naturals, FiniteSets
 

@@ -1,23 +1,23 @@
 -------------------------------- MODULE Abd ---------------------------------
-(* The register of Attiya, Bar-Noy and Dolev: one value, kept by several processes, of which a quorum is enough to read
-   and a quorum to write. It behaves as if each operation happened at one moment between its request and its answer
-   (atomic); or, if reads tell nobody what they have found, it is only regular: while a value is being written, one read
-   may return it and a later one not.
+(* The register of Attiya, Bar-Noy and Dolev (ABD): several processes replicate one value, and each read or write
+   needs a quorum of them. The register is atomic: each operation appears to take effect at one instant between its
+   request and its response. If reads do not write back, it is only regular: during a write, one read may return the
+   new value and a later read the old one.
 
    Source: Kleppmann, Distributed Systems (Cambridge 2021/22), section 7.2; lecture notes after Cachin, Guerraoui and
-   Rodrigues (Bern 2020), sections 5.2, 5.4 and 5.6; Lynch, MIT 6.852 (2009), class 23 (read and write quorums, and what
-   every operation leaves behind at a quorum).
+   Rodrigues (Bern 2020), sections 5.2, 5.4 and 5.6; Lynch, MIT 6.852 (2009), class 23 (read and write quorums, and
+   what every operation leaves behind at a quorum).
 
-   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered. Every process is replica and
-   client, and has one operation at a time.
+   Model: asynchronous; crash-recovery; messages can be lost, duplicated and reordered. Every process is both a
+   replica and a client, and runs one operation at a time.
 
-   Durable at each process: the latest version that it has heard of, how often it has started, and how many requests it
-   has taken (which is the environment's memory rather than the algorithm's). Volatile: its operation, and how many
-   queries it has made since it started. What the applications know is durable for nobody; `floor`, `result` and `ended`
-   are there to say what is guaranteed.
+   Durable at each process: the latest version that it has received, its incarnation number, and the number of
+   requests that it has received (which belongs to the environment, not the algorithm). Volatile: its operation, and
+   the number of queries since it started. No process stores what the applications know; `floor`, `result` and
+   `ended` exist to state the guarantees.
 
-   A message from a process to itself never travels: it is handled within the step that sends it. A process that is
-   down does nothing, so that its recovery is no step: it may simply go on. *)
+   A process handles a message to itself within the step that sends it. A crashed process takes no steps, so recovery
+   needs no action: the process simply continues. *)
 
 EXTENDS Naturals, Sequences, FiniteSets
 

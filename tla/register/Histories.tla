@@ -1,10 +1,11 @@
 ----------------------------- MODULE Histories -----------------------------
-(* What a register promises, whatever the protocol: each answer leaves a history that is atomic, or regular, or safe.
+(* What a register guarantees, for any protocol: after each response, the history is atomic, regular or safe.
 
-   The memory has cells. A write replaces one, and a read returns all: with one cell it is a register, with more a snapshot object.
+   The memory consists of cells. A write replaces one cell, and a read returns all. With one cell it is a register,
+   and with more a snapshot object.
 
-   There is no action in which an operation takes effect, because that moment may depend on later answers. The state is the history, and
-   the promise a predicate on it. An operation whose process crashes stays open.
+   There is no action in which an operation takes effect, because that point may depend on later responses. The state
+   is the history, and the guarantee is a predicate on it. An operation whose process crashes stays pending.
 
    Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), section 4.1. *)
 

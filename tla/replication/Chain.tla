@@ -1,11 +1,11 @@
 ------------------------------- MODULE Chain -------------------------------
-(* Chain replication. A copy is the sequence of its commands. Each view begins with the copy of its head, which goes down the chain in
-   parts; commands follow it. What a tail has, it may have told a client.
+(* Chain replication. A replica's state is its sequence of commands. Each view starts with the head's state, which is
+   passed down the chain in parts; new commands follow it. A client may have been told of anything that a tail has.
 
-   Source: Rudder, Distributed Systems (BU CS351, 2025), section 2.2, with the transfer of copies added.
+   Source: Rudder, Distributed Systems (BU CS351, 2025), section 2.2, with state transfer added.
 
-   Model: asynchronous, FIFO channels. A process that stops takes no more steps. Clients are not specified: a head gets any command at any
-   time, also again. *)
+   Model: asynchronous, FIFO channels. A crashed process takes no more steps. Clients are not specified: a head may
+   receive any command at any time, including a duplicate. *)
 
 EXTENDS Naturals, Sequences
 

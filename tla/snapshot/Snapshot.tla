@@ -1,9 +1,10 @@
 ------------------------------ MODULE Snapshot ------------------------------
-(* The snapshot of Chandy and Lamport, of processes that give one another coins: no coin is missing in it, and none counts twice.
+(* The Chandy-Lamport snapshot, of processes that transfer coins to each other: the snapshot counts every coin
+   exactly once.
 
    Source: Chandy, Lamport, Distributed Snapshots: Determining Global States of Distributed Systems (1985).
 
-   Model: channels that lose nothing and keep the order; nobody crashes. Process 0 begins one snapshot. *)
+   Model: reliable FIFO channels; no crashes. Process 0 starts one snapshot. *)
 
 EXTENDS Naturals, Sequences
 

@@ -1,10 +1,11 @@
 ------------------------------- MODULE Litmus -------------------------------
-(* The classic traps of checking liveness, each as a system of one or two processes: what a checker must answer, TLC says.
-   The same systems, made of actors, are in tests/litmus/tlc.rs, with the same verdicts and the same number of states.
+(* The classic pitfalls of liveness checking, each as a system of one or two processes. TLC provides the reference
+   verdicts. tests/litmus/tlc.rs builds the same systems from actors, and expects the same verdicts and state counts.
 
-   Process 0 may have timers, and sends to process 1. One fair action is what the documentation of the engine says it is:
-   the delivery of a message by its value (on a FIFO channel: of its head), a timer of a process, the requests of a
-   process. Losses and crashes are never fair, and nobody owes what a crashed process has sent. *)
+   Process 0 may have timers, and sends to process 1. The fair actions are those in the model checker's
+   documentation: the delivery of a message, identified by its value (on a FIFO channel, of its head); one timer of a
+   process; and the requests of a process. Losses and crashes are never fair, and a message from a crashed process
+   need not be delivered. *)
 
 EXTENDS Naturals, Sequences
 

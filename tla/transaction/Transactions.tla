@@ -1,7 +1,8 @@
 ---------------------------- MODULE Transactions ----------------------------
-(* What transactions promise, whatever the protocol: each answer leaves a history that is strictly serializable.
+(* What transactions guarantee, for any protocol: after each response, the history is strictly serializable.
 
-   As in Histories there is no action in which a transaction takes effect, and one whose coordinator crashes stays open.
+   As in Histories, there is no action in which a transaction takes effect. A transaction whose coordinator crashes
+   stays pending.
 
    Source: Rudder, Distributed Systems (BU CS351, 2025), sections 2.5 and 2.6. *)
 
