@@ -8,9 +8,7 @@ use synod::check::check;
 use synod::consensus::paxos::Paxos;
 use synod::event::Data;
 use synod::quorum::Majority;
-use synod::system::{
-    Messages, Observation, ObservationOf, Predicate, Processes, System, View, everything, history, messages, processes,
-};
+use synod::system::{Messages, Observation, ObservationOf, System, messages};
 use synod_tests::counted;
 use synod_tests::sample::{self, Decided};
 
@@ -21,6 +19,15 @@ struct Count(Arc<AtomicU64>);
 impl Count {
     fn one_more(&self) {
         self.0.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// Returns a function that counts its calls, and returns `true`.
+    fn counter(&self) -> impl Fn() -> bool + use<> {
+        let count = self.clone();
+        move || {
+            count.one_more();
+            true
+        }
     }
 
     fn get(&self) -> u64 {
@@ -80,63 +87,16 @@ fn on_paxos_a_handler_runs_less_than_once_in_twenty_generated_states() {
     }
 }
 
-type Counting = (Predicate<Paxos<u8, Majority>, Decided>, Count);
-
-fn counting_history() -> Counting {
-    let count = Count::default();
-    let counter = count.clone();
-    (
-        history(move |_: &Decided| {
-            counter.one_more();
-            true
-        }),
-        count,
-    )
-}
-
-fn counting_processes() -> Counting {
-    let count = Count::default();
-    let counter = count.clone();
-    (
-        processes(move |_: Processes<'_, _>| {
-            counter.one_more();
-            true
-        }),
-        count,
-    )
-}
-
-fn counting_messages() -> Counting {
-    let count = Count::default();
-    let counter = count.clone();
-    (
-        messages(move |_: Messages<'_, _>| {
-            counter.one_more();
-            true
-        }),
-        count,
-    )
-}
-
-fn counting_everything() -> Counting {
-    let count = Count::default();
-    let counter = count.clone();
-    (
-        everything(move |_: View<'_, _, _>| {
-            counter.one_more();
-            true
-        }),
-        count,
-    )
-}
-
 #[test]
 fn a_property_is_evaluated_as_often_as_what_it_reads_changes() {
     let system = || sample::ballots(sample::acceptors(), &[1], &[2], 1);
     for threads in [1, 3] {
-        let [(h, histories), (p, process_lists), (m, networks), (e, states)] =
-            [counting_history(), counting_processes(), counting_messages(), counting_everything()];
-        let system = system().always("h").that(h).always("p").that(p).always("m").that(m).always("e").that(e);
+        let counts = <[Count; 4]>::default();
+        let [histories, process_lists, networks, states] = &counts;
+        let [h, p, m, e] = counts.each_ref().map(Count::counter);
+        let system = system().always("h").history(move |_| h()).always("p").processes(move |_| p());
+        let system =
+            system.always("m").that(messages(move |_: Messages<'_, _>| m())).always("e").everything(move |_| e());
         let report = check(&system).threads(threads).verified();
         // Nothing, 1 or 2 is decided; each thread evaluates for itself.
         assert_eq!(report.cells[2], 3);
@@ -155,8 +115,10 @@ fn a_property_is_evaluated_as_often_as_what_it_reads_changes() {
 fn what_is_decided_is_not_evaluated_again() {
     // Once a thread has found a state that satisfies it, `sometimes` is evaluated to the end of that level. Here the
     // first state will do.
-    let (predicate, count) = counting_everything();
-    let system = sample::ballots(sample::acceptors(), &[1], &[2], 1).sometimes("anything").that(predicate);
+    let count = Count::default();
+    let counter = count.counter();
+    let system =
+        sample::ballots(sample::acceptors(), &[1], &[2], 1).sometimes("anything").everything(move |_| counter());
     check(&system).threads(1).verified();
     assert_eq!(count.get(), 1);
 }
@@ -166,15 +128,12 @@ fn what_holds_finally_is_evaluated_in_quiescent_states_alone() {
     // On lossless links two processes broadcast to one another: not asked, sent, received, for each. One end.
     use synod::broadcast::{Broadcast, best_effort::BestEffort};
     let count = Count::default();
-    let counter = count.clone();
+    let counter = count.counter();
     let system = System::new(vec![BestEffort::<u8>::new(2); 2])
         .script(0, synod::system::Script::at_any_time([Broadcast(1)]))
         .script(1, synod::system::Script::at_any_time([Broadcast(2)]))
         .finally("in the end")
-        .everything(move |_| {
-            counter.one_more();
-            true
-        });
+        .everything(move |_| counter());
     // Steps: 2x3 + 3x2.
     counted(&system, 9, 13);
     let before = count.get();

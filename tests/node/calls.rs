@@ -1,17 +1,11 @@
 //! Calls: requests with the indications that answer them.
 
 use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Said, start};
 use crate::wire::Wire;
 use crate::{soon, until};
 use std::time::Duration;
 use synod::runtime::node::Error;
-use synod::runtime::{Handle, Node};
-
-async fn puppet(wire: &Wire) -> Handle<Vec<Do>, Said> {
-    let node = Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(Kept::new().store());
-    node.start().await.unwrap()
-}
 
 /// Whether the word is the one that the request wants said.
 #[expect(clippy::ptr_arg, reason = "the request is a vector")]
@@ -21,7 +15,7 @@ fn said(request: &Vec<Do>, said: &Said) -> bool {
 
 #[tokio::test]
 async fn a_call_returns_its_answer_and_the_stream_has_the_rest() {
-    let node = puppet(&Wire::new()).await;
+    let node = start(&Wire::new(), &Kept::new()).await;
     let calls: Vec<_> = (0..50)
         .map(|word| {
             let node = node.clone();
@@ -43,7 +37,7 @@ async fn a_call_returns_its_answer_and_the_stream_has_the_rest() {
 #[tokio::test]
 async fn an_answer_may_come_in_a_later_step() {
     let wire = Wire::new();
-    let node = puppet(&wire).await;
+    let node = start(&wire, &Kept::new()).await;
     let call = tokio::spawn({
         let node = node.clone();
         async move { node.call(vec![Do::Send(1, 7)], |_, said| matches!(said, Said::Received(1, _))).await }
@@ -58,7 +52,7 @@ async fn an_answer_may_come_in_a_later_step() {
 #[tokio::test]
 async fn the_answer_to_a_call_that_was_given_up_goes_to_the_stream() {
     let wire = Wire::new();
-    let node = puppet(&wire).await;
+    let node = start(&wire, &Kept::new()).await;
     let call = node.call(vec![Do::Send(1, 7)], |_, said| matches!(said, Said::Received(1, _)));
     assert!(tokio::time::timeout(Duration::from_millis(20), call).await.is_err());
     soon(wire.arrives(1, 8)).await;
@@ -69,7 +63,7 @@ async fn the_answer_to_a_call_that_was_given_up_goes_to_the_stream() {
 
 #[tokio::test]
 async fn a_caller_that_panics_harms_only_itself() {
-    let node = puppet(&Wire::new()).await;
+    let node = start(&Wire::new(), &Kept::new()).await;
     let broken = soon(node.call(vec![Do::Say(1)], |_, _| panic!("no idea"))).await;
     assert!(matches!(broken, Err(Error::AnswersPanicked(said)) if said == "no idea"));
     assert_eq!(soon(node.call(vec![Do::Say(2)], said)).await.unwrap(), Said::Word(2));
@@ -78,7 +72,7 @@ async fn a_caller_that_panics_harms_only_itself() {
 
 #[tokio::test]
 async fn a_call_that_is_cut_off_is_told_why() {
-    let node = puppet(&Wire::new()).await;
+    let node = start(&Wire::new(), &Kept::new()).await;
     let call = tokio::spawn({
         let node = node.clone();
         async move { node.call(vec![], |_, _| true).await }

@@ -2,33 +2,25 @@
 //! afterwards.
 
 use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Puppeteer, Said, one_and_a_batch, spawn_request, start};
 use crate::wire::Wire;
 use crate::{soon, until};
 use synod::runtime::node::Error;
-use synod::runtime::{Handle, Node};
-
-type Puppeteer = Handle<Vec<Do>, Said>;
+use tokio::task::JoinHandle;
 
 /// How many requests the batch has that is cut off.
 const BATCH: u64 = 3;
 
-async fn start(wire: &Wire, kept: &Kept<u64>) -> Puppeteer {
-    let node = Node::builder(Puppet::default()).processes(2);
-    node.transport(wire.clone()).store(kept.store()).start().await.unwrap()
-}
-
 /// Makes a request of its own, then several that are handled as one batch; the results in order.
 async fn a_request_and_a_batch(node: &Puppeteer, kept: &Kept<u64>) -> Vec<Result<(), Error>> {
     kept.hold();
-    let request = |number| {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(vec![Do::Send(1, number), Do::Save(number), Do::Say(number)]).await })
-    };
-    let mut requests = vec![request(0)];
-    until(|| kept.begun() == 1).await;
-    requests.extend((1..=BATCH).map(request));
-    until(|| node.status().waiting.requests == BATCH as usize).await;
+    let list = |number| vec![Do::Send(1, number), Do::Save(number), Do::Say(number)];
+    let requests = one_and_a_batch(node, kept, BATCH, list).await;
+    released(kept, requests).await
+}
+
+/// Lets all saves go on, and returns the results of the requests in order.
+async fn released(kept: &Kept<u64>, requests: Vec<JoinHandle<Result<(), Error>>>) -> Vec<Result<(), Error>> {
     kept.release();
     let mut outcomes = Vec::new();
     for request in requests {
@@ -102,21 +94,14 @@ async fn in_a_handler() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     kept.hold();
-    let request = |list: Vec<Do>| {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(list).await })
-    };
+    let request = |list| spawn_request(&node, list);
     let mut requests = vec![request(vec![Do::Save(0)])];
     until(|| kept.begun() == 1).await;
     requests.push(request(vec![Do::Send(1, 1), Do::Save(1)]));
     until(|| node.status().waiting.requests == 1).await;
     requests.push(request(vec![Do::Save(2), Do::Panic]));
     until(|| node.status().waiting.requests == 2).await;
-    kept.release();
-    let mut outcomes = Vec::new();
-    for request in requests {
-        outcomes.push(soon(request).await.unwrap());
-    }
+    let outcomes = released(&kept, requests).await;
     assert!(outcomes[0].is_ok());
     assert!(
         outcomes[1..].iter().all(|outcome| matches!(outcome, Err(Error::Panicked(said)) if said == "told to panic"))

@@ -1,18 +1,11 @@
 //! What leaves before its batch is durable: what rests on nothing that is not, and messages that are declared to need
 //! no save.
 
-use crate::kept::{Kept, Opened};
-use crate::puppet::{Do, Puppet, Said};
+use crate::kept::Kept;
+use crate::puppet::{Do, Said, builder, spawn_request, start};
 use crate::wire::Wire;
 use crate::{soon, until};
 use std::sync::{Arc, Mutex};
-use synod::runtime::Node;
-use synod::runtime::node::{Builder, Named};
-
-/// A node on this store and this transport.
-fn node(kept: &Kept<u64>, wire: &Wire) -> Builder<Puppet, Named<Wire>, Opened<u64>> {
-    Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store())
-}
 
 fn is_even(_: Option<&u64>, number: &u64) -> bool {
     number.is_multiple_of(2)
@@ -27,9 +20,8 @@ fn two_and_more() -> Vec<Do> {
 async fn messages_that_need_no_save_leave_while_the_disk_writes() {
     let (kept, wire) = (Kept::new(), Wire::new());
     kept.hold();
-    let node = node(&kept, &wire).sending_early(is_even).start().await.unwrap();
-    let maker = node.clone();
-    let request = tokio::spawn(async move { maker.request(two_and_more()).await });
+    let node = builder(&wire, &kept).sending_early(is_even).start().await.unwrap();
+    let request = spawn_request(&node, two_and_more());
     until(|| kept.begun() == 1).await;
     assert_eq!(wire.sent(), [(1, 0, 2), (1, 1, 4)]);
     assert!(node.indications().try_next().is_none() && !request.is_finished());
@@ -45,7 +37,7 @@ async fn what_needs_no_save_may_depend_on_what_is_durable() {
     let (kept, wire, told) = (Kept::new(), Wire::new(), Arc::new(Mutex::new(Vec::new())));
     for value in [1, 3] {
         let hears = told.clone();
-        let node = node(&kept, &wire).sending_early(move |durable, _| {
+        let node = builder(&wire, &kept).sending_early(move |durable, _| {
             hears.lock().unwrap().push(durable.copied());
             true
         });
@@ -64,11 +56,8 @@ async fn what_needs_no_save_may_depend_on_what_is_durable() {
 async fn what_rests_on_nothing_new_does_not_wait() {
     let (kept, wire) = (Kept::new(), Wire::new());
     kept.hold();
-    let node = node(&kept, &wire).start().await.unwrap();
-    let request = |what| {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(what).await })
-    };
+    let node = start(&wire, &kept).await;
+    let request = |list| spawn_request(&node, list);
     let first = request(vec![Do::Save(1)]);
     until(|| kept.begun() == 1).await;
     let second = request(vec![Do::Say(2), Do::Send(1, 2)]);
@@ -91,10 +80,9 @@ async fn what_rests_on_nothing_new_does_not_wait() {
 async fn a_node_with_a_record_sends_nothing_early() {
     let (kept, wire, folder) = (Kept::new(), Wire::new(), tempfile::tempdir().unwrap());
     kept.hold();
-    let node = node(&kept, &wire).sending_early(is_even).recorded_as("puppet").record_in(folder.path());
+    let node = builder(&wire, &kept).sending_early(is_even).recorded_as("puppet").record_in(folder.path());
     let node = node.start().await.unwrap();
-    let maker = node.clone();
-    let request = tokio::spawn(async move { maker.request(two_and_more()).await });
+    let request = spawn_request(&node, two_and_more());
     until(|| kept.begun() == 1).await;
     assert_eq!(wire.sent(), []);
     kept.allow();

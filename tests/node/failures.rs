@@ -1,21 +1,17 @@
 //! What breaks stops the node with an error that says what it was.
 
 use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Puppet, builder, start};
 use crate::wire::Wire;
 use crate::{soon, until};
+use synod::runtime::Node;
 use synod::runtime::node::Error;
-use synod::runtime::{Handle, Node};
 use synod::step::Misuse;
-
-async fn puppet(wire: &Wire, kept: &Kept<u64>) -> Result<Handle<Vec<Do>, Said>, Error> {
-    Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store()).start().await
-}
 
 /// Lets a node break; the request that breaks it, those after it, and the status tell the same.
 async fn breaks(list: Vec<Do>, kept: Kept<u64>) -> Error {
     let wire = Wire::new();
-    let node = puppet(&wire, &kept).await.unwrap();
+    let node = start(&wire, &kept).await;
     let error = soon(node.request(list)).await.unwrap_err();
     let again = soon(node.call(vec![], |_, _| true)).await.unwrap_err();
     assert_eq!(error.to_string(), again.to_string());
@@ -54,7 +50,7 @@ async fn a_store_that_panics() {
 #[tokio::test]
 async fn a_transport_that_ends() {
     let (wire, kept) = (Wire::new(), Kept::new());
-    let node = puppet(&wire, &kept).await.unwrap();
+    let node = start(&wire, &kept).await;
     wire.ends();
     assert!(matches!(soon(node.stopped()).await, Error::TransportEnded));
 }
@@ -62,7 +58,7 @@ async fn a_transport_that_ends() {
 #[tokio::test]
 async fn a_transport_that_does_not_start_leaves_the_store_closed() {
     let kept = Kept::new();
-    let error = soon(puppet(&Wire::refusing(), &kept)).await.err().unwrap();
+    let error = soon(builder(&Wire::refusing(), &kept).start()).await.err().unwrap();
     assert_eq!(error.to_string(), "cannot start the transport: the address is taken");
     assert!(!kept.is_open());
 }

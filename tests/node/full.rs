@@ -1,7 +1,7 @@
 //! A disk that is full for a while: the node waits for room, says so, and is then as if the disk had been slow.
 
 use crate::kept::{Fate, Kept};
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Puppeteer, Said, builder, spawn_request, start};
 use crate::wire::Wire;
 use crate::{soon, until};
 use std::collections::BTreeSet;
@@ -9,20 +9,11 @@ use std::num::NonZeroUsize;
 use std::time::{Duration, SystemTime};
 use synod::random::Random;
 use synod::runtime::node::Error;
-use synod::runtime::{Handle, Node};
 use tokio::task::JoinHandle;
-
-type Puppeteer = Handle<Vec<Do>, Said>;
-
-async fn start(wire: &Wire, kept: &Kept<u64>) -> Puppeteer {
-    let node = Node::builder(Puppet::default()).processes(2);
-    node.transport(wire.clone()).store(kept.store()).start().await.unwrap()
-}
 
 /// A request whose step saves, says and sends the same number.
 fn everything(node: &Puppeteer, number: u64) -> JoinHandle<Result<(), Error>> {
-    let node = node.clone();
-    tokio::spawn(async move { node.request(vec![Do::Save(number), Do::Send(1, number), Do::Say(number)]).await })
+    spawn_request(node, vec![Do::Save(number), Do::Send(1, number), Do::Say(number)])
 }
 
 /// A node that has saved 1 and now tries to save 2, which fails.
@@ -89,10 +80,7 @@ async fn messages_and_timers_wait() {
     let (wire, kept) = (Wire::new(), Kept::new());
     let node = start(&wire, &kept).await;
     kept.fill(Fate::NoRoom);
-    let request = {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(vec![Do::Arm(1, 1, 1), Do::Save(1)]).await })
-    };
+    let request = spawn_request(&node, vec![Do::Arm(1, 1, 1), Do::Save(1)]);
     until(|| node.suspended().is_some()).await;
     soon(wire.arrives(1, 7)).await;
     until(|| node.suspended().is_some_and(|suspension| suspension.attempts > 2)).await;
@@ -155,8 +143,7 @@ async fn whenever_there_is_no_room_nothing_leaves_that_is_not_durable() {
     let (kept, mut random) = (Kept::new(), Random::new(7));
     let durable = kept.clone();
     let wire = Wire::new().witness(move |number| assert!(durable.value() >= Some(number), "{number} left too early"));
-    let node = Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store());
-    let node = node.batch(NonZeroUsize::new(4).unwrap()).start().await.unwrap();
+    let node = builder(&wire, &kept).batch(NonZeroUsize::new(4).unwrap()).start().await.unwrap();
     let (mut requests, mut suspensions) = (Vec::new(), 0);
     for number in 0..REQUESTS {
         let turns = random.below(20) == 0;

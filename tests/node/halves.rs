@@ -1,13 +1,12 @@
 //! A crash between two indications of one step: the application has been told of the first, and not of the second.
 
 use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Said, one_and_a_batch, start};
 use crate::wire::Wire;
 use crate::{soon, until};
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Wake, Waker};
-use synod::runtime::Node;
 use synod::runtime::node::{Error, Indications};
 
 /// How many requests are handled as one batch, after one that has its own.
@@ -58,19 +57,11 @@ fn words(number: u64) -> impl Iterator<Item = u64> {
 /// Lets a node with a batch in hand crash at this indication.
 async fn crashes_at(last: usize) {
     let (wire, kept) = (Wire::new(), Kept::new());
-    let node = Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store());
-    let node = node.start().await.unwrap();
+    let node = start(&wire, &kept).await;
     let reader = Reader::start(node.indications(), last);
     kept.hold();
-    let request = |number| {
-        let node = node.clone();
-        let list = [Do::Send(1, number), Do::Save(number)].into_iter().chain(words(number).map(Do::Say)).collect();
-        tokio::spawn(async move { node.request(list).await })
-    };
-    let mut requests = vec![request(0)];
-    until(|| kept.begun() == 1).await;
-    requests.extend((1..=BATCH).map(request));
-    until(|| node.status().waiting.requests == BATCH as usize).await;
+    let list = |number| [Do::Send(1, number), Do::Save(number)].into_iter().chain(words(number).map(Do::Say)).collect();
+    let requests = one_and_a_batch(&node, &kept, BATCH, list).await;
     kept.release();
     let mut acknowledged = 0;
     for request in requests {
@@ -92,8 +83,7 @@ async fn crashes_at(last: usize) {
     let durable = if first_batch { 0 } else { BATCH };
     assert_eq!((kept.value(), acknowledged), (Some(durable), u64::from(!first_batch)));
 
-    let node = Node::builder(Puppet::default()).processes(2).transport(Wire::new()).store(kept.store());
-    let mut told = node.start().await.unwrap().indications();
+    let mut told = start(&Wire::new(), &kept).await.indications();
     assert_eq!(soon(told.next()).await, Some(Said::Restored(durable)));
     assert_eq!(soon(told.next()).await, None, "what the crash kept from the application is not made up for");
 }

@@ -1,17 +1,12 @@
 //! What a step saves is durable before anything of it leaves or is acknowledged.
 
 use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Said, builder, one_and_a_batch, start};
 use crate::wire::Wire;
 use crate::{soon, until};
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
-use synod::runtime::node::Error;
-use synod::runtime::{Handle, Node};
-use tokio::task::JoinHandle;
-
-type Puppeteer = Handle<Vec<Do>, Said>;
 
 /// A request whose step saves, says and sends the same number.
 fn everything(number: u64) -> Vec<Do> {
@@ -31,8 +26,7 @@ async fn nothing_leaves_before_it_is_durable() {
             seen.lock().unwrap().push(number);
         }
     });
-    let node = Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store());
-    let node = node.batch(NonZeroUsize::new(16).unwrap()).start().await.unwrap();
+    let node = builder(&wire, &kept).batch(NonZeroUsize::new(16).unwrap()).start().await.unwrap();
 
     let (mut told, durable) = (node.indications(), kept.clone());
     let reader = tokio::spawn(async move {
@@ -64,28 +58,14 @@ async fn nothing_leaves_before_it_is_durable() {
     assert_eq!(wire.sent(), sent, "messages are numbered from 0, in the order in which they were sent");
 }
 
-/// While the disk is held, makes a request whose save begins, and then nine that wait.
-async fn one_and_nine_more(node: &Puppeteer, kept: &Kept<u64>) -> Vec<JoinHandle<Result<(), Error>>> {
-    let request = |number| {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(everything(number)).await })
-    };
-    let mut requests = vec![request(0)];
-    until(|| kept.begun() == 1).await;
-    requests.extend((1..10).map(request));
-    until(|| node.status().waiting.requests == 9).await;
-    requests
-}
-
 /// While the disk is busy, what arrives waits, and is then made durable at once.
 #[tokio::test]
 async fn one_commit_is_enough_for_all_that_has_arrived_meanwhile() {
     let kept = Kept::new();
     kept.hold();
     let wire = Wire::new();
-    let node = Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store());
-    let node = node.start().await.unwrap();
-    let requests = one_and_nine_more(&node, &kept).await;
+    let node = start(&wire, &kept).await;
+    let requests = one_and_a_batch(&node, &kept, 9, everything).await;
     assert_eq!((wire.sent().len(), node.indications().try_next()), (0, None));
     kept.allow();
     until(|| kept.begun() == 2).await;
@@ -104,9 +84,8 @@ async fn one_commit_is_enough_for_all_that_has_arrived_meanwhile() {
 async fn a_batch_has_no_more_steps_than_its_limit() {
     let kept = Kept::new();
     kept.hold();
-    let node = Node::builder(Puppet::default()).processes(2).transport(Wire::new()).store(kept.store());
-    let node = node.batch(NonZeroUsize::new(3).unwrap()).start().await.unwrap();
-    let requests = one_and_nine_more(&node, &kept).await;
+    let node = builder(&Wire::new(), &kept).batch(NonZeroUsize::new(3).unwrap()).start().await.unwrap();
+    let requests = one_and_a_batch(&node, &kept, 9, everything).await;
     kept.release();
     for request in requests {
         soon(request).await.unwrap().unwrap();

@@ -1,7 +1,7 @@
 //! What happens when the application does not read, or peers send more than is handled.
 
 use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Puppet, Said, spawn_request};
 use crate::wire::Wire;
 use crate::{soon, until};
 use std::num::NonZeroUsize;
@@ -28,10 +28,7 @@ async fn the_node_waits_for_an_application_that_does_not_read_and_loses_nothing(
     // The transport is held up: there is no room for more.
     assert_eq!(wire.inbox().capacity(), 0);
     // Requests and timers wait as well.
-    let request = tokio::spawn({
-        let node = node.clone();
-        async move { node.request(vec![Do::Say(8)]).await }
-    });
+    let request = spawn_request(&node, vec![Do::Say(8)]);
     until(|| node.status().waiting.requests == 1).await;
     assert!(node.status().stalled && !request.is_finished());
 

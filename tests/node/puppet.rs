@@ -1,10 +1,16 @@
 //! An actor that does as it is told: a request is a list of what to do, and it indicates all that happens to it.
 
+use crate::kept::{Kept, Opened};
+use crate::until;
+use crate::wire::Wire;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::time::Duration;
 use synod::event::{Emit, Event};
+use synod::runtime::node::{Builder, Error, Named};
+use synod::runtime::{Handle, Node};
 use synod::stateright::actor::{Actor, Id, Out};
+use tokio::task::JoinHandle;
 
 /// One thing to do.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -94,4 +100,34 @@ fn perform(what: Do, me: Id, out: &mut Out<Puppet>) {
         Do::SendRequest => out.send(me, Event::Request(Vec::new())),
         Do::Panic => panic!("told to panic"),
     }
+}
+
+pub type Puppeteer = Handle<Vec<Do>, Said>;
+
+/// Returns a builder for process 0 of two, whose peer and disk the test controls.
+pub fn builder(wire: &Wire, kept: &Kept<u64>) -> Builder<Puppet, Named<Wire>, Opened<u64>> {
+    Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store())
+}
+
+pub async fn start(wire: &Wire, kept: &Kept<u64>) -> Puppeteer {
+    builder(wire, kept).start().await.unwrap()
+}
+
+pub fn spawn_request(node: &Puppeteer, list: Vec<Do>) -> JoinHandle<Result<(), Error>> {
+    let node = node.clone();
+    tokio::spawn(async move { node.request(list).await })
+}
+
+/// While the disk is held, makes request 0, whose save begins, and then `batch` more that wait.
+pub async fn one_and_a_batch(
+    node: &Puppeteer,
+    kept: &Kept<u64>,
+    batch: u64,
+    list: impl Fn(u64) -> Vec<Do>,
+) -> Vec<JoinHandle<Result<(), Error>>> {
+    let mut requests = vec![spawn_request(node, list(0))];
+    until(|| kept.begun() == 1).await;
+    requests.extend((1..=batch).map(|number| spawn_request(node, list(number))));
+    until(|| node.status().waiting.requests == batch as usize).await;
+    requests
 }

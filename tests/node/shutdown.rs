@@ -1,25 +1,18 @@
 //! The end of a node, when it is wanted.
 
 use crate::kept::Kept;
-use crate::puppet::{Do, Puppet, Said};
+use crate::puppet::{Do, Puppet, Said, spawn_request, start};
 use crate::wire::Wire;
 use crate::{soon, until};
+use synod::runtime::Node;
 use synod::runtime::node::Error;
-use synod::runtime::{Handle, Node};
-
-async fn puppet(wire: &Wire, kept: &Kept<u64>) -> Handle<Vec<Do>, Said> {
-    Node::builder(Puppet::default()).processes(2).transport(wire.clone()).store(kept.store()).start().await.unwrap()
-}
 
 #[tokio::test]
 async fn the_batch_in_hand_is_finished_and_everything_is_closed() {
     let (wire, kept) = (Wire::new(), Kept::new());
-    let node = puppet(&wire, &kept).await;
+    let node = start(&wire, &kept).await;
     kept.hold();
-    let request = |list: Vec<Do>| {
-        let node = node.clone();
-        tokio::spawn(async move { node.request(list).await })
-    };
+    let request = |list| spawn_request(&node, list);
     let in_hand = request(vec![Do::Save(1), Do::Send(1, 1)]);
     until(|| kept.begun() == 1).await;
     let too_late = request(vec![Do::Save(2), Do::Send(1, 2)]);
@@ -42,7 +35,7 @@ async fn the_batch_in_hand_is_finished_and_everything_is_closed() {
 #[tokio::test]
 async fn again_and_again_is_the_same() {
     let (wire, kept) = (Wire::new(), Kept::new());
-    let node = puppet(&wire, &kept).await;
+    let node = start(&wire, &kept).await;
     let other = node.clone();
     let (first, second) = tokio::join!(soon(node.shutdown()), soon(other.shutdown()));
     first.unwrap();
@@ -54,7 +47,7 @@ async fn again_and_again_is_the_same() {
 #[tokio::test]
 async fn without_a_handle_a_node_shuts_down_though_streams_and_peers_are_left() {
     let (wire, kept) = (Wire::new(), Kept::new());
-    let node = puppet(&wire, &kept).await;
+    let node = start(&wire, &kept).await;
     let (mut told, peers, other) = (node.indications(), node.peers(), node.clone());
     drop(node);
     soon(other.request(vec![Do::Save(1), Do::Say(1)])).await.unwrap();

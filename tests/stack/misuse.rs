@@ -60,5 +60,5 @@ fn an_actor_over_links_sends_to_processes_that_exist() {
 fn layer_and_module_come_to_an_end() {
     let layer = || ToyLayer::transparent().on_indication(|it, indication| it.out.request(indication));
     let module = || Toy::new().on_request(|it, request| it.indicate(request));
-    ends_with(&asked([(); 2].map(|()| Stack::new(layer(), module()))), "answered each other 10000 times in one step");
+    ends_with(&asked([(); 2].map(|()| Stack::new(layer(), module()))), "exchanged 10000 events in one step");
 }

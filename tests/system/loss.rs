@@ -15,17 +15,22 @@ fn received(count: usize) -> Predicate<Toy, ()> {
     processes(move |p| p.states().any(|(_, kept)| kept.len() >= count))
 }
 
-#[test]
-fn a_budget_of_losses_is_spent_in_steps() {
-    // Without a loss: [] {1, 2}; [1] {2}; [2] {1}; [1, 2]; [2, 1]. With one: [] {2}; [] {1}; [1]; [2].
-    // Steps: 2 arrive + 2 are lost; 1+1 and 1+1; none; and of the lossy ones 1+1.
-    let system = two_messages(Network::unordered().loss(1))
+/// The two messages, of which one may be lost.
+fn one_loss(network: Network) -> System<Toy> {
+    two_messages(network.loss(1))
         .sometimes("a loss")
         .everything(|view| view.spent.losses == 1)
         .sometimes("only the second arrives")
         .that(is_in(1, [2]))
         .finally("one arrives at least")
-        .that(received(1));
+        .that(received(1))
+}
+
+#[test]
+fn a_budget_of_losses_is_spent_in_steps() {
+    // Without a loss: [] {1, 2}; [1] {2}; [2] {1}; [1, 2]; [2, 1]. With one: [] {2}; [] {1}; [1]; [2].
+    // Steps: 2 arrive + 2 are lost; 1+1 and 1+1; none; and of the lossy ones 1+1.
+    let system = one_loss(Network::unordered());
     counted(&system, 9, 11);
     check(&system.finally("both arrive").that(received(2))).violates("both arrive", 2);
 }
@@ -34,13 +39,7 @@ fn a_budget_of_losses_is_spent_in_steps() {
 fn a_budget_of_losses_on_a_fifo_network_takes_heads() {
     // Without a loss: [] {1, 2}; [1] {2}; [1, 2]. With one: 1 lost: [] {2}, [2]; 2 lost: [1].
     // Steps: 1+1; 1+1; none; [] {2}: 1.
-    let system = two_messages(Network::fifo().loss(1))
-        .sometimes("a loss")
-        .everything(|view| view.spent.losses == 1)
-        .sometimes("only the second arrives")
-        .that(is_in(1, [2]))
-        .finally("one arrives at least")
-        .that(received(1));
+    let system = one_loss(Network::fifo());
     counted(&system, 6, 6);
 }
 

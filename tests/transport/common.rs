@@ -71,12 +71,22 @@ impl Node {
         self.outbox.flush();
     }
 
+    pub fn send_now(&mut self, to: usize, message: impl Into<String>) {
+        self.send(to, message);
+        self.flush();
+    }
+
+    /// Sends a message to `other` until it arrives, and then the same message back.
+    pub async fn exchange(&mut self, other: &mut Node, message: &str) {
+        self.reach(other, message).await;
+        other.reach(self, message).await;
+    }
+
     /// Sends one message, until it arrives: links are fair-loss.
     pub async fn reach(&mut self, other: &mut Node, message: &str) -> Letter<String> {
         let attempts = async {
             loop {
-                self.send(usize::from(other.id), message);
-                self.flush();
+                self.send_now(usize::from(other.id), message);
                 let arrives = async {
                     loop {
                         let letter = other.letters.recv().await.expect("the transport runs");

@@ -209,8 +209,7 @@ async fn a_peer_that_reads_nothing_costs_bounded_memory_and_gets_the_newest() {
     let with = zero.with(2);
     assert!(with.dropped_oldest > 0 && with.dropped_with_connection > 0, "{with:?}");
 
-    zero.send(2, "the last");
-    zero.flush();
+    zero.send_now(2, "the last");
     let Hand(mut again) = Hand::accept(&lazy, 2).await;
     let mut frames = frame::Frames::new(100_000);
     let mut before = None;

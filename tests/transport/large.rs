@@ -42,8 +42,7 @@ async fn a_large_message_arrives_where_only_the_larger_id_can_dial() {
     let (zero, one) = (port(small_frames()).await, port(small_frames()).await);
     let (known, unknown) = (addresses([zero.address(), one.address()]), addresses([zero.address(), vacant().await]));
     let (mut zero, mut one) = (Node::start(zero, 0, 1, unknown).await, Node::start(one, 1, 1, known).await);
-    one.send(0, text(5_000));
-    one.flush();
+    one.send_now(0, text(5_000));
     assert_eq!(zero.next().await.message, text(5_000));
 }
 
@@ -67,8 +66,7 @@ async fn an_earlier_release_gets_no_control_frame_whichever_side_dials() {
         all[peer] = listener.local_addr().unwrap();
         let mut node = Node::start(transport, id, 1, addresses(all)).await;
         node.send(peer, text(5_000));
-        (0..20).for_each(|_| node.send(peer, text(900)));
-        node.flush();
+        (0..20).for_each(|_| node.send_now(peer, text(900)));
         let mut hand = if id == 0 { Hand::accept(&listener, 1).await } else { Hand::dial(all[1]).await };
         if id == 1 {
             assert_eq!(hand.hello(0, 1, 1).await.0, 0);
@@ -77,8 +75,7 @@ async fn an_earlier_release_gets_no_control_frame_whichever_side_dials() {
         for _ in 0..20 {
             assert_eq!(hand.message().await, text(900));
         }
-        node.send(peer, "last");
-        node.flush();
+        node.send_now(peer, "last");
         assert_eq!(hand.message().await, "last");
         assert_eq!(node.with(peer as u64).dropped_unsendable, 1);
     }
@@ -108,8 +105,7 @@ async fn the_inbox_is_bounded_in_bytes() {
     let (mut zero, mut one, _) = pair(Settings { frame_limit: 100_000, queue_bytes: 200_000, ..quick() }).await;
     one.outbox.handled(&Default::default());
     for sent in 1..=4 {
-        zero.send(1, text(90_000));
-        zero.flush();
+        zero.send_now(1, text(90_000));
         until("it has left", || zero.with(1).queued.messages == 0).await;
         until("it has arrived, if there is room", || one.letters.len() >= sent.min(3)).await;
     }

@@ -12,8 +12,7 @@ async fn the_larger_id_dials_while_there_is_none_and_then_gives_way() {
     let (zero, target) = (listener.local_addr().expect("it has an address"), one.address());
     let mut one = Node::start(one, 1, 1, addresses([zero, target])).await;
     let mut bridge = Hand::accept(&listener, 0).await;
-    one.send(0, "first");
-    one.flush();
+    one.send_now(0, "first");
     assert_eq!(bridge.message().await, "first");
 
     let mut common = Hand::dial(target).await;
@@ -22,8 +21,7 @@ async fn the_larger_id_dials_while_there_is_none_and_then_gives_way() {
     bridge.hung_up().await;
     drop(bridge);
     for message in ["second", "third"] {
-        one.send(0, message);
-        one.flush();
+        one.send_now(0, message);
         assert_eq!(common.message().await, message);
         common.send(7, "answer").await;
         let letter = one.next().await;
@@ -35,8 +33,7 @@ async fn the_larger_id_dials_while_there_is_none_and_then_gives_way() {
     // It dials again as soon as the common connection is gone, and not before.
     drop(common);
     let mut bridge = Hand::accept(&listener, 0).await;
-    one.send(0, "fourth");
-    one.flush();
+    one.send_now(0, "fourth");
     assert_eq!(bridge.message().await, "fourth");
     assert_eq!(one.with(0).reconnections, 1);
 }
@@ -94,10 +91,8 @@ pub async fn dial_at_once(zero: Tcp, one: Tcp) {
     });
     let mut zero = Node::start(zero, 0, 1, direct).await;
     for number in 0..200 {
-        zero.send(1, number.to_string());
-        zero.flush();
-        one.send(0, number.to_string());
-        one.flush();
+        zero.send_now(1, number.to_string());
+        one.send_now(0, number.to_string());
         tokio::task::yield_now().await;
     }
     for number in 0..200 {

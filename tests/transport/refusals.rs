@@ -15,8 +15,7 @@ fn refused(why: Refusal) -> (u8, u8) {
 /// A node that is connected with an honest one, and the address at which it is attacked.
 async fn under_attack(settings: Settings) -> (Node, Node, std::net::SocketAddr) {
     let (mut zero, mut one, target) = pair(settings).await;
-    one.reach(&mut zero, "before").await;
-    zero.reach(&mut one, "before").await;
+    one.exchange(&mut zero, "before").await;
     (zero, one, target)
 }
 
@@ -24,81 +23,72 @@ async fn under_attack(settings: Settings) -> (Node, Node, std::net::SocketAddr) 
 async fn unharmed(mut zero: Node, mut one: Node, why: Refusal) {
     until(&format!("{why:?} is counted"), || zero.refused(why) > 0).await;
     assert_eq!(zero.traffic().refused.into_iter().collect::<Vec<_>>(), [(why, 1)]);
-    one.reach(&mut zero, "after").await;
-    zero.reach(&mut one, "after").await;
+    one.exchange(&mut zero, "after").await;
     assert_eq!((zero.with(1).reconnections, one.with(0).reconnections), (0, 0));
     assert_eq!(zero.with(2).received.messages, 0);
 }
 
-#[tokio::test]
-async fn garbage() {
+/// Sends `bytes` instead of a handshake. The node must hang up, and count the reason.
+async fn hangs_up_on(settings: Settings, bytes: &[u8], why: Refusal) {
+    let (zero, one, target) = under_attack(settings).await;
+    let mut hand = Hand::dial(target).await;
+    hand.0.write_all(bytes).await.expect("the node reads");
+    hand.hung_up().await;
+    unharmed(zero, one, why).await;
+}
+
+/// Sends `bytes` as a handshake. The node must answer with the reason, and count it.
+async fn refuses(bytes: &[u8], why: Refusal) {
     let (zero, one, target) = under_attack(quick()).await;
     let mut hand = Hand::dial(target).await;
-    hand.0.write_all(b"GET / HTTP/1.1\r\nHost: dairy\r\n\r\n").await.expect("the node reads");
-    hand.hung_up().await;
-    unharmed(zero, one, Refusal::Garbage).await;
+    hand.0.write_all(bytes).await.expect("the node reads");
+    assert_eq!(hand.answer().await, refused(why));
+    unharmed(zero, one, why).await;
+}
+
+#[tokio::test]
+async fn garbage() {
+    hangs_up_on(quick(), b"GET / HTTP/1.1\r\nHost: dairy\r\n\r\n", Refusal::Garbage).await;
 }
 
 #[tokio::test]
 async fn a_handshake_that_is_too_long() {
-    let (zero, one, target) = under_attack(quick()).await;
-    let mut hand = Hand::dial(target).await;
-    hand.0.write_all(b"SYNOD\n\0\x02\xff\xff").await.expect("the node reads");
-    hand.hung_up().await;
-    unharmed(zero, one, Refusal::Garbage).await;
+    hangs_up_on(quick(), b"SYNOD\n\0\x02\xff\xff", Refusal::Garbage).await;
 }
 
 /// As if the length were of something else: whoever does not know where a handshake ends cannot be believed about its
 /// beginning.
 #[tokio::test]
 async fn a_handshake_with_more_behind_it_than_it_says() {
-    let (zero, one, target) = under_attack(quick()).await;
-    let mut hand = Hand::dial(target).await;
     let mut longer = hello(CLUSTER, 2, 0, 1);
     longer.push(0);
     longer[9] += 1;
-    hand.0.write_all(&longer).await.expect("the node reads");
-    hand.hung_up().await;
-    unharmed(zero, one, Refusal::Garbage).await;
+    hangs_up_on(quick(), &longer, Refusal::Garbage).await;
 }
 
 #[tokio::test]
 async fn another_version() {
-    let (zero, one, target) = under_attack(quick()).await;
-    let mut hand = Hand::dial(target).await;
-    hand.0.write_all(b"SYNOD\n\0\x03\0\x07whatnot").await.expect("the node reads");
-    assert_eq!(hand.answer().await, refused(Refusal::Version));
-    unharmed(zero, one, Refusal::Version).await;
+    refuses(b"SYNOD\n\0\x03\0\x07whatnot", Refusal::Version).await;
 }
 
 #[tokio::test]
 async fn another_cluster() {
-    let (zero, one, target) = under_attack(quick()).await;
-    let mut hand = Hand::dial(target).await;
-    hand.0.write_all(&hello("bakery", 2, 0, 1)).await.expect("the node reads");
-    assert_eq!(hand.answer().await, refused(Refusal::Cluster));
-    unharmed(zero, one, Refusal::Cluster).await;
+    refuses(&hello("bakery", 2, 0, 1), Refusal::Cluster).await;
 }
 
 #[tokio::test]
 async fn another_node_is_looked_for() {
-    let (zero, one, target) = under_attack(quick()).await;
-    assert_eq!(Hand::dial(target).await.hello(2, 1, 1).await, refused(Refusal::Node));
-    unharmed(zero, one, Refusal::Node).await;
+    refuses(&hello(CLUSTER, 2, 1, 1), Refusal::Node).await;
 }
 
 #[tokio::test]
 async fn who_says_that_it_is_the_node_itself() {
-    let (zero, one, target) = under_attack(quick()).await;
-    assert_eq!(Hand::dial(target).await.hello(0, 0, 1).await, refused(Refusal::Node));
-    unharmed(zero, one, Refusal::Node).await;
+    refuses(&hello(CLUSTER, 0, 0, 1), Refusal::Node).await;
 }
 
 #[tokio::test]
 async fn a_stranger() {
-    let (zero, one, target) = under_attack(quick()).await;
-    assert_eq!(Hand::dial(target).await.hello(3, 0, 1).await, refused(Refusal::Stranger));
-    unharmed(zero, one, Refusal::Stranger).await;
+    refuses(&hello(CLUSTER, 3, 0, 1), Refusal::Stranger).await;
 }
 
 #[tokio::test]
@@ -136,11 +126,12 @@ async fn a_message_that_cannot_be_read() {
 
 #[tokio::test]
 async fn a_handshake_that_never_ends() {
-    let (zero, one, target) = under_attack(Settings { handshake: Duration::from_millis(300), ..quick() }).await;
-    let mut hand = Hand::dial(target).await;
-    hand.0.write_all(&hello(CLUSTER, 2, 0, 1)[..13]).await.expect("the node reads");
-    hand.hung_up().await;
-    unharmed(zero, one, Refusal::Slow).await;
+    hangs_up_on(
+        Settings { handshake: Duration::from_millis(300), ..quick() },
+        &hello(CLUSTER, 2, 0, 1)[..13],
+        Refusal::Slow,
+    )
+    .await;
 }
 
 #[tokio::test]

@@ -59,8 +59,7 @@ async fn secured() -> (Node, Node, SocketAddr, Authority) {
     let target = zero.address();
     let all = addresses([zero.address(), one.address(), vacant().await]);
     let (mut zero, mut one) = (Node::start(zero, 0, 1, all.clone()).await, Node::start(one, 1, 1, all).await);
-    zero.reach(&mut one, "before").await;
-    one.reach(&mut zero, "before").await;
+    zero.exchange(&mut one, "before").await;
     (zero, one, target, authority)
 }
 
@@ -68,8 +67,7 @@ async fn secured() -> (Node, Node, SocketAddr, Authority) {
 async fn unharmed(mut zero: Node, mut one: Node) {
     until("it is counted", || zero.refused(Refusal::Identity) > 0).await;
     assert_eq!(zero.traffic().refused.len(), 1);
-    zero.reach(&mut one, "after").await;
-    one.reach(&mut zero, "after").await;
+    zero.exchange(&mut one, "after").await;
     assert_eq!((zero.with(1).reconnections, one.with(0).reconnections), (0, 0));
     assert_eq!(zero.with(2).received.messages, 0);
 }
@@ -177,8 +175,7 @@ async fn a_handshake_that_is_played_again() {
     Hand(again).hung_up().await;
     until("it is counted", || one.refused(Refusal::Identity) == 1).await;
     // The connection that was recorded goes on.
-    zero.reach(&mut one, "after").await;
-    one.reach(&mut zero, "after").await;
+    zero.exchange(&mut one, "after").await;
     assert_eq!(zero.with(1).reconnections, 0);
     recording.abort();
 }
@@ -200,16 +197,17 @@ async fn record(proxy: TcpListener, target: SocketAddr, recorded: Arc<Mutex<Vec<
     copied.expect("both ends are there");
 }
 
+/// Returns the error with which node 0 fails to start.
+async fn start_error(transport: Tcp, cluster: &str) -> String {
+    let identity = Identity { cluster: cluster.into(), node: 0.into(), incarnation: 1 };
+    let (inbox, _letters) = mpsc::channel(1);
+    let started = Transport::<String>::start(transport, identity, watch::Sender::default().subscribe(), inbox).await;
+    started.err().expect("it cannot start").to_string()
+}
+
 #[tokio::test]
 async fn what_cannot_be_used_is_told_at_the_start() {
-    let start = async |cluster: &str, tls: Tls| {
-        let transport: Tcp = port(quick()).await.with_tls(tls);
-        let identity = Identity { cluster: cluster.into(), node: 0.into(), incarnation: 1 };
-        let (inbox, _letters) = mpsc::channel(1);
-        let started =
-            Transport::<String>::start(transport, identity, watch::Sender::default().subscribe(), inbox).await;
-        started.err().expect("it cannot start").to_string()
-    };
+    let start = async |cluster: &str, tls: Tls| start_error(port(quick()).await.with_tls(tls), cluster).await;
     let authority = Authority::new();
     assert_eq!(
         start(CLUSTER, authority.tls(1)).await,
@@ -248,20 +246,11 @@ async fn the_settings_name_the_files() {
     let (target, all) = (at_zero.address(), addresses([at_zero.address(), at_one.address()]));
     let (mut zero_runs, mut one_runs) =
         (Node::start(at_zero, 0, 1, all.clone()).await, Node::start(at_one, 1, 1, all).await);
-    zero_runs.reach(&mut one_runs, "under TLS").await;
-    one_runs.reach(&mut zero_runs, "under TLS").await;
+    zero_runs.exchange(&mut one_runs, "under TLS").await;
     let mut hand = Hand::dial(target).await;
     hand.0.write_all(&hello(CLUSTER, 1, 0, 9)).await.expect("the node reads");
     hand.hung_up().await;
 
-    let refused = async |files: TlsFiles| {
-        let identity = Identity { cluster: CLUSTER.into(), node: 0.into(), incarnation: 1 };
-        let (inbox, _letters) = mpsc::channel(1);
-        let transport = port(with(files)).await;
-        let started =
-            Transport::<String>::start(transport, identity, watch::Sender::default().subscribe(), inbox).await;
-        started.err().expect("it cannot start").to_string()
-    };
     let good = zero.tls.expect("it was put there");
     let wrong = [
         (TlsFiles { authorities: folder.path().join("absent.pem"), ..good.clone() }, "absent.pem", "I/O error"),
@@ -275,7 +264,7 @@ async fn the_settings_name_the_files() {
         ),
     ];
     for (files, name, reason) in wrong {
-        let line = refused(files).await;
+        let line = start_error(port(with(files)).await, CLUSTER).await;
         assert!(line.contains(name) && line.contains(reason) && line.lines().count() == 1, "{line}");
     }
 }

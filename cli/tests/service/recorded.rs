@@ -1,9 +1,8 @@
 //! What nodes of the service record is what their actor does, and a line that says otherwise is found.
 
 use crate::http::Client;
-use crate::nodes::{Engine, Nodes, is_healthy, synod, tail};
+use crate::nodes::{Engine, Nodes, is_healthy, synod};
 use crate::until;
-use rustix::process::Signal;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -58,8 +57,7 @@ fn a_record_of_a_node_that_came_later_is_run_again() {
     nodes.restart(0);
     until("it votes", || is_healthy(addresses[newcomer]).then_some(()));
     for id in [0, newcomer] {
-        nodes.node(id).signal(Signal::TERM);
-        assert_eq!(nodes.node(id).ended().code(), Some(0), "{}", tail(&nodes.log(id)));
+        nodes.stop(id);
     }
     let (code, said) = replay("raft_key_value", &record);
     assert_eq!((code, said.matches("the replay matches").count()), (Some(0), 2), "{said}");
@@ -72,13 +70,11 @@ fn record_and_alter(engine: Engine, algorithm: &str) {
     let mut addresses = nodes.addresses();
     use_all(&addresses);
     nodes.kill(2);
-    nodes.restart(2);
-    addresses[2] = nodes.address(2);
+    addresses[2] = nodes.resume(2);
     until("the node is back", || is_healthy(addresses[2]).then_some(()));
     use_all(&addresses);
     for id in 0..3 {
-        nodes.node(id).signal(Signal::TERM);
-        assert_eq!(nodes.node(id).ended().code(), Some(0), "{}", tail(&nodes.log(id)));
+        nodes.stop(id);
     }
 
     let (code, said) = replay(algorithm, &record);

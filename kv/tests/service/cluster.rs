@@ -1,7 +1,7 @@
 //! `synod cluster`: what it prints can be tried, and what was written is there the next time.
 
 use crate::http::Client;
-use crate::nodes::{Running, free_port, synod, tail};
+use crate::nodes::{Running, free_port, refused, synod, tail};
 use rustix::process::Signal;
 use std::fs;
 use std::net::SocketAddr;
@@ -59,9 +59,8 @@ fn ports_can_be_chosen() {
     assert_eq!(addresses[0].port(), base);
     cluster.signal(Signal::INT);
     cluster.ended();
-    let ended = synod(["cluster", "--nodes", "1", "--data"]).arg(folder.path().join("data")).output();
-    let text = String::from_utf8(ended.expect("the program starts").stderr).expect("text");
-    assert!(text.contains("was written by the engine abd") && text.lines().count() == 1, "{text}");
+    let text = refused(synod(["cluster", "--nodes", "1", "--data"]).arg(folder.path().join("data")));
+    assert!(text.contains("was written by the engine abd"), "{text}");
 }
 
 #[test]
@@ -71,12 +70,7 @@ fn a_cluster_of_which_nodes_are_missing_is_refused() {
     started.cluster.signal(Signal::INT);
     started.cluster.ended();
     let data = folder.path().join("data");
-    let refused = |nodes: &str| {
-        let ended = synod(["cluster", "--nodes", nodes, "--data"]).arg(&data).output().expect("the program starts");
-        let text = String::from_utf8(ended.stderr).expect("text");
-        assert_eq!((ended.status.code(), text.lines().count()), (Some(2), 1), "{text}");
-        text
-    };
+    let refused = |nodes: &str| refused(synod(["cluster", "--nodes", nodes, "--data"]).arg(&data));
     assert!(refused("2").contains("more than the 2"));
     assert!(refused("5").contains("3 nodes"));
     fs::remove_dir_all(data.join("node-1")).expect("it was there");

@@ -73,8 +73,7 @@ fn a_write_is_done_if_all_its_conditions_allow_it() {
 fn no_write_is_lost_between_clients_that_compare_with_lists() {
     const CLIENTS: usize = 4;
     const TIMES: usize = 20;
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Raft);
     let count = || {
         let mut client = Client::connect(address).expect("it serves");
         for _ in 0..TIMES {

@@ -1,9 +1,9 @@
 //! A disk that is full for a while: here, a file that may not grow.
 
 use crate::http::{Answer, Client};
-use crate::nodes::{Engine, Nodes, tail};
+use crate::nodes::{Engine, Nodes};
 use crate::until;
-use rustix::process::{Pid, Resource, Rlimit, Signal, prlimit};
+use rustix::process::{Pid, Resource, Rlimit, prlimit};
 use std::net::SocketAddr;
 
 /// As long as the file of a store may be, at most.
@@ -42,8 +42,7 @@ fn a_replica_without_room_says_so_loses_nothing_and_goes_on_when_there_is_room()
 }
 
 fn fill_and_make_room(engine: Engine) {
-    let mut nodes = Nodes::start(engine, 1);
-    let address = nodes.addresses()[0];
+    let (mut nodes, address) = Nodes::single(engine);
     let mut written = Vec::new();
     write_until(address, 200, &mut written);
     let store = nodes.data(0).join("synod.store").metadata().expect("there is a store").len();
@@ -80,16 +79,14 @@ fn fill_and_make_room(engine: Engine) {
         let read = client.get(&format!("/kv/{number}")).expect("an answer");
         assert_eq!((read.status, read.body), (200, vec![number as u8; 100_000]));
     }
-    nodes.node(0).signal(Signal::TERM);
-    assert_eq!(nodes.node(0).ended().code(), Some(0), "{}", tail(&nodes.log(0)));
+    nodes.stop(0);
 }
 
 /// Nobody who was told that something is written has to fear for it.
 #[test]
 fn a_node_that_is_killed_without_room_has_what_it_acknowledged() {
     for engine in Engine::ALL {
-        let mut nodes = Nodes::start(engine, 1);
-        let address = nodes.addresses()[0];
+        let (mut nodes, address) = Nodes::single(engine);
         let mut written = Vec::new();
         write_until(address, 200, &mut written);
         allow(nodes.node(0).pid(), Some(1));

@@ -28,6 +28,13 @@ impl Answer {
     }
 }
 
+pub type Headers<'a> = &'a [(&'a str, &'a str)];
+
+/// Makes one request on a new connection.
+pub fn ask(address: SocketAddr, method: &str, path: &str, headers: Headers<'_>, body: impl AsRef<[u8]>) -> Answer {
+    Client::connect(address).and_then(|mut client| client.ask(method, path, headers, body.as_ref())).expect("an answer")
+}
+
 fn wrong() -> io::Error {
     io::ErrorKind::InvalidData.into()
 }

@@ -57,8 +57,7 @@ fn kill(engine: Engine) -> Worked {
         nodes.kill(victim);
         locked(&places)[victim] = None;
         delicate += usize::from(is_delicate(&nodes, victim));
-        nodes.restart(victim);
-        let address = nodes.address(victim);
+        let address = nodes.resume(victim);
         locked(&places)[victim] = Some(address);
     }
     let worked = load.end();

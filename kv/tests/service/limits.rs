@@ -1,9 +1,8 @@
 //! Clients that do not do their part are cut off, and harm nobody; those that ask for too much are told so.
 
 use crate::http::Client;
-use crate::nodes::{Engine, Nodes, tail};
+use crate::nodes::{Engine, Nodes};
 use crate::until;
-use rustix::process::Signal;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
@@ -96,8 +95,7 @@ fn the_end_does_not_wait_for_clients_that_dawdle() {
     let mut done = Client::connect(address).expect("it serves");
     assert_eq!(done.put("/kv/milk", b"1").expect("an answer").status, 200);
     let started = Instant::now();
-    nodes.node(0).signal(Signal::TERM);
-    assert_eq!(nodes.node(0).ended().code(), Some(0), "{}", tail(&nodes.log(0)));
+    nodes.stop(0);
     assert!(started.elapsed() < Duration::from_secs(15), "{:?}", started.elapsed());
     assert_eq!((heard(&mut idle), heard(&mut half)), (String::new(), String::new()));
 }
@@ -107,8 +105,7 @@ const TOO_LONG: usize = 8 << 20;
 
 #[test]
 fn a_value_that_is_too_long_is_refused_before_it_is_sent() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Raft);
     let head = |path: &str, length: usize| {
         format!("PUT {path} HTTP/1.1\r\nHost: node\r\nExpect: 100-continue\r\nContent-Length: {length}\r\n\r\n")
     };
@@ -124,8 +121,7 @@ fn a_value_that_is_too_long_is_refused_before_it_is_sent() {
 /// Most clients send all they have to send before they look for an answer.
 #[test]
 fn who_sends_too_much_is_told_so_all_the_same() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Raft);
     let value = vec![b'x'; TOO_LONG];
     let refused = Client::connect(address).and_then(|mut client| client.put("/kv/milk", &value)).expect("an answer");
     assert_eq!((refused.status, refused.text().as_str()), (413, "the value must not exceed 1048576 bytes\n"));
@@ -150,8 +146,7 @@ fn who_sends_too_much_is_told_so_all_the_same() {
 
 #[test]
 fn who_has_said_everything_may_close_its_side_and_is_answered() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Raft);
     let ask = |request: &[u8]| {
         let mut client = Client::connect(address).expect("it serves");
         client.say(request).and_then(|()| client.finish()).expect("it listens");
@@ -166,8 +161,7 @@ fn who_has_said_everything_may_close_its_side_and_is_answered() {
 /// Of these requests the service never hears.
 #[test]
 fn what_cannot_be_read_as_a_request_is_refused_in_a_sentence() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Raft);
     let (long, many) = ("k".repeat(70_000), "A: b\r\n".repeat(101));
     let wrong = [
         ("milk, please\r\n\r\n".to_string(), 400, "invalid HTTP/1.1 request"),

@@ -137,8 +137,7 @@ fn who_follows_misses_nothing() {
 
 #[test]
 fn who_is_too_late_is_told_how_to_go_on_and_nobody_keeps_a_node_from_ending() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (mut nodes, address) = Nodes::single(Engine::Raft);
     // It takes nothing of what it is sent for now, and so it is behind all the same.
     let mut slow = watch(address, "/watch", None);
     for number in 0..20_u8 {

@@ -1,30 +1,15 @@
 //! Members change while clients write; who has forgotten what it promised stays out; and a backup begins a new cluster.
 
 use crate::http::Client;
-use crate::nodes::{Engine, Nodes, free_port, is_healthy, synod, tail};
+use crate::nodes::{Engine, Nodes, done, free_port, is_healthy, refused, synod, tail};
 use crate::until;
 use rustix::process::Signal;
 use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Command;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::thread;
-
-/// What a command prints that does what it is told.
-fn done(command: &mut Command) -> String {
-    let Output { status, stdout, stderr } = command.output().expect("the program starts");
-    assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
-    String::from_utf8(stdout).expect("text")
-}
-
-/// The line of a command that is refused.
-fn refused(command: &mut Command) -> String {
-    let Output { status, stderr, .. } = command.output().expect("the program starts");
-    let text = String::from_utf8(stderr).expect("text");
-    assert_eq!((status.code(), text.lines().count()), (Some(2), 1), "{text}");
-    text
-}
 
 fn members(at: SocketAddr) -> Command {
     synod(["members", "--at", &at.to_string()])
@@ -89,8 +74,7 @@ fn one_node_becomes_five_and_one_again_while_clients_write() {
 
 #[test]
 fn a_node_that_does_not_name_all_others_does_not_join() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (nodes, address) = Nodes::single(Engine::Raft);
     let text = fs::read_to_string(nodes.config(0)).expect("it was written");
     let first = text.split('"').find(|part| part.starts_with("127.0.0.1:")).expect("an address");
     let own = format!("127.0.0.1:{}", free_port());
@@ -114,8 +98,7 @@ fn a_new_node_takes_the_place_of_a_dead_one_which_stays_out() {
     assert_eq!(id, 3, "ids are never used again");
     let address = nodes.address(id);
     until("the new node votes", || is_healthy(address).then_some(()));
-    nodes.restart(2);
-    let old = nodes.address(2);
+    let old = nodes.resume(2);
     nodes.kill(1);
     until("the new one is needed", || is_healthy(address).then_some(()));
     assert_eq!(read(address, "milk").as_deref(), Some("2 pints"));
@@ -182,8 +165,7 @@ fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
         // file by file may have an old log beside a new mark, which is refused as damage.)
         nodes.kill(2);
         copy_files(&store, &copy);
-        nodes.restart(2);
-        let address = nodes.address(2);
+        let address = nodes.resume(2);
         until("it has met both others again", || {
             let status = Client::connect(address).and_then(|mut client| client.get("/status")).ok()?.json();
             let meets = |id: &str| status["peers"][id]["traffic"]["connected"] == true;
@@ -194,8 +176,7 @@ fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
         fs::rename(&store, &last).expect("nobody uses it");
         copy_files(&copy, &store);
         for _ in 0..2 {
-            nodes.restart(2);
-            let address = nodes.address(2);
+            let address = nodes.resume(2);
             until("the node is told", || {
                 let answer = Client::connect(address).and_then(|mut client| client.get("/healthz")).ok()?;
                 let is_refused = answer.text().contains("the other nodes reject this node");
@@ -205,8 +186,7 @@ fn an_old_copy_of_a_store_is_refused_and_the_store_itself_is_not() {
             nodes.kill(2);
         }
         fs::remove_dir_all(&store).and_then(|()| fs::rename(&last, &store)).expect("nobody uses it");
-        nodes.restart(2);
-        let address = nodes.address(2);
+        let address = nodes.resume(2);
         until("nothing is forgotten", || is_healthy(address).then_some(()));
         assert_eq!(read(address, "milk").as_deref(), Some("3 pints"));
     }
@@ -227,8 +207,7 @@ fn a_node_that_moves_is_told_to_the_others_once() {
     let taken = refused(members(addresses[0]).args(["move", "2", before]));
     assert!(taken.contains("node 0 already has the address"), "{taken}");
     done(members(addresses[0]).args(["move", "2", &new]));
-    nodes.restart(2);
-    let address = nodes.address(2);
+    let address = nodes.resume(2);
     until("it is reached", || is_healthy(address).then_some(()));
     // The others know it without their configurations, also when they start anew.
     until("node 1 has heard of it", || done(&mut members(addresses[1])).contains(&new).then_some(()));
@@ -241,8 +220,7 @@ fn a_node_that_moves_is_told_to_the_others_once() {
 
 #[test]
 fn a_configuration_with_other_members_is_refused_and_nothing_is_lost() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (mut nodes, address) = Nodes::single(Engine::Raft);
     assert!(write(address, "milk", "2 pints"));
     nodes.kill(0);
     let config = nodes.config(0);
@@ -253,7 +231,7 @@ fn a_configuration_with_other_members_is_refused_and_nothing_is_lost() {
     fs::write(&config, text.replace("addresses = [", "addresses = [\"127.0.0.1:1\", \"127.0.0.1:2\", "))
         .expect("a file");
     let said = refused(synod(["serve", "--config"]).arg(&config));
-    assert!(said.contains("the cluster of this store has node 0") && said.contains("synod members"), "{said}");
+    assert!(said.contains("the cluster of this store has node 0") && said.contains("synod-kv members"), "{said}");
     fs::write(&config, text).expect("a file");
     nodes.restart(0);
     assert_eq!(read(nodes.addresses()[0], "milk").as_deref(), Some("2 pints"));
@@ -261,8 +239,7 @@ fn a_configuration_with_other_members_is_refused_and_nothing_is_lost() {
 
 #[test]
 fn registers_have_the_members_that_founded_them() {
-    let mut nodes = Nodes::start(Engine::Abd, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Abd);
     let said = refused(members(address).args(["add", "127.0.0.1:1"]));
     assert!(said.contains("that needs consensus"), "{said}");
     assert!(done(&mut members(address)).starts_with(" 0  127.0.0.1:"));

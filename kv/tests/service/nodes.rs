@@ -6,7 +6,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{BufRead, BufReader};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering::Relaxed};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
@@ -34,6 +34,22 @@ pub fn synod<I: IntoIterator<Item = S>, S: AsRef<std::ffi::OsStr>>(arguments: I)
     let mut command = Command::new(crate::PROGRAM);
     command.args(arguments).stdin(Stdio::null());
     command
+}
+
+/// What a command prints that does what it is told.
+pub fn done(command: &mut Command) -> String {
+    let Output { status, stdout, stderr } = command.output().expect("the program starts");
+    assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
+    String::from_utf8(stdout).expect("text")
+}
+
+/// The line of a command that is refused.
+pub fn refused(command: &mut Command) -> String {
+    let ended = command.output().expect("the program starts");
+    let text = String::from_utf8(ended.stderr).expect("text");
+    assert_eq!((ended.status.code(), text.lines().count()), (Some(2), 1), "{text}");
+    assert_eq!(ended.stdout, b"");
+    text
 }
 
 /// A port that is free, below those which systems give to whoever connects: one that stays free while its node is down.
@@ -141,6 +157,13 @@ impl Nodes {
         Self::configured(engine, count, |_| String::new())
     }
 
+    /// A cluster of one node that is ready for clients, and its address.
+    pub fn single(engine: Engine) -> (Self, SocketAddr) {
+        let mut nodes = Self::start(engine, 1);
+        let address = nodes.addresses()[0];
+        (nodes, address)
+    }
+
     /// Nodes that reach one another directly, with more in their configurations: first of the table `[application]`.
     pub fn configured(engine: Engine, count: usize, more: impl Fn(usize) -> String) -> Self {
         let own: Vec<u16> = (0..count).map(|_| free_port()).collect();
@@ -175,8 +198,7 @@ impl Nodes {
         }
         let nodes = Nodes { folder, nodes: views.iter().map(|_| None).collect() };
         for id in 0..views.len() {
-            let ended = synod(["init", "--config"]).arg(nodes.config(id)).output().expect("the program starts");
-            assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+            done(synod(["init", "--config"]).arg(nodes.config(id)));
         }
         nodes
     }
@@ -200,9 +222,7 @@ impl Nodes {
         addresses.push(format!("127.0.0.1:{}", free_port()));
         let config = configuration(id, &addresses, &self.data(id), Engine::Raft.name(), TIMEOUT);
         fs::write(self.config(id), config + more).expect("a file");
-        let ended = synod(["init", "--join", &through.to_string(), "--config"]).arg(self.config(id)).output();
-        let ended = ended.expect("the program starts");
-        assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+        done(synod(["init", "--join", &through.to_string(), "--config"]).arg(self.config(id)));
         self.nodes.push(None);
         id
     }
@@ -252,6 +272,18 @@ impl Nodes {
             until("a node can answer clients", || is_healthy(*address).then_some(()));
         }
         addresses
+    }
+
+    /// Starts a node that is down, waits until it serves, and returns its address.
+    pub fn resume(&mut self, id: usize) -> SocketAddr {
+        self.restart(id);
+        self.address(id)
+    }
+
+    /// Sends SIGTERM to a node, which must exit with code 0.
+    pub fn stop(&mut self, id: usize) {
+        self.node(id).signal(Signal::TERM);
+        assert_eq!(self.node(id).ended().code(), Some(0), "{}", tail(&self.log(id)));
     }
 
     /// Ends a node as if its machine had lost power.

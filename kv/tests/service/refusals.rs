@@ -1,20 +1,9 @@
 //! What `init` and `serve` refuse, each in one line, and touch nothing.
 
-use crate::nodes::{Engine, Nodes, Running, free_port, synod, tail};
+use crate::nodes::{Engine, Nodes, Running, free_port, refused, synod, tail};
 use crate::until;
-use rustix::process::Signal;
 use std::fs;
-use std::process::Command;
 use synod::runtime::Config;
-
-/// The line of a command that is refused.
-fn refused(command: &mut Command) -> String {
-    let ended = command.output().expect("the program starts");
-    let text = String::from_utf8(ended.stderr).expect("text");
-    assert_eq!((ended.status.code(), text.lines().count()), (Some(2), 1), "{text}");
-    assert_eq!(ended.stdout, b"");
-    text
-}
 
 #[test]
 fn a_store_is_made_once_and_never_by_accident() {
@@ -27,8 +16,7 @@ fn a_store_is_made_once_and_never_by_accident() {
 
     // Another process has it.
     serve(&config);
-    nodes.node(0).signal(Signal::TERM);
-    assert_eq!(nodes.node(0).ended().code(), Some(0), "{}", tail(&nodes.log(0)));
+    nodes.stop(0);
     // It is there already.
     assert!(init(&config).contains("data-0"));
     // It has vanished.
@@ -55,8 +43,7 @@ fn a_store_that_the_other_engine_has_written_is_refused() {
     for (engine, other) in [(Engine::Raft, Engine::Abd), (Engine::Abd, Engine::Raft)] {
         let mut nodes = Nodes::start(engine, 1);
         nodes.addresses();
-        nodes.node(0).signal(Signal::TERM);
-        assert_eq!(nodes.node(0).ended().code(), Some(0), "{}", tail(&nodes.log(0)));
+        nodes.stop(0);
         let config = nodes.config(0);
         let text = fs::read_to_string(&config).expect("it was written");
         fs::write(&config, text.replace(engine.name(), other.name())).expect("a file");
@@ -100,6 +87,15 @@ fn a_configuration_that_is_wrong_is_refused_with_the_key() {
     assert!(refused(synod(["serve", "--config"]).arg(&config)).contains("node.toml"));
 }
 
+/// The keys that the help shows under their aliases.
+const ALIASES: [(&str, &str); 5] = [
+    ("folder", "directory"),
+    ("handshake", "handshake_timeout"),
+    ("half_open", "max_handshakes"),
+    ("silence", "idle_timeout"),
+    ("stall", "write_timeout"),
+];
+
 /// The file that the help shows is one, and leaves out nothing that can be said.
 #[test]
 fn the_help_shows_a_configuration_with_every_key() {
@@ -113,7 +109,8 @@ fn the_help_shows_a_configuration_with_every_key() {
     let mut keys = 0;
     while let Some((table, value)) = tables.pop() {
         for (key, value) in value.as_object().into_iter().flatten() {
-            let is_shown = file.contains(&format!("{key} = ")) || file.contains(&format!("{key}]"));
+            let name = ALIASES.iter().find(|(old, _)| old == key).map_or(key.as_str(), |(_, alias)| alias);
+            let is_shown = file.contains(&format!("{name} = ")) || file.contains(&format!("{key}]"));
             assert!(is_shown && !value.is_null(), "{table}.{key}");
             tables.push((key, value));
             keys += 1;

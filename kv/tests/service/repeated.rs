@@ -1,16 +1,8 @@
 //! Requests that come again; and who has to be there before anything is asked for that earlier versions do not know.
 
-use crate::http::{Answer, Client};
+use crate::http::{Answer, Headers, ask};
 use crate::nodes::{Engine, Nodes, is_healthy};
 use crate::until;
-use std::net::SocketAddr;
-
-type Headers<'a> = &'a [(&'a str, &'a str)];
-
-fn ask(address: SocketAddr, method: &str, path: &str, headers: Headers<'_>, body: &str) -> Answer {
-    let client = Client::connect(address);
-    client.and_then(|mut client| client.ask(method, path, headers, body.as_bytes())).expect("an answer")
-}
 
 fn told(answer: &Answer) -> (u16, Option<&String>) {
     (answer.status, answer.headers.get("etag"))
@@ -52,8 +44,7 @@ fn a_write_that_comes_again_is_answered_as_before_and_not_done_again() {
 
 #[test]
 fn registers_refuse_what_needs_more_than_single_keys() {
-    let mut nodes = Nodes::start(Engine::Abd, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Abd);
     for (method, path, headers, body) in [
         ("PUT", "/kv/milk", &[("Idempotency-Key", "1")][..], "1"),
         ("PUT", "/kv/milk", &[("Lease", "1")], "1"),

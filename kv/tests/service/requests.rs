@@ -1,21 +1,12 @@
 //! What a request has to be, and what every answer says.
 
-use crate::http::{Answer, Client};
+use crate::http::{Client, Headers, ask};
 use crate::nodes::{Engine, Nodes};
-use std::net::SocketAddr;
-
-type Headers<'a> = &'a [(&'a str, &'a str)];
-
-fn ask(address: SocketAddr, method: &str, path: &str, headers: Headers<'_>, body: &[u8]) -> Answer {
-    let client = Client::connect(address);
-    client.and_then(|mut client| client.ask(method, path, headers, body)).expect("an answer")
-}
 
 /// Behind a cache that keeps answers, a read would give what was there before a write.
 #[test]
 fn no_answer_may_be_kept() {
-    let mut nodes = Nodes::start(Engine::Raft, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Raft);
     let requests: [(&str, &str, Headers<'_>, u16); 12] = [
         ("PUT", "/kv/milk", &[], 200),
         ("GET", "/kv/milk", &[], 200),
@@ -44,8 +35,7 @@ fn no_answer_may_be_kept() {
 #[test]
 fn what_is_not_understood_changes_nothing() {
     for engine in Engine::ALL {
-        let mut nodes = Nodes::start(engine, 1);
-        let address = nodes.addresses()[0];
+        let (_nodes, address) = Nodes::single(engine);
         assert_eq!(ask(address, "PUT", "/kv/milk", &[], b"2 pints").status, 200);
         let wrong: [(&str, Headers<'_>, u16, &str); 5] = [
             ("/kv/milk", &[("Content-Range", "bytes 2-6/7")], 400, "Content-Range"),

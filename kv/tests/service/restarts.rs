@@ -4,9 +4,8 @@
 use crate::http::Client;
 use crate::load::locked;
 use crate::members::End;
-use crate::nodes::{Engine, Nodes, is_healthy, tail};
+use crate::nodes::{Engine, Nodes, is_healthy};
 use crate::until;
-use rustix::process::Signal;
 use std::net::SocketAddr;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
@@ -44,12 +43,10 @@ fn clients_do_not_notice_that_nodes_end_and_start_again() {
             scope.spawn(move || work(number, places, written, ends));
         }
         for id in 0..NODES {
-            nodes.node(id).signal(Signal::TERM);
-            assert_eq!(nodes.node(id).ended().code(), Some(0), "{}", tail(&nodes.log(id)));
+            nodes.stop(id);
             let before = written.load(Relaxed);
             until("clients go on without it", || (written.load(Relaxed) > before + CLIENTS).then_some(()));
-            nodes.restart(id);
-            let address = nodes.address(id);
+            let address = nodes.resume(id);
             until("it is back", || is_healthy(address).then_some(()));
             locked(&places)[id] = address;
         }

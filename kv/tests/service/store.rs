@@ -3,7 +3,6 @@
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, is_healthy, tail};
 use crate::until;
-use rustix::process::Signal;
 use std::net::SocketAddr;
 
 /// Asks, in a connection of its own.
@@ -80,8 +79,7 @@ fn a_key_is_changed_only_if_it_holds_what_it_should() {
 #[test]
 fn what_cannot_be_done_is_refused_in_a_sentence() {
     for engine in Engine::ALL {
-        let mut nodes = Nodes::start(engine, 1);
-        let address = nodes.addresses()[0];
+        let (_nodes, address) = Nodes::single(engine);
         let largest = vec![b'x'; 1 << 20];
         assert_eq!(ask(address, "PUT", "/kv/large", None, &largest).0, 200);
         let (status, text) = ask(address, "PUT", "/kv/large", None, &[&largest[..], b"x"].concat());
@@ -97,8 +95,7 @@ fn what_cannot_be_done_is_refused_in_a_sentence() {
 
 #[test]
 fn registers_do_not_compare() {
-    let mut nodes = Nodes::start(Engine::Abd, 1);
-    let address = nodes.addresses()[0];
+    let (_nodes, address) = Nodes::single(Engine::Abd);
     for header in [("If-Match", "\"0-1-1\""), ("If-None-Match", "*")] {
         for method in ["PUT", "DELETE"] {
             let (status, text) = ask(address, method, "/kv/milk", Some(header), b"1");
@@ -201,8 +198,7 @@ fn a_leader_that_is_told_to_end_has_another_lead_first() {
     let leader = until("there is a leader", || leader_of(addresses[0]));
     let other = addresses[(leader + 1) % 3];
     until("the other knows it", || (leader_of(other) == Some(leader)).then_some(()));
-    nodes.node(leader).signal(Signal::TERM);
-    assert_eq!(nodes.node(leader).ended().code(), Some(0));
+    nodes.stop(leader);
     assert!(leader_of(other).is_some_and(|next| next != leader), "{}", tail(&nodes.log(leader)));
 }
 
@@ -248,8 +244,7 @@ fn catch_up(engine: Engine) {
         written += usize::from(answer.status == 200);
         compacted(addresses[0]).and(compacted(addresses[1]))
     });
-    nodes.restart(2);
-    let address = nodes.address(2);
+    let address = nodes.resume(2);
     until("the node is back", || is_healthy(address).then_some(()));
     let mut client = Client::connect(address).expect("it serves");
     for number in written - KEYS..written {
@@ -264,6 +259,5 @@ fn catch_up(engine: Engine) {
     nodes.tell(&[0], "compacted the first ");
     nodes.tell(&[0, 1], "node 2 is behind the compacted log; sending it a snapshot");
     nodes.tell(&[2], "a snapshot of the first ");
-    nodes.node(2).signal(Signal::TERM);
-    assert_eq!(nodes.node(2).ended().code(), Some(0), "{}", tail(&nodes.log(2)));
+    nodes.stop(2);
 }

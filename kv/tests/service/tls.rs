@@ -1,7 +1,7 @@
 //! Nodes that know one another by their certificates.
 
 use crate::http::Client;
-use crate::nodes::{Engine, Nodes, is_healthy, synod};
+use crate::nodes::{Engine, Nodes, done, is_healthy, refused, synod};
 use crate::until;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use std::fs;
@@ -69,8 +69,7 @@ fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
         authority.table(folder.path(), 0, &authority)
     );
     fs::write(&config, &good).expect("a file");
-    let made = synod(["init", "--config"]).arg(&config).output().expect("the program starts");
-    assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+    done(synod(["init", "--config"]).arg(&config));
     authority.table(folder.path(), 1, &authority);
     fs::write(folder.path().join("empty"), "").expect("a file");
     let wrong = [
@@ -82,9 +81,7 @@ fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
     ];
     for (text, name, reason) in wrong {
         fs::write(&config, text).expect("a file");
-        let ended = synod(["serve", "--config"]).arg(&config).output().expect("the program starts");
-        let line = String::from_utf8(ended.stderr).expect("text");
-        assert_eq!((ended.status.code(), line.lines().count(), ended.stdout.len()), (Some(2), 1, 0), "{line}");
+        let line = refused(synod(["serve", "--config"]).arg(&config));
         assert!(line.contains(name) && line.contains(reason), "{line}");
     }
 }

@@ -177,8 +177,7 @@ fn what_clients_see_of_keys_that_change_together_can_be_explained() {
             let victim = random.below(NODES);
             nodes.kill(victim);
             locked(&places)[victim] = None;
-            nodes.restart(victim);
-            let address = nodes.address(victim);
+            let address = nodes.resume(victim);
             locked(&places)[victim] = Some(address);
         }
         until("the clients have changed enough", || (work.changed.load(Relaxed) > KILLS).then_some(()));

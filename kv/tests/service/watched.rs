@@ -2,7 +2,7 @@
 //! thing that happens.
 
 use crate::http::Client;
-use crate::nodes::{Engine, Nodes, is_healthy, synod};
+use crate::nodes::{Engine, Nodes, done, is_healthy, synod};
 use crate::until;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -101,12 +101,10 @@ fn a_node_tells_what_happens_to_it() {
     nodes.tell(&[other], "there is no leader");
     nodes.tell(&[other], &format!("node {second} is the leader in term "));
 
-    nodes.restart(first);
-    addresses[first] = nodes.address(first);
+    addresses[first] = nodes.resume(first);
     until("it is back", || is_healthy(addresses[first]).then_some(()));
     let third = 3 - first - second;
-    let removed = synod(["members", "--at", &addresses[second].to_string(), "remove", &third.to_string()]).output();
-    assert!(removed.expect("the program starts").status.success());
+    done(&mut synod(["members", "--at", &addresses[second].to_string(), "remove", &third.to_string()]));
     let [one, two] = [first.min(second), first.max(second)];
     nodes.tell(&[second], &format!("cluster membership is now nodes {one}, {two}"));
 

@@ -20,6 +20,14 @@ fn error(folder: &Path) -> Error {
     }
 }
 
+/// Replaces one line of a recording, and returns the error that this causes.
+fn with_line(file: &Path, all: &[String], number: usize, text: &str) -> Error {
+    let mut lines = all.to_vec();
+    lines[number] = text.to_string();
+    rewrite(file, &lines);
+    error(file.parent().unwrap())
+}
+
 /// Wherever a crash cuts the last line, what is before it is judged.
 #[tokio::test]
 async fn a_torn_last_line_is_passed_over() {
@@ -41,12 +49,7 @@ async fn a_torn_last_line_is_passed_over() {
 async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
     let folder = tempfile::tempdir().unwrap();
     let (file, all) = a_record(folder.path()).await;
-    let line = |number: usize, text: &str| {
-        let mut lines = all.clone();
-        lines[number] = text.to_string();
-        rewrite(&file, &lines);
-        error(folder.path())
-    };
+    let line = |number, text: &str| with_line(&file, &all, number, text);
     assert!(matches!(line(3, "{\"step\":"), Error::Line { place, .. } if place.line == 4));
     assert!(matches!(line(3, "\u{fffd}"), Error::Line { place, .. } if place.line == 4));
     let foreign = line(3, r#"{"step":{"line":2,"in":{"request":"milk"},"out":{}}}"#);
@@ -67,12 +70,7 @@ async fn what_is_missing_or_wrong_in_the_middle_is_an_error() {
 async fn what_a_record_says_is_escaped_in_errors() {
     let folder = tempfile::tempdir().unwrap();
     let (file, all) = a_record(folder.path()).await;
-    let line = |number: usize, text: &str| {
-        let mut lines = all.clone();
-        lines[number] = text.to_string();
-        rewrite(&file, &lines);
-        error(folder.path()).to_string()
-    };
+    let line = |number, text: &str| with_line(&file, &all, number, text).to_string();
     for said in [line(0, r#"{"a\nb\u001b":1}"#), line(2, r#"{"a\nb\u001b":1}"#)] {
         assert!(said.contains(r"a\nb\u{1b}") && !said.contains(char::is_control), "{said:?}");
     }
@@ -94,7 +92,7 @@ fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
     let (difference, _) = start(1000, r#","out":{}"#).unwrap();
     let said = difference.expect("it differs").to_string();
     assert!(said.contains("replayed a panic at src/util/quorum/"), "{said}");
-    assert!(said.ends_with(": a quorum system has 1 to 64 processes, not 1000"), "{said}");
+    assert!(said.ends_with(": cluster size (1000) must be between 1 and 64"), "{said}");
     let (difference, history) = start(1000, "").unwrap();
     assert_eq!(difference, None, "that it failed is what is recorded");
     let unmerged = merge(&[history]).expect_err("999 records are missing");
@@ -109,12 +107,7 @@ fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
 async fn what_is_no_record_of_the_same_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let (file, all) = a_record(folder.path()).await;
-    let head = |text: &str| {
-        let mut lines = all.clone();
-        lines[0] = text.to_string();
-        rewrite(&file, &lines);
-        error(folder.path())
-    };
+    let head = |text: &str| with_line(&file, &all, 0, text);
     let newer = head(r#"{"record":2,"something":"else"}"#);
     assert!(matches!(newer, Error::OtherFormat { version: 2, .. }));
     assert!(newer.to_string().ends_with("format version 2; this program supports version 1"), "{newer}");

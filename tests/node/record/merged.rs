@@ -164,16 +164,8 @@ fn a_circle_is_refused() {
 #[tokio::test]
 async fn an_open_batch_has_happened() {
     let folder = tempfile::tempdir().unwrap();
-    let hub = Hub::default();
-    let stores = [Kept::new(), Kept::new(), Kept::new()];
-    let mut members = Vec::new();
-    for (id, store) in stores.iter().enumerate() {
-        members.push(member(id, &hub, store, folder.path()).await);
-    }
-    decides(&members[0], "tea").await;
-    for other in &members[1..] {
-        soon(other.indications().next()).await;
-    }
+    let (hub, stores) = (Hub::default(), [Kept::new(), Kept::new(), Kept::new()]);
+    let members = three_decide(&hub, &stores, folder.path()).await;
     for member in &members {
         soon(member.shutdown()).await.unwrap();
     }

@@ -46,18 +46,23 @@ async fn decides(member: &Member, value: &str) -> Value {
     .await
 }
 
-/// Three processes decide; one of them crashes in a save, whose fate this is, and comes back; another proposes again.
-async fn three_with_a_crash(fate: Fate, folder: &Path) {
-    let hub = Hub::default();
-    let stores = [Kept::new(), Kept::new(), Kept::new()];
+/// Starts three processes, and waits until all have decided on tea.
+async fn three_decide(hub: &Hub<Message<Value>>, stores: &[Kept<Acceptor<Value>>; 3], folder: &Path) -> Vec<Member> {
     let mut members = Vec::new();
     for (id, store) in stores.iter().enumerate() {
-        members.push(member(id, &hub, store, folder).await);
+        members.push(member(id, hub, store, folder).await);
     }
     assert_eq!(decides(&members[0], "tea").await, "tea");
     for other in &members[1..] {
         soon(other.indications().next()).await;
     }
+    members
+}
+
+/// Three processes decide; one of them crashes in a save, whose fate this is, and comes back; another proposes again.
+async fn three_with_a_crash(fate: Fate, folder: &Path) {
+    let (hub, stores) = (Hub::default(), [Kept::new(), Kept::new(), Kept::new()]);
+    let mut members = three_decide(&hub, &stores, folder).await;
     let failing = stores[1].clone().fates([fate]);
     soon(members[0].request(Propose("milk".to_string()))).await.unwrap();
     until(|| members[1].status().stopped.is_some()).await;

@@ -8,8 +8,7 @@ fn careful(servers: usize) -> Servers {
 
 #[test]
 fn a_leader_that_hears_of_a_quorum_stays() {
-    let mut three = careful(3);
-    three.elect(0, &[1, 2]);
+    let mut three = careful(3).led();
     three.timeout(0, Timer::Election);
     for _ in 0..2 {
         three.timeout(0, Timer::Heartbeat);
@@ -23,8 +22,7 @@ fn a_leader_that_hears_of_a_quorum_stays() {
 /// With the first look it goes on, for it has heard of the others before; not with the next.
 #[test]
 fn a_leader_that_is_cut_off_steps_down() {
-    let mut three = careful(3);
-    three.elect(0, &[1, 2]);
+    let mut three = careful(3).led();
     three.timeout(0, Timer::Election);
     three.timeout(0, Timer::Heartbeat);
     three.lose_all();
@@ -39,23 +37,20 @@ fn a_leader_that_is_cut_off_steps_down() {
 /// What it had appended for its application waits, and goes to the next leader.
 #[test]
 fn what_was_proposed_to_a_leader_that_steps_down_is_not_forgotten() {
-    let mut three = careful(3);
-    three.elect(0, &[1, 2]);
+    let mut three = careful(3).led();
     three.timeout(0, Timer::Election);
     three.propose(0, 1, 10);
     three.lose_all();
     three.timeout(0, Timer::Election);
     three.elect(1, &[2]);
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.told, [(0, Indication::Applied { number: 1, index: 3, output: 1 })]);
 }
 
 /// A word of an earlier term says nothing of who would follow now.
 #[test]
 fn only_messages_of_the_term_count() {
-    let mut three = careful(3);
-    three.elect(0, &[1, 2]);
+    let mut three = careful(3).led();
     three.elect(1, &[0, 2]);
     three.timeout(1, Timer::Election);
     three.receive(0, 1, Message { term: 1, body: Body::Appended { matched: 1 } });
@@ -75,8 +70,7 @@ fn a_server_alone_is_a_quorum() {
 fn the_first_check_comes_an_election_time_out_after_the_election() {
     let mut three = careful(3);
     three.timeout(0, Timer::Election);
-    three.deliver(0, 1);
-    three.deliver(1, 0);
+    three.round_trip(0, 1);
     three.deliver(0, 1);
     let armed = three.armed.len();
     three.deliver(1, 0);

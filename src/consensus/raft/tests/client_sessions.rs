@@ -8,14 +8,9 @@ fn once(number: u64, serial: u64, command: u8) -> Request<u8> {
     Request::ProposeOnce { number, session: SESSION, serial, command }
 }
 
-fn applied(number: u64, index: u64, output: usize) -> Indication<usize> {
-    Indication::Applied { number, index, output }
-}
-
 /// Three servers, led by the first, at which a session was opened.
 fn opened() -> Servers {
-    let mut three = Servers::of(3, |server| server.sessions(2), &[None, None, None]);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::of(3, |server| server.sessions(2), &[None, None, None]).led();
     three.request(0, Request::Open { number: 1 });
     three.deliver_all();
     assert_eq!(three.told, [(0, Indication::Opened { number: 1, session: SESSION })]);

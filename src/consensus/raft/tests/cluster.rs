@@ -87,6 +87,12 @@ impl Servers {
         all
     }
 
+    /// Elects server 0 with the votes of all others.
+    pub fn led(mut self) -> Self {
+        self.elect(0, &Vec::from_iter(1..self.processes.len()));
+        self
+    }
+
     pub fn state(&self, server: usize) -> &StateOf<Journal> {
         assert!(!self.down.contains(&server), "server {server} is down");
         &self.processes[server].state
@@ -100,6 +106,24 @@ impl Servers {
     pub fn recover(&mut self, server: usize) {
         self.down.remove(&server);
         self.step(server, Process::restart);
+    }
+
+    /// Crashes a server and recovers it at once.
+    pub fn restart(&mut self, server: usize) {
+        self.crash(server);
+        self.recover(server);
+    }
+
+    /// Fires the leader's heartbeat timer, and delivers all messages.
+    pub fn heartbeat(&mut self, leader: usize) {
+        self.timeout(leader, Timer::Heartbeat);
+        self.deliver_all();
+    }
+
+    /// Delivers the messages from one server to another, and then those in the opposite direction.
+    pub fn round_trip(&mut self, from: usize, to: usize) {
+        self.deliver(from, to);
+        self.deliver(to, from);
     }
 
     /// The timer fires, which is armed.
@@ -117,6 +141,12 @@ impl Servers {
 
     pub fn propose(&mut self, server: usize, number: u64, command: u8) {
         self.request(server, Request::Propose { number, command });
+    }
+
+    /// Proposes a command, and delivers all messages.
+    pub fn replicate(&mut self, server: usize, number: u64, command: u8) {
+        self.propose(server, number, command);
+        self.deliver_all();
     }
 
     /// Several commands at once, of which the first has this number.
@@ -217,6 +247,14 @@ pub fn crashed_log(term: u64, terms: &[u64]) -> Option<DurableOf<Journal>> {
     let mut log = Log::default();
     log.append((1..).zip(terms).map(entry).collect());
     Some(Durable { incarnation: 1, ballot: Ballot { term, vote: None }, snapshot: None, log })
+}
+
+pub fn applied(number: u64, index: u64, output: usize) -> Indication<usize> {
+    Indication::Applied { number, index, output }
+}
+
+pub fn refused(number: u64, reason: Refusal) -> Indication<usize> {
+    Indication::Refused { number, reason }
 }
 
 /// The terms of the entries of a server's log.

@@ -28,8 +28,7 @@ fn timers_run_as_long_as_was_said() {
 /// Rudder, figure 2.11: three servers, the first to time out leads the first term.
 #[test]
 fn the_first_to_time_out_leads() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let three = Servers::new(3).led();
     assert!(leads(&three, 0, 1, &[1, 2]));
     assert_eq!(three.timers[0], [Timer::Heartbeat].into());
     assert_eq!(three.timers[1], [Timer::Election].into());
@@ -46,8 +45,7 @@ fn a_split_vote_is_ended_by_the_next_time_out() {
     }
     // Everyone would vote for either, as nobody leads.
     for (candidate, voter) in [(a, b), (a, d), (c, b), (c, d)] {
-        four.deliver(candidate, voter);
-        four.deliver(voter, candidate);
+        four.round_trip(candidate, voter);
     }
     assert!([a, c].iter().all(|candidate| matches!(four.state(*candidate).role, Role::Candidate { .. })));
     for (candidate, voter) in [(a, b), (c, d), (a, d), (c, b), (a, c), (c, a)] {
@@ -80,12 +78,10 @@ fn a_vote_is_not_forgotten_in_a_crash() {
     let mut three = Servers::new(3);
     for candidate in [0, 1] {
         three.timeout(candidate, Timer::Election);
-        three.deliver(candidate, 2);
-        three.deliver(2, candidate);
+        three.round_trip(candidate, 2);
     }
     assert!(three.deliver(0, 2).iter().any(|body| matches!(body, Body::RequestVote { .. })));
-    three.crash(2);
-    three.recover(2);
+    three.restart(2);
     assert!(three.deliver(1, 2).iter().any(|body| matches!(body, Body::RequestVote { .. })));
     assert!(three.deliver(2, 1).is_empty());
     assert!(three.deliver(2, 0).contains(&Body::VoteGranted));
@@ -95,29 +91,25 @@ fn a_vote_is_not_forgotten_in_a_crash() {
 /// A server that was cut off asks again and again, and enters no new term: when it is back, nobody is disturbed.
 #[test]
 fn who_was_cut_off_deposes_nobody() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     for _ in 0..3 {
         three.timeout(2, Timer::Election);
     }
     three.deliver_all();
     assert!(matches!(three.state(2).role, Role::PreCandidate { .. }));
     assert!(leads(&three, 0, 1, &[1]));
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert!(leads(&three, 0, 1, &[1, 2]));
 }
 
 /// A leader that was cut off is deposed by the first message of the next term; its timers are a follower's again.
 #[test]
 fn a_leader_of_an_earlier_term_steps_down() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.elect(1, &[2]);
     three.lose_all();
     assert!(three.state(0).is_leader());
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert!(leads(&three, 1, 2, &[0, 2]));
     assert_eq!(three.timers[0], [Timer::Election].into());
 }
@@ -127,11 +119,9 @@ fn a_candidate_that_hears_of_a_leader_follows_it() {
     let mut three = Servers::new(3);
     for candidate in [0, 1] {
         three.timeout(candidate, Timer::Election);
-        three.deliver(candidate, 2);
-        three.deliver(2, candidate);
+        three.round_trip(candidate, 2);
     }
-    three.deliver(0, 2);
-    three.deliver(2, 0);
+    three.round_trip(0, 2);
     assert!(matches!(three.state(1).role, Role::Candidate { .. }));
     three.deliver_all();
     assert!(leads(&three, 0, 1, &[1, 2]));
@@ -169,16 +159,14 @@ fn who_votes_for_another_waits_for_it() {
 /// What it had asked the leader before it will answer itself.
 #[test]
 fn who_is_elected_asks_no_leader_any_more() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(2, 1, 10);
     three.read(2, 2);
     three.lose_all();
     three.give_up(1);
     three.timeout(2, Timer::Election);
     while !three.state(2).is_leader() {
-        three.deliver(2, 1);
-        three.deliver(1, 2);
+        three.round_trip(2, 1);
     }
     assert_eq!(three.timers[2], [Timer::Heartbeat].into());
 }
@@ -186,8 +174,7 @@ fn who_is_elected_asks_no_leader_any_more() {
 /// A term has one leader: who speaks like another is no server of this cluster.
 #[test]
 fn a_leader_follows_nobody_in_its_own_term() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     let leader = three.state(0).clone();
     let nothing = Body::AppendEntries { previous: Position::default(), entries: Run::default(), commit: 0 };
     let part = snapshots::part(1, &snapshots::snapshot_of(1, 9, &[1]), 0);

@@ -23,6 +23,14 @@ fn led(servers: usize, first: &[usize]) -> Servers {
     cluster
 }
 
+/// Three voters, led by server 0, which has added server 3 as a learner.
+fn with_a_learner() -> Servers {
+    let mut four = led(4, &[0, 1, 2]);
+    ask(&mut four, 0, 1, learning(&[0, 1, 2], &[3]));
+    four.deliver_all();
+    four
+}
+
 fn ask(cluster: &mut Servers, server: usize, number: u64, configuration: Configuration) {
     cluster.request(server, Request::Reconfigure { number, configuration });
 }
@@ -35,10 +43,6 @@ fn done(number: u64) -> Indication<usize> {
     Indication::Reconfigured { number }
 }
 
-fn refused(number: u64, reason: Refusal) -> Indication<usize> {
-    Indication::Refused { number, reason }
-}
-
 #[test]
 fn one_server_becomes_three() {
     let mut three = led(3, &[0]);
@@ -47,8 +51,7 @@ fn one_server_becomes_three() {
     assert_eq!(three.state(0).durable.log.last().index, 2, "the others are empty: not before they have caught up");
     three.deliver_all();
     assert_eq!(three.told[1..], [(0, done(2))]);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     for server in 0..3 {
         assert_eq!(current(&three, server), voters(&[0, 1, 2]));
         assert_eq!(three.state(server).machine, Journal(vec![10]));
@@ -67,8 +70,7 @@ fn one_of_three_is_replaced() {
     four.timeout(0, Timer::Heartbeat);
     assert!(four.in_flight.iter().all(|(_, to, _)| *to != 2), "who is removed hears nothing any more");
     four.crash(1);
-    four.propose(0, 2, 10);
-    four.deliver_all();
+    four.replicate(0, 2, 10);
     assert_eq!(four.told[1], (0, Indication::Applied { number: 2, index: 4, output: 1 }));
 }
 
@@ -78,8 +80,7 @@ fn a_leader_that_is_removed_steps_down_when_that_is_committed() {
     let mut three = led(3, &[0, 1, 2]);
     ask(&mut three, 0, 1, voters(&[1, 2]));
     for other in [1, 2] {
-        three.deliver(0, other);
-        three.deliver(other, 0);
+        three.round_trip(0, other);
     }
     assert_eq!(current(&three, 0), voters(&[1, 2]), "in force at once");
     three.deliver_among(&[0, 1]);
@@ -109,8 +110,7 @@ fn a_leader_that_is_removed_is_elected_again_if_nobody_else_can_be() {
         let mut others = (1..4).cycle();
         while current(&four, 0) != voters(next) {
             let other = others.next().expect("they never end");
-            four.deliver(0, other);
-            four.deliver(other, 0);
+            four.round_trip(0, other);
         }
         four.crash(0);
         four.lose_all();
@@ -173,16 +173,14 @@ fn an_election_in_a_joint_configuration_needs_both_majorities() {
 /// The leader of before had asked: it is told when it hears of it.
 #[test]
 fn whoever_asked_is_told_also_by_the_next_leader() {
-    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]).led();
     three.timeout(0, Timer::Election);
     ask(&mut three, 0, 1, voters(&[0, 1]));
     three.deliver(0, 1);
     three.lose_all();
     three.timeout(0, Timer::Election);
     three.elect(1, &[0]);
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.told, [(0, done(1))]);
 }
 
@@ -197,8 +195,7 @@ fn a_change_is_over_also_when_another_has_followed() {
     three.deliver_among(&[1, 2]);
     assert_eq!(three.told, [(1, done(2))]);
     three.lose_all();
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.told[1..], [(0, done(1))]);
 }
 
@@ -210,8 +207,7 @@ fn a_change_may_come_to_nothing() {
     assert!(current(&three, 0).is_joint());
     three.lose_all();
     three.elect(1, &[2]);
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.told, [(0, refused(1, Refusal::Withdrawn))]);
     assert_eq!(current(&three, 0), voters(&[0, 1, 2]));
 }
@@ -222,8 +218,7 @@ fn newcomers_catch_up_first_and_a_change_that_waits_can_be_withdrawn() {
     four.crash(3);
     ask(&mut four, 0, 1, voters(&[0, 1, 3]));
     for _ in 0..3 {
-        four.timeout(0, Timer::Heartbeat);
-        four.deliver_all();
+        four.heartbeat(0);
     }
     assert_eq!(current(&four, 0), voters(&[0, 1, 2]));
     ask(&mut four, 0, 2, voters(&[0, 1, 2]));
@@ -261,11 +256,9 @@ fn one_change_is_made_at_a_time_and_by_the_leader() {
 /// The new configuration is in force with the next leader, too, and not committed: another change has to wait.
 #[test]
 fn a_change_of_the_leader_before_is_ended_first() {
-    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]).led();
     ask(&mut three, 0, 1, voters(&[0, 1]));
-    three.deliver(0, 1);
-    three.deliver(1, 0);
+    three.round_trip(0, 1);
     three.deliver(0, 1);
     three.lose_all();
     while three.state(0).is_leader() {
@@ -273,8 +266,7 @@ fn a_change_of_the_leader_before_is_ended_first() {
     }
     three.timeout(1, Timer::Election);
     while !three.state(1).is_leader() {
-        three.deliver(1, 0);
-        three.deliver(0, 1);
+        three.round_trip(1, 0);
     }
     assert_eq!(current(&three, 1), voters(&[0, 1]));
     ask(&mut three, 1, 2, voters(&[1]));
@@ -292,8 +284,7 @@ fn a_configuration_in_the_log_outlives_a_crash() {
     ask(&mut three, 0, 2, voters(&[0, 1]));
     let before = three.state(0).configurations.clone();
     assert!(before.current().is_joint());
-    three.crash(0);
-    three.recover(0);
+    three.restart(0);
     assert_eq!(three.state(0).configurations, before);
 }
 
@@ -304,13 +295,11 @@ fn a_change_begins_when_newcomers_have_nearly_caught_up() {
     let mut four = Servers::with(4, server, &vec![None; 4]);
     four.elect(0, &[1, 2]);
     for number in 1..=9 {
-        four.propose(0, number, 0);
-        four.deliver_all();
+        four.replicate(0, number, 0);
     }
     ask(&mut four, 0, 10, voters(&[0, 1, 3]));
     while !current(&four, 0).is_joint() {
-        four.deliver(0, 3);
-        four.deliver(3, 0);
+        four.round_trip(0, 3);
     }
     // Of ten entries it has all but the last two.
     let Role::Leader { followers, .. } = &four.state(0).role else { panic!("it leads") };
@@ -334,19 +323,14 @@ fn who_was_removed_disturbs_nobody() {
 
 #[test]
 fn learners_learn_and_do_not_count() {
-    let mut four = led(4, &[0, 1, 2]);
-    ask(&mut four, 0, 1, learning(&[0, 1, 2], &[3]));
-    four.deliver_all();
-    four.propose(3, 5, 50);
-    four.deliver_all();
-    four.timeout(0, Timer::Heartbeat);
-    four.deliver_all();
+    let mut four = with_a_learner();
+    four.replicate(3, 5, 50);
+    four.heartbeat(0);
     assert_eq!(four.told, [(0, done(1)), (3, Indication::Applied { number: 5, index: 4, output: 1 })]);
     assert_eq!(four.state(3).machine, Journal(vec![50]));
     four.crash(1);
     four.crash(2);
-    four.propose(0, 6, 60);
-    four.deliver_all();
+    four.replicate(0, 6, 60);
     assert_eq!(four.state(0).commit, 4);
     four.timeout(3, Timer::Election);
     assert!(!four.in_flight.iter().any(|(from, _, _)| *from == 3), "a learner does not stand");
@@ -363,8 +347,7 @@ fn a_learner_and_a_voter_change_places() {
         four.deliver_all();
     }
     assert_eq!(four.told, [(0, done(1)), (0, done(2))]);
-    four.timeout(0, Timer::Heartbeat);
-    four.deliver_all();
+    four.heartbeat(0);
     assert!((0..4).all(|server| current(&four, server) == after));
 }
 
@@ -376,17 +359,14 @@ fn a_snapshot_says_who_is_in_the_cluster() {
     ask(&mut four, 0, 1, voters(&[0, 1, 2, 3]));
     four.deliver_all();
     for number in 2..=7 {
-        four.propose(0, number, number as u8);
-        four.deliver_all();
+        four.replicate(0, number, number as u8);
     }
     assert_eq!(four.state(0).durable.log.base().index, 9);
     four.recover(2);
     for _ in 0..2 {
-        four.timeout(0, Timer::Heartbeat);
-        four.deliver_all();
+        four.heartbeat(0);
     }
-    four.crash(0);
-    four.recover(0);
+    four.restart(0);
     for server in 0..4 {
         assert_eq!(current(&four, server), voters(&[0, 1, 2, 3]));
     }
@@ -397,8 +377,7 @@ fn a_snapshot_says_who_is_in_the_cluster() {
 #[test]
 fn all_voters_are_exchanged_at_once() {
     let mut six = led(6, &[0, 1, 2]);
-    six.propose(0, 1, 10);
-    six.deliver_all();
+    six.replicate(0, 1, 10);
     ask(&mut six, 0, 2, voters(&[3, 4, 5]));
     six.deliver_all();
     assert_eq!(six.told[1..], [(0, done(2))]);
@@ -417,9 +396,7 @@ fn heard_of_a_later_term(cluster: &mut Servers, learner: usize) {
 /// A learner asks nobody for votes: by its answer the leader learns that a later term has begun, once.
 #[test]
 fn a_learner_in_a_later_term_is_heard() {
-    let mut four = led(4, &[0, 1, 2]);
-    ask(&mut four, 0, 1, learning(&[0, 1, 2], &[3]));
-    four.deliver_all();
+    let mut four = with_a_learner();
     heard_of_a_later_term(&mut four, 3);
     four.timeout(0, Timer::Heartbeat);
     let sign = four.in_flight.iter().find(|(_, to, _)| *to == 3).cloned().expect("the learner is sent one");
@@ -428,8 +405,7 @@ fn a_learner_in_a_later_term_is_heard() {
     four.elect(0, &[1, 2]);
     four.deliver_all();
     four.receive(0, 3, sign.2);
-    four.propose(0, 2, 20);
-    four.deliver_all();
+    four.replicate(0, 2, 20);
     assert!(leads(&four, 0, 6, &[1, 2, 3]));
     assert_eq!(log_of(&four, 3), log_of(&four, 0));
 }
@@ -437,13 +413,10 @@ fn a_learner_in_a_later_term_is_heard() {
 /// It is sent nothing but parts of a snapshot.
 #[test]
 fn a_learner_in_a_later_term_is_heard_also_if_it_needs_a_snapshot() {
-    let mut four = led(4, &[0, 1, 2]);
-    ask(&mut four, 0, 1, learning(&[0, 1, 2], &[3]));
-    four.deliver_all();
+    let mut four = with_a_learner();
     four.crash(3);
     for number in 2..=12 {
-        four.propose(0, number, number as u8);
-        four.deliver_all();
+        four.replicate(0, number, number as u8);
     }
     four.recover(3);
     heard_of_a_later_term(&mut four, 3);
@@ -456,9 +429,7 @@ fn a_learner_in_a_later_term_is_heard_also_if_it_needs_a_snapshot() {
 /// A candidate of an earlier term learns from others that it is late.
 #[test]
 fn a_learner_in_a_later_term_answers_nobody_but_leaders() {
-    let mut four = led(4, &[0, 1, 2]);
-    ask(&mut four, 0, 1, learning(&[0, 1, 2], &[3]));
-    four.deliver_all();
+    let mut four = with_a_learner();
     heard_of_a_later_term(&mut four, 3);
     four.receive(1, 3, Message { term: 2, body: Body::RequestVote { last: Position::default() } });
     assert!(four.in_flight.is_empty());
@@ -484,8 +455,7 @@ fn whoever_asked_is_told_also_by_a_snapshot() {
         }
         three.lose_all();
         assert!(three.state(1).durable.log.base().index > 4);
-        three.timeout(1, Timer::Heartbeat);
-        three.deliver_all();
+        three.heartbeat(1);
         let to_first: Vec<_> = three.told.iter().filter(|(server, _)| *server == 0).collect();
         assert_eq!(to_first, [&(0, told)]);
     }
@@ -497,14 +467,12 @@ fn a_change_ends_no_transfer_but_to_those_who_leave() {
     let mut five = led(5, &[0, 1, 2]);
     five.crash(2);
     for number in 1..=8 {
-        five.propose(0, number, number as u8);
-        five.deliver_all();
+        five.replicate(0, number, number as u8);
     }
     assert_eq!(five.state(0).durable.log.base().index, 9);
     five.recover(2);
     five.timeout(0, Timer::Heartbeat);
-    five.deliver(0, 2);
-    five.deliver(2, 0);
+    five.round_trip(0, 2);
     let sent = |cluster: &Servers| -> Vec<(usize, u64)> {
         cluster.state(0).transfers.iter().map(|(to, transfer)| (usize::from(*to), transfer.number)).collect()
     };

@@ -101,7 +101,7 @@ mod transfer;
 mod weights;
 
 use super::*;
-use cluster::{Journal, Servers, crashed_log, leads, log_of};
+use cluster::{Journal, Servers, applied, crashed_log, leads, log_of, refused};
 
 /// Each rule in the lists above names a test, and there is one of that name.
 #[test]

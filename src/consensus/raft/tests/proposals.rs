@@ -2,10 +2,6 @@
 
 use super::*;
 
-fn applied(number: u64, index: u64, output: usize) -> Indication<usize> {
-    Indication::Applied { number, index, output }
-}
-
 #[test]
 fn a_server_alone_applies_at_once() {
     let mut one = Servers::new(1);
@@ -21,12 +17,10 @@ fn a_follower_passes_a_command_on() {
     let [a, b, c] = [0, 1, 2];
     let mut three = Servers::new(3);
     three.elect(a, &[b, c]);
-    three.propose(b, 5, 50);
-    three.deliver_all();
+    three.replicate(b, 5, 50);
     assert_eq!(three.told, [(b, applied(5, 2, 1))]);
     assert!(three.timers[b].contains(&Timer::Election) && !three.timers[b].contains(&Timer::Propose));
-    three.timeout(a, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(a);
     assert_eq!(three.state(c).machine, Journal(vec![50]));
     assert_eq!(three.told.len(), 1);
 }
@@ -40,8 +34,7 @@ fn without_a_leader_a_proposal_is_refused() {
 
 #[test]
 fn no_more_wait_than_may() {
-    let mut two = Servers::of(2, |server| server.window(2), &[None, None]);
-    two.elect(0, &[1]);
+    let mut two = Servers::of(2, |server| server.window(2), &[None, None]).led();
     for number in 1..=3 {
         two.propose(1, number, number as u8);
     }
@@ -53,24 +46,21 @@ fn no_more_wait_than_may() {
 /// The first of two was appended already when both come again.
 #[test]
 fn what_comes_again_is_appended_as_far_as_it_is_new() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(2, 1, 10);
     three.deliver(2, 0);
     three.propose(2, 2, 20);
     three.lose_all();
     three.timeout(2, Timer::Propose);
     three.deliver(2, 0);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert_eq!(three.told, [(2, applied(1, 2, 1)), (2, applied(2, 3, 2))]);
 }
 
 #[test]
 fn several_commands_travel_together_and_are_answered_one_by_one() {
     for (server, messages) in [(0, 2), (1, 1)] {
-        let mut three = Servers::of(3, |server| server.flight(1), &[None, None, None]);
-        three.elect(0, &[1, 2]);
+        let mut three = Servers::of(3, |server| server.flight(1), &[None, None, None]).led();
         three.propose_all(server, 5, &[50, 60, 70]);
         assert_eq!(three.in_flight.len(), messages);
         three.deliver_all();
@@ -95,8 +85,7 @@ fn of_several_commands_all_are_refused_or_none() {
 
 #[test]
 fn a_proposal_that_is_lost_is_sent_again() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.lose_all();
     three.timeout(1, Timer::Propose);
@@ -106,8 +95,7 @@ fn a_proposal_that_is_lost_is_sent_again() {
 
 #[test]
 fn a_proposal_that_comes_twice_is_applied_once() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     let (_, _, twin) = three.in_flight[0].clone();
     three.deliver_all();
@@ -120,8 +108,7 @@ fn a_proposal_that_comes_twice_is_applied_once() {
 /// waits for the old leader is overtaken by one that goes to the new leader. Here the second waits for its turn.
 #[test]
 fn proposals_of_a_process_never_overtake_one_another() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(2, 1, 10);
     // It stays on the way to the old leader, while the third server hears of the new one.
     let late = three.in_flight.pop_front().unwrap();
@@ -130,10 +117,8 @@ fn proposals_of_a_process_never_overtake_one_another() {
     three.propose(2, 2, 20);
     three.deliver_among(&[1, 2]);
     three.receive(late.0, late.1, late.2);
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
+    three.heartbeat(1);
     assert!((0..3).all(|server| three.state(server).machine == Journal(vec![10, 20])));
     assert_eq!(three.told.iter().filter(|(server, _)| *server == 2).count(), 2);
 }
@@ -141,14 +126,12 @@ fn proposals_of_a_process_never_overtake_one_another() {
 /// What a leader had appended and could not commit is proposed again to the one after it.
 #[test]
 fn what_a_leader_has_lost_comes_again() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     three.lose_all();
     three.elect(1, &[2]);
     three.lose_all();
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.told, [(0, applied(1, 3, 1))]);
     assert_eq!(three.state(0).machine, Journal(vec![10]));
 }
@@ -156,8 +139,7 @@ fn what_a_leader_has_lost_comes_again() {
 /// Its log has what it had appended then, and its application still waits for that.
 #[test]
 fn a_leader_that_leads_again_appends_nothing_twice() {
-    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::of(3, Raft::check_quorum, &[None, None, None]).led();
     three.propose_all(0, 1, &[10, 20]);
     three.lose_all();
     while three.state(0).is_leader() {
@@ -171,17 +153,13 @@ fn a_leader_that_leads_again_appends_nothing_twice() {
 /// An answer belongs to the incarnation that asked: what is applied after a crash answers nobody.
 #[test]
 fn a_recovered_server_is_not_answered_for_what_it_asked_before() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.deliver(1, 0);
-    three.crash(1);
-    three.recover(1);
+    three.restart(1);
     three.deliver_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
-    three.propose(1, 1, 20);
-    three.deliver_all();
+    three.heartbeat(0);
+    three.replicate(1, 1, 20);
     assert_eq!(three.told, [(1, applied(1, 3, 2))]);
     assert_eq!(three.state(1).machine, Journal(vec![10, 20]));
 }
@@ -189,8 +167,7 @@ fn a_recovered_server_is_not_answered_for_what_it_asked_before() {
 /// Both are the first proposal of their incarnation.
 #[test]
 fn what_was_proposed_before_a_crash_is_no_answer_to_what_waits() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(1, 1, 10);
     three.deliver(1, 0);
     three.crash(1);
@@ -198,28 +175,24 @@ fn what_was_proposed_before_a_crash_is_no_answer_to_what_waits() {
     three.recover(1);
     three.timeout(0, Timer::Heartbeat);
     three.deliver(0, 1);
-    three.propose(1, 1, 20);
-    three.deliver_all();
+    three.replicate(1, 1, 20);
     assert_eq!(three.told, [(1, applied(1, 3, 2))]);
 }
 
 /// Only who waits for an entry, and has it, is told at once that it is committed.
 #[test]
 fn others_hear_with_the_next_entries_what_is_committed() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     let to_second = |cluster: &Servers| cluster.in_flight.iter().filter(|(_, to, _)| *to == 1).count();
     three.propose(1, 1, 10);
     three.deliver(1, 0);
-    three.deliver(0, 2);
-    three.deliver(2, 0);
+    three.round_trip(0, 2);
     assert_eq!((three.state(0).commit, to_second(&three)), (2, 1), "it has not got the entry yet");
     three.deliver_all();
     assert_eq!(three.told, [(1, applied(1, 2, 1))]);
     three.propose(0, 2, 20);
     three.deliver(0, 1);
-    three.deliver(0, 2);
-    three.deliver(2, 0);
+    three.round_trip(0, 2);
     three.deliver(1, 0);
     assert_eq!((three.state(0).commit, to_second(&three)), (3, 0), "it does not wait for that one");
 }
@@ -227,7 +200,6 @@ fn others_hear_with_the_next_entries_what_is_committed() {
 #[test]
 fn an_answer_names_its_request() {
     let request = Request::Read { number: 7, query: 0_u8 };
-    let refused = |number, reason| Indication::<usize>::Refused { number, reason };
     assert!(request.is_answered_by(&refused(7, Refusal::Full)) && !request.is_answered_by(&applied(8, 1, 1)));
     assert!([Refusal::Full, Refusal::NoLeader].iter().all(|reason| refused(7, *reason).is_too_early()));
     assert!(!refused(7, Refusal::NoSession).is_too_early() && !applied(7, 1, 1).is_too_early());

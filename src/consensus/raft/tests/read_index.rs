@@ -6,12 +6,6 @@ fn answered(number: u64, output: usize) -> Indication<usize> {
     Indication::Answered { number, output }
 }
 
-fn elected() -> Servers {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
-    three
-}
-
 #[test]
 fn a_server_alone_reads_at_once() {
     let mut one = Servers::new(1);
@@ -24,7 +18,7 @@ fn a_server_alone_reads_at_once() {
 
 #[test]
 fn a_leader_asks_a_quorum_before_it_answers() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(0, 1);
     assert!(three.told.is_empty());
     three.deliver(0, 2);
@@ -39,8 +33,7 @@ fn a_read_waits_for_an_entry_of_the_term() {
     let mut three = Servers::of(3, |server| server, &[crashed_log(1, &[1]), crashed_log(1, &[1]), None]);
     three.timeout(0, Timer::Election);
     for _ in 0..2 {
-        three.deliver(0, 1);
-        three.deliver(1, 0);
+        three.round_trip(0, 1);
     }
     assert!(three.state(0).is_leader());
     three.read(0, 1);
@@ -52,7 +45,7 @@ fn a_read_waits_for_an_entry_of_the_term() {
 /// The one that was deposed without knowing it is told so by whoever it asks to confirm; then it asks the new leader.
 #[test]
 fn a_leader_that_was_deposed_answers_nothing_old() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.elect(1, &[2]);
     three.propose(1, 1, 10);
     three.deliver_among(&[1, 2]);
@@ -60,18 +53,16 @@ fn a_leader_that_was_deposed_answers_nothing_old() {
     assert!(three.state(0).is_leader());
     three.read(0, 2);
     three.deliver_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert_eq!(three.told.len(), 1, "nobody of a later term confirms");
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.told[1..], [(0, answered(2, 2))]);
 }
 
 /// What is answered by a follower is at least what was committed when it was asked for.
 #[test]
 fn a_follower_reads_when_it_has_applied_enough() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     three.deliver_among(&[0, 1]);
     three.lose_all();
@@ -82,31 +73,28 @@ fn a_follower_reads_when_it_has_applied_enough() {
     let told = Body::MayRead { turn: Turn { incarnation: 1, serial: 1 }, index: 2 };
     assert!(three.deliver(0, 2).contains(&told));
     assert_eq!(three.told.len(), 1, "the follower lacks the entry");
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
+    three.heartbeat(0);
     assert_eq!(three.told[1..], [(2, answered(2, 2))]);
     assert!(!three.timers[2].contains(&Timer::Read));
 }
 
 #[test]
 fn a_question_or_a_round_that_is_lost_comes_again() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.lose_all();
     three.timeout(2, Timer::Read);
     three.deliver(2, 0);
     three.lose_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert_eq!(three.told, [(2, answered(1, 1))]);
 }
 
 /// Whoever waits for an answer and is elected meanwhile gives it itself.
 #[test]
 fn a_question_to_the_leader_before_is_the_new_leader_s_own() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.lose_all();
     three.elect(2, &[1]);
@@ -118,7 +106,7 @@ fn a_question_to_the_leader_before_is_the_new_leader_s_own() {
 /// A round that began before a read was asked for says nothing of it.
 #[test]
 fn whoever_asks_during_a_round_waits_for_the_next() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(0, 1);
     three.deliver(0, 1);
     three.read(0, 2);
@@ -131,11 +119,10 @@ fn whoever_asks_during_a_round_waits_for_the_next() {
 /// An old answer, of an incarnation before, answers nobody.
 #[test]
 fn an_answer_belongs_to_the_incarnation_that_asked() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.deliver(2, 0);
-    three.crash(2);
-    three.recover(2);
+    three.restart(2);
     three.deliver_all();
     assert!(three.told.is_empty());
 }
@@ -154,14 +141,13 @@ fn reads_are_refused_without_a_leader_and_beyond_the_window() {
 /// It was asked for by an earlier incarnation, and is older than the read that waits.
 #[test]
 fn an_old_answer_serves_no_new_read() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
     let is_answer = |message: &MessageOf<Journal>| matches!(message.body, Body::MayRead { .. });
     let (_, _, old) = three.in_flight.iter().find(|(_, _, message)| is_answer(message)).cloned().expect("it is sent");
-    three.crash(2);
-    three.recover(2);
+    three.restart(2);
     three.timeout(0, Timer::Heartbeat);
     three.deliver(0, 2);
     three.propose(0, 2, 20);
@@ -171,15 +157,14 @@ fn an_old_answer_serves_no_new_read() {
     three.receive(0, 2, old);
     assert!(three.told.iter().all(|(server, _)| *server == 0), "{:?}", three.told);
     three.timeout(2, Timer::Read);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert_eq!(three.told.last(), Some(&(2, answered(3, 2))));
 }
 
 /// The question for the second one is lost.
 #[test]
 fn a_read_that_still_waits_is_asked_for_again() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(2, 1);
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
@@ -194,11 +179,10 @@ fn a_read_that_still_waits_is_asked_for_again() {
 
 #[test]
 fn a_round_tells_who_leads() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.read(0, 1);
     assert_eq!(three.timers[0], [Timer::Heartbeat].into(), "a leader asks itself at once");
-    three.crash(2);
-    three.recover(2);
+    three.restart(2);
     three.in_flight.retain(|(_, _, message)| matches!(message.body, Body::Confirm { .. }));
     three.deliver(0, 2);
     assert_eq!(three.state(2).leader, Some(Id::from(0)));

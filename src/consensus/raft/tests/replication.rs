@@ -52,19 +52,15 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
     // (c): s1 leads term 4.
     five.timeout(s1, Timer::Election);
     for voter in [s2, s3] {
-        five.deliver(s1, voter);
-        five.deliver(voter, s1);
+        five.round_trip(s1, voter);
     }
     for voter in [s2, s3] {
-        five.deliver(s1, voter);
-        five.deliver(voter, s1);
+        five.round_trip(s1, voter);
     }
     assert!(leads(&five, s1, 4, &[]));
     // s3 does not have what comes before the entry of term 4; then it is sent the entry of term 2.
-    five.deliver(s1, s3);
-    five.deliver(s3, s1);
-    five.deliver(s1, s3);
-    five.deliver(s3, s1);
+    five.round_trip(s1, s3);
+    five.round_trip(s1, s3);
     assert_eq!(log_of(&five, s3), [1, 2]);
     five.lose_all();
     // Entry 2 is on s1, s2 and s3 now; the leader knows it of s3, and hears of s2.
@@ -92,39 +88,32 @@ fn an_entry_of_the_own_term_commits_those_before_it() {
     three.elect(0, &[1]);
     assert_eq!(three.state(0).commit, 3);
     assert_eq!(three.state(0).machine, Journal(vec![1, 2]));
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert!((0..3).all(|server| three.state(server).machine == Journal(vec![1, 2])));
 }
 
 /// A message that comes late, with fewer entries than have come since, takes nothing away.
 #[test]
 fn a_late_message_takes_nothing_away() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(0, 1, 7);
     let late = three.in_flight.iter().find(|(_, to, _)| *to == 1).cloned().expect("the entry is on the way");
     three.deliver_all();
-    three.propose(0, 2, 8);
-    three.deliver_all();
+    three.replicate(0, 2, 8);
     three.receive(0, 1, late.2);
     assert_eq!(log_of(&three, 1).len(), 3);
 }
 
 #[test]
 fn a_recovered_server_catches_up() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.crash(2);
     for number in 1..=20 {
-        three.propose(0, number, number as u8);
-        three.deliver_all();
+        three.replicate(0, number, number as u8);
     }
     three.recover(2);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
+    three.heartbeat(0);
     assert_eq!(three.state(2).machine, three.state(0).machine);
     assert_eq!(three.state(2).machine.0.len(), 20);
 }
@@ -132,14 +121,12 @@ fn a_recovered_server_catches_up() {
 /// What comes while messages are on the way travels together afterwards, so many entries in each.
 #[test]
 fn messages_on_the_way_and_entries_in_them_are_bounded() {
-    let mut two = Servers::of(2, |server| server.flight(2).batch(3), &[None, None]);
-    two.elect(0, &[1]);
+    let mut two = Servers::of(2, |server| server.flight(2).batch(3), &[None, None]).led();
     for number in 1..=9 {
         two.propose(0, number, number as u8);
     }
     assert_eq!(entries_sent(&two, 1), [1, 1]);
-    two.deliver(0, 1);
-    two.deliver(1, 0);
+    two.round_trip(0, 1);
     assert_eq!(entries_sent(&two, 1), [3, 3]);
     two.deliver_all();
     assert_eq!(two.state(0).machine.0, Vec::from_iter(1..=9));
@@ -147,22 +134,18 @@ fn messages_on_the_way_and_entries_in_them_are_bounded() {
 
 #[test]
 fn what_is_lost_is_sent_again() {
-    let mut two = Servers::new(2);
-    two.elect(0, &[1]);
+    let mut two = Servers::new(2).led();
     two.propose(0, 1, 7);
     two.lose_all();
-    two.timeout(0, Timer::Heartbeat);
-    two.deliver_all();
+    two.heartbeat(0);
     assert_eq!(two.state(0).machine, Journal(vec![7]));
 }
 
 #[test]
 #[should_panic(expected = "entry 1 is committed, and the leader of 3 has another")]
 fn what_is_committed_is_never_replaced() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    let mut three = Servers::new(3).led();
+    three.heartbeat(0);
     assert_eq!(three.state(1).commit, 1);
     let entries = [Entry { term: 3, payload: Payload::Nothing }].into();
     let forged = Body::AppendEntries { previous: Position::default(), entries, commit: 0 };

@@ -29,12 +29,10 @@ fn a_server_begins_as_a_follower_in_no_term() {
 
 #[test]
 fn a_recovered_server_follows_and_knows_what_it_has_saved() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     let durable = three.state(0).durable.clone();
-    three.crash(0);
-    three.recover(0);
+    three.restart(0);
     let state = three.state(0);
     assert_eq!((&state.role, state.leader, state.commit), (&Role::Follower, None, 0));
     assert_eq!((state.durable.ballot, &state.durable.log), (durable.ballot, &durable.log));
@@ -45,8 +43,7 @@ fn a_recovered_server_follows_and_knows_what_it_has_saved() {
 fn who_stands_enters_a_new_term_and_asks_everyone() {
     let mut three = with_log(&[1, 2]);
     three.timeout(2, Timer::Election);
-    three.deliver(2, 1);
-    three.deliver(1, 2);
+    three.round_trip(2, 1);
     assert_eq!(three.state(2).durable.ballot, Ballot { term: 3, vote: Some(Id::from(2)) });
     let last = Position { term: 2, index: 2 };
     for other in [0, 1] {
@@ -71,8 +68,7 @@ fn a_new_leader_knows_nothing_of_the_others_logs() {
     let mut three = with_log(&[1, 2]);
     three.timeout(2, Timer::Election);
     for _ in 0..2 {
-        three.deliver(2, 1);
-        three.deliver(1, 2);
+        three.round_trip(2, 1);
     }
     let Role::Leader { followers, .. } = &three.state(2).role else { panic!("it was not elected") };
     assert!(followers.values().all(|progress| (progress.matched, progress.next) == (0, 3)));
@@ -117,8 +113,7 @@ fn a_follower_commits_no_further_than_it_was_sent() {
 /// It says where the follower's log ends, as far as the leader knows, and what is committed.
 #[test]
 fn a_sign_of_life_has_no_entries_where_none_are_missing() {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::new(3).led();
     three.timeout(0, Timer::Heartbeat);
     for follower in [1, 2] {
         let previous = Position { term: 1, index: 1 };

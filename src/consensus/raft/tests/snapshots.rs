@@ -31,12 +31,10 @@ pub fn part(term: u64, snapshot: &SnapshotOf<Journal>, number: u64) -> MessageOf
 
 /// The first leads, the third has been down while these were applied.
 fn with_one_behind(commands: &[u8]) -> Servers {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     three.crash(2);
     for command in commands {
-        three.propose(0, (*command).into(), *command);
-        three.deliver_all();
+        three.replicate(0, (*command).into(), *command);
     }
     three.recover(2);
     three
@@ -46,16 +44,14 @@ fn with_one_behind(commands: &[u8]) -> Servers {
 fn with_a_part_sent() -> Servers {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
-    three.deliver(0, 2);
-    three.deliver(2, 0);
+    three.round_trip(0, 2);
     three
 }
 
 /// Rudder, figure 2.15: what is committed is replaced by a snapshot, what is not yet stays.
 #[test]
 fn a_snapshot_stands_for_what_is_committed() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     for number in 1..=3 {
         three.propose(0, number, number as u8 * 10);
         three.deliver_among(&[0, 1]);
@@ -82,10 +78,8 @@ fn a_follower_that_needs_what_is_forgotten_gets_the_snapshot() {
     }
     assert_eq!(parts, 3);
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
-    three.propose(0, 40, 40);
-    three.deliver_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.replicate(0, 40, 40);
+    three.heartbeat(0);
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30, 40]));
     assert!(three.state(0).transfers.is_empty());
 }
@@ -95,8 +89,7 @@ fn a_part_that_is_lost_is_sent_again() {
     let mut three = with_one_behind(&[10, 20, 30]);
     for _ in 0..20 {
         three.timeout(0, Timer::Heartbeat);
-        three.deliver(0, 2);
-        three.deliver(2, 0);
+        three.round_trip(0, 2);
         three.lose_all();
     }
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
@@ -108,8 +101,7 @@ fn an_old_need_moves_nothing_on() {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
     while three.state(0).transfers.values().all(|transfer| transfer.number == 0) {
-        three.deliver(0, 2);
-        three.deliver(2, 0);
+        three.round_trip(0, 2);
     }
     three.lose_all();
     let leader = three.state(0).clone();
@@ -126,20 +118,16 @@ fn parts_are_collected_in_memory() {
     let mut three = with_one_behind(&[10, 20, 30]);
     three.timeout(0, Timer::Heartbeat);
     while three.state(2).arrival == snapshot::Arrival::default() {
-        three.deliver(0, 2);
-        three.deliver(2, 0);
+        three.round_trip(0, 2);
     }
-    three.crash(2);
-    three.recover(2);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.restart(2);
+    three.heartbeat(0);
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
 }
 
 #[test]
 fn those_that_are_a_little_behind_need_no_snapshot() {
-    let mut three = Servers::of(3, |server| server.snapshots(2, 3), &[None, None, None]);
-    three.elect(0, &[1, 2]);
+    let mut three = Servers::of(3, |server| server.snapshots(2, 3), &[None, None, None]).led();
     for number in 1..=3 {
         three.propose(0, number, number as u8 * 10);
         three.deliver_among(&[0, 1]);
@@ -169,8 +157,7 @@ fn a_snapshot_that_is_taken_ahead_counts_later() {
     let expected = [(1, first, None), (1, first, None), (1, first, third), (3, third, None), (3, third, None)];
     assert_eq!(seen[..5], expected);
     assert_eq!(seen[5..], [(3, third, sixth), (6, sixth, None)]);
-    one.crash(0);
-    one.recover(0);
+    one.restart(0);
     assert_eq!(one.state(0).machine, Journal(vec![10, 20, 30, 40, 50]));
 }
 
@@ -180,8 +167,7 @@ fn a_snapshot_that_does_not_count_yet_is_lost_in_a_crash_and_nothing_else() {
     let mut one = Servers::of(1, |server| server.snapshots(2, 0).snapshots_ahead(2), &[None]);
     one.timeout(0, Timer::Election);
     (1..=3).for_each(|number| one.propose(0, number, number as u8 * 10));
-    one.crash(0);
-    one.recover(0);
+    one.restart(0);
     let state = one.state(0);
     assert_eq!((state.commit, log_of(&one, 0)), (1, vec![1, 1, 1]));
     one.timeout(0, Timer::Election);
@@ -191,26 +177,20 @@ fn a_snapshot_that_does_not_count_yet_is_lost_in_a_crash_and_nothing_else() {
 /// What was saved is a snapshot and the entries after it; together they are what was there.
 #[test]
 fn a_server_goes_on_from_its_snapshot() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
-    three.propose(0, 1, 10);
-    three.deliver_all();
-    three.propose(0, 2, 20);
-    three.deliver_all();
-    three.crash(0);
-    three.recover(0);
+    let mut three = three().led();
+    three.replicate(0, 1, 10);
+    three.replicate(0, 2, 20);
+    three.restart(0);
     assert_eq!((three.state(0).commit, &three.state(0).machine), (2, &Journal(vec![10])));
     three.elect(1, &[0, 2]);
-    three.timeout(1, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(1);
     assert_eq!(three.state(0).machine, Journal(vec![10, 20]));
 }
 
 /// Rule 1.
 #[test]
 fn a_snapshot_of_an_earlier_term_is_void() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     three.elect(1, &[2]);
     three.lose_all();
     three.receive(0, 2, part(1, &snapshot_of(1, 9, &[1]), 0));
@@ -242,14 +222,11 @@ fn parts_are_put_together_in_order() {
 /// Rule 5: it would take back what is applied.
 #[test]
 fn a_snapshot_that_is_not_beyond_what_is_applied_changes_nothing() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     for number in 1..=2 {
-        three.propose(0, number, number as u8 * 10);
-        three.deliver_all();
+        three.replicate(0, number, number as u8 * 10);
     }
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     let before = three.state(1).clone();
     assert_eq!(before.commit, 3);
     for index in 1..=3 {
@@ -294,18 +271,15 @@ fn a_new_leader_begins_anew() {
 #[test]
 fn sessions_are_part_of_a_snapshot() {
     let once = |number| Request::ProposeOnce { number, session: 2, serial: 1, command: 70 };
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     three.crash(2);
     three.request(0, Request::Open { number: 1 });
     three.request(0, once(2));
     three.deliver_all();
-    three.propose(0, 3, 30);
-    three.deliver_all();
+    three.replicate(0, 3, 30);
     three.recover(2);
     for _ in 0..2 {
-        three.timeout(0, Timer::Heartbeat);
-        three.deliver_all();
+        three.heartbeat(0);
     }
     three.crash(0);
     three.elect(2, &[1]);
@@ -319,8 +293,7 @@ fn sessions_are_part_of_a_snapshot() {
 /// came of it.
 #[test]
 fn whoever_proposed_what_a_snapshot_stands_for_is_told() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     three.request(0, Request::Open { number: 1 });
     three.deliver_all();
     three.propose(2, 5, 50);
@@ -329,8 +302,7 @@ fn whoever_proposed_what_a_snapshot_stands_for_is_told() {
     three.deliver_among(&[0, 1]);
     three.lose_all();
     for _ in 0..3 {
-        three.timeout(0, Timer::Heartbeat);
-        three.deliver_all();
+        three.heartbeat(0);
     }
     let told: Vec<_> = three.told.iter().filter(|(server, _)| *server == 2).map(|(_, told)| told.clone()).collect();
     assert_eq!(told, [Indication::Covered { number: 5 }, Indication::Applied { number: 6, index: 4, output: 2 }]);
@@ -340,16 +312,14 @@ fn whoever_proposed_what_a_snapshot_stands_for_is_told() {
 /// What it proposed after that still waits, and is proposed again.
 #[test]
 fn what_a_snapshot_does_not_stand_for_comes_again() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     three.propose(2, 5, 50);
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
     three.propose(2, 6, 60);
     three.lose_all();
     for _ in 0..3 {
-        three.timeout(0, Timer::Heartbeat);
-        three.deliver_all();
+        three.heartbeat(0);
     }
     assert_eq!(three.told, [(2, Indication::Covered { number: 5 })]);
     three.timeout(2, Timer::Propose);
@@ -369,8 +339,7 @@ fn a_log_without_its_beginning_is_refused() {
 #[test]
 fn a_part_of_an_earlier_snapshot_does_not_stop_a_later_one() {
     let mut three = with_a_part_sent();
-    three.crash(2);
-    three.recover(2);
+    three.restart(2);
     three.receive(0, 2, part(1, &snapshot_of(1, 2, &[10, 20]), 0));
     three.deliver_all();
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
@@ -380,12 +349,10 @@ fn a_part_of_an_earlier_snapshot_does_not_stop_a_later_one() {
 #[test]
 fn who_lacks_the_last_forgotten_entry_gets_the_snapshot() {
     let mut three = with_one_behind(&[10, 20, 30]);
-    three.crash(0);
-    three.recover(0);
+    three.restart(0);
     three.elect(0, &[1]);
     assert_eq!((base(&three, 0), log_of(&three, 0).len()), (4, 1));
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert_eq!(three.state(2).machine, Journal(vec![10, 20, 30]));
 }
 
@@ -438,15 +405,13 @@ fn a_read_that_waits_is_answered_by_a_snapshot() {
 /// The snapshot stands for the first proposal of the incarnation before, not for that of this one.
 #[test]
 fn a_snapshot_does_not_stand_for_what_was_proposed_after_a_crash() {
-    let mut three = three();
-    three.elect(0, &[1, 2]);
+    let mut three = three().led();
     three.propose(2, 5, 50);
     three.deliver(2, 0);
     three.deliver_among(&[0, 1]);
     three.crash(2);
     for number in 1..=2 {
-        three.propose(0, number, number as u8);
-        three.deliver_all();
+        three.replicate(0, number, number as u8);
     }
     three.recover(2);
     three.timeout(0, Timer::Heartbeat);

@@ -7,20 +7,10 @@ fn transfer(cluster: &mut Servers, server: usize, number: u64, to: usize) {
     cluster.request(server, Request::Transfer { number, to: Id::from(to) });
 }
 
-fn elected() -> Servers {
-    let mut three = Servers::new(3);
-    three.elect(0, &[1, 2]);
-    three
-}
-
-fn refused(number: u64, reason: Refusal) -> Indication<usize> {
-    Indication::Refused { number, reason }
-}
-
 /// Though all others hear of the leader, and would not say that they would vote for anybody.
 #[test]
 fn another_leads_at_once() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.deliver_all();
     assert_eq!(three.told, [(0, Indication::Transferred { number: 1 })]);
@@ -31,7 +21,7 @@ fn another_leads_at_once() {
 /// It has all that the leader has before it stands; and what is proposed meanwhile waits for it.
 #[test]
 fn the_next_leader_has_the_whole_log() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.propose(0, 1, 10);
     three.deliver_among(&[0, 1]);
     transfer(&mut three, 0, 2, 2);
@@ -41,8 +31,7 @@ fn the_next_leader_has_the_whole_log() {
     assert!(!three.in_flight.iter().any(|(_, _, message)| message.body == Body::TimeoutNow));
     assert_eq!(log_of(&three, 0).len(), 2, "nothing more is appended");
     three.deliver_all();
-    three.timeout(2, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(2);
     assert!(leads(&three, 2, 2, &[0, 1]));
     assert_eq!(three.told.len(), 4);
     assert_eq!(three.state(2).machine.0.len(), 3);
@@ -50,11 +39,10 @@ fn the_next_leader_has_the_whole_log() {
 
 #[test]
 fn a_word_that_is_lost_comes_again() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert!(leads(&three, 2, 2, &[0, 1]));
 }
 
@@ -63,8 +51,7 @@ fn a_word_that_is_lost_comes_again() {
 fn a_leader_goes_on_if_it_is_in_vain() {
     for careful in [false, true] {
         let make = if careful { Raft::check_quorum } else { |server| server };
-        let mut three = Servers::of(3, make, &[None, None, None]);
-        three.elect(0, &[1, 2]);
+        let mut three = Servers::of(3, make, &[None, None, None]).led();
         three.crash(2);
         transfer(&mut three, 0, 1, 2);
         three.propose(0, 2, 20);
@@ -80,7 +67,7 @@ fn a_leader_goes_on_if_it_is_in_vain() {
 
 #[test]
 fn another_than_the_one_that_was_to_may_lead() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
     three.elect(1, &[2]);
@@ -109,7 +96,7 @@ fn it_is_asked_of_the_leader_and_for_a_voter() {
 /// A word of an earlier term is void: who has stood once does not stand again for it.
 #[test]
 fn who_was_told_twice_stands_once() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     let word = three.in_flight.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
     three.deliver_all();
@@ -120,7 +107,7 @@ fn who_was_told_twice_stands_once() {
 /// A leader that is removed hands over.
 #[test]
 fn after_the_removal_of_the_leader_another_leads_at_once() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     let voters = [1, 2].map(Id::from).into_iter().collect::<ProcessSet>();
     let configuration = Configuration::new(voters).expect("there are voters");
     three.request(0, Request::Reconfigure { number: 1, configuration });
@@ -132,7 +119,7 @@ fn after_the_removal_of_the_leader_another_leads_at_once() {
 /// It was a voter when it was told to stand, and the leader has gone on.
 #[test]
 fn who_only_learns_now_does_not_stand_though_it_was_told_to() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     let word = three.in_flight.iter().find(|(_, to, _)| *to == 2).cloned().expect("it is told");
     three.lose_all();
@@ -148,18 +135,17 @@ fn who_only_learns_now_does_not_stand_though_it_was_told_to() {
 
 #[test]
 fn nobody_else_is_told_to_stand() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     three.crash(2);
     transfer(&mut three, 0, 1, 2);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    three.heartbeat(0);
     assert!(leads(&three, 0, 1, &[1]));
 }
 
 /// The leader of before is no leader any more for who stands in its place.
 #[test]
 fn who_is_told_to_stand_trusts_no_leader() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.deliver(0, 2);
     assert!(matches!(three.state(2).role, Role::Candidate { .. }));
@@ -169,7 +155,7 @@ fn who_is_told_to_stand_trusts_no_leader() {
 /// It has stepped down meanwhile, and the other has not heard that it was to lead.
 #[test]
 fn a_transfer_is_over_also_when_the_same_server_leads_again() {
-    let mut three = elected();
+    let mut three = Servers::new(3).led();
     transfer(&mut three, 0, 1, 2);
     three.lose_all();
     three.receive(1, 0, Message { term: 2, body: Body::PreVote { last: Position::default() } });

@@ -7,10 +7,8 @@ use super::*;
 const COMMANDS: [u8; 6] = [200, 1, 2, 201, 202, 3];
 
 fn three() -> Servers {
-    let mut three = Servers::of(3, |server| server.batch_weight(12), &[None, None, None]);
-    three.elect(0, &[1, 2]);
-    three.timeout(0, Timer::Heartbeat);
-    three.deliver_all();
+    let mut three = Servers::of(3, |server| server.batch_weight(12), &[None, None, None]).led();
+    three.heartbeat(0);
     three
 }
 

@@ -7,9 +7,7 @@ use crate::random::Random;
 /// Saves on a disk with these faults. Whatever happens, the acknowledged values are there later. A store whose disk is
 /// not merely full accepts no further call.
 fn check<F: Form<Map>>(faults: Faults) -> Option<Fault> {
-    let medium = new_medium();
-    let mut store = open::<F>(&medium).expect("nothing fails yet");
-    store.start().expect("nothing fails yet");
+    let (medium, mut store) = started::<F>();
     medium.fail(faults);
     let mut saved = None;
     let mut failed = None;
@@ -67,9 +65,7 @@ fn a_full_disk_loses_nothing() {
 
 /// Saves while the disk is full now and then, each value until it is saved. Returns the number of failed saves.
 fn check_with_room_made<F: Form<Map>>(room: usize) -> usize {
-    let medium = new_medium();
-    let mut store = open::<F>(&medium).expect("nothing fails yet");
-    store.start().expect("nothing fails yet");
+    let (medium, mut store) = started::<F>();
     let mut failures = 0;
     for step in 0..12 {
         medium.fail(Faults { room: Some(room), ..Faults::default() });
@@ -144,9 +140,7 @@ fn where_boots_have_no_names_a_failed_sync_is_made_up_for() {
 #[test]
 fn a_save_syncs_once() {
     fn syncs<F: Form<Map>>() -> Vec<usize> {
-        let medium = new_medium();
-        let mut store = open::<F>(&medium).expect("nothing fails");
-        store.start().expect("nothing fails");
+        let (medium, mut store) = started::<F>();
         let mut syncs = vec![];
         for step in 0..10 {
             medium.fail(Faults::default());

@@ -36,6 +36,14 @@ fn open<F: Form<Map>>(medium: &Simulated) -> Result<Disk<Map, F>, Fault> {
     Disk::open_on(Arc::new(medium.clone()), Path::new("memory"), &owner())
 }
 
+/// Creates a store on a medium without faults, and starts a process on it.
+fn started<F: Form<Map>>() -> (Simulated, Disk<Map, F>) {
+    let medium = new_medium();
+    let mut store = open::<F>(&medium).expect("it opens");
+    store.start().expect("nothing fails");
+    (medium, store)
+}
+
 /// Returns the value that step `step` of a script saves: three keys, of which each step changes one and some steps
 /// remove one.
 fn value(step: u8) -> Map {
@@ -126,9 +134,7 @@ fn changes_are_written_alone_and_folded_now_and_then() {
 /// The value is not written as a change first, and once more with the next save.
 #[test]
 fn a_change_that_outweighs_the_value_is_written_once() {
-    let medium = new_medium();
-    let mut store = open::<Changes>(&medium).expect("it opens");
-    store.start().expect("nothing fails");
+    let (_, mut store) = started::<Changes>();
     let of = |large: u8, small: u8| Map::from([(0, vec![large; 200_000]), (1, vec![small])]);
     store.save(&Map::new()).expect("nothing fails");
     let mut before = store.extent.last;

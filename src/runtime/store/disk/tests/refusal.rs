@@ -112,7 +112,7 @@ fn a_store_that_has_vanished_is_not_replaced() {
     for place in [folder.path().to_path_buf(), folder.path().join("nowhere")] {
         let error = Maps::open(&place, &owner()).expect_err("there is none");
         assert!(matches!(error.fault, Fault::Vanished), "{error}");
-        assert!(error.to_string().contains("synod init"), "{error}");
+        assert!(error.to_string().contains("create the storage"), "{error}");
     }
     assert_eq!(fs::read_dir(folder.path()).expect("it is there").count(), 0);
 }
