@@ -1,5 +1,4 @@
-//! Lists the known-wrong variants of the algorithms by name, whether they are built in or not:
-//! `ALGORITHM/VARIANT.diff`.
+//! Lists the names of the mutants (`ALGORITHM/VARIANT.diff`), whether or not they are built in.
 
 use std::error::Error;
 use std::fs;

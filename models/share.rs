@@ -50,10 +50,10 @@ impl FromStr for Share {
         let number = |text: &str| text.parse::<u64>().ok().filter(|_| text.bytes().all(|byte| byte.is_ascii_digit()));
         let parts = text.split_once('/').and_then(|(one, of)| Some((number(one)?, number(of)?)));
         match parts {
-            None => Err("a share reads like 2/4, the second of four".to_string()),
-            Some((_, 0)) => Err("there is at least one share, 1/1".to_string()),
+            None => Err("expected NUMBER/TOTAL, such as 2/4 for the second of four shards".to_string()),
+            Some((_, 0)) => Err("the total number of shards must be at least 1".to_string()),
             Some((number, of)) if (1..=of).contains(&number) => Ok(Share { number, of }),
-            Some((_, of)) => Err(format!("of {of} shares the first is 1/{of} and the last {of}/{of}")),
+            Some((_, of)) => Err(format!("the shard number must be between 1 and {of}")),
         }
     }
 }
@@ -68,7 +68,7 @@ pub fn is_due(place: usize) -> bool {
     let Ok(share) = std::env::var("SYNOD_SHARE") else { return true };
     match share.parse::<Share>() {
         Ok(share) => share.has(place),
-        Err(why) => panic!("SYNOD_SHARE is \"{share}\": {why}"),
+        Err(why) => panic!("invalid SYNOD_SHARE \"{share}\": {why}"),
     }
 }
 
@@ -107,14 +107,15 @@ mod tests {
             assert_eq!(text.parse::<Share>().map(|share| share.to_string()), Ok(text.to_string()));
         }
         for (text, why) in [
-            ("0/4", "of 4 shares the first is 1/4 and the last 4/4"),
-            ("5/4", "of 4 shares the first is 1/4 and the last 4/4"),
-            ("3/0", "there is at least one share, 1/1"),
+            ("0/4", "the shard number must be between 1 and 4"),
+            ("5/4", "the shard number must be between 1 and 4"),
+            ("3/0", "the total number of shards must be at least 1"),
         ] {
             assert_eq!(text.parse::<Share>(), Err(why.to_string()));
         }
+        let malformed = "expected NUMBER/TOTAL, such as 2/4 for the second of four shards";
         for text in ["", "3", "a/b", "/4", "3/", "+1/4", "-1/4", "1/2/4", "1.5/4", "99999999999999999999/4"] {
-            assert_eq!(text.parse::<Share>(), Err("a share reads like 2/4, the second of four".to_string()), "{text}");
+            assert_eq!(text.parse::<Share>(), Err(malformed.to_string()), "{text}");
         }
     }
 }

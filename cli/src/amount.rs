@@ -19,12 +19,7 @@ pub fn threads(text: &str) -> Result<NonZeroUsize, String> {
         .ok_or_else(|| format!("must be between 1 and {THREADS_MAX}"))
 }
 
-/// Parses a number of states.
-pub fn states(text: &str) -> Result<u64, String> {
-    positive(text)
-}
-
-/// Parses a depth, counted in states.
+/// Parses a depth in states, or the length of a run in steps.
 pub fn depth(text: &str) -> Result<usize, String> {
     usize::try_from(positive(text)?).map_err(|_| format!("must be at most {}", usize::MAX))
 }
@@ -32,26 +27,6 @@ pub fn depth(text: &str) -> Result<usize, String> {
 /// Parses the length of runs that a search covers, in steps. With zero it covers the initial state.
 pub fn reach(text: &str) -> Result<usize, String> {
     usize::try_from(whole(text)?).map_err(|_| format!("must be at most {}", usize::MAX))
-}
-
-/// Parses a number of random walks.
-pub fn walks(text: &str) -> Result<u64, String> {
-    positive(text)
-}
-
-/// Parses the length of a run, in steps.
-pub fn steps(text: &str) -> Result<usize, String> {
-    depth(text)
-}
-
-/// Parses a number of events of a simulation.
-pub fn events(text: &str) -> Result<u64, String> {
-    positive(text)
-}
-
-/// Parses a seed, which is any whole number.
-pub fn seed(text: &str) -> Result<u64, String> {
-    whole(text)
 }
 
 /// Parses an amount of memory with its unit, and returns it in bytes.
@@ -94,7 +69,8 @@ pub fn time(text: &str) -> Result<Duration, String> {
 
 const NO_TIME: &str = "must be at most 8784h (366 days)";
 
-fn positive(text: &str) -> Result<u64, String> {
+/// Parses a count that must be at least 1.
+pub fn positive(text: &str) -> Result<u64, String> {
     match whole(text)? {
         0 => Err("must be at least 1".to_string()),
         number => Ok(number),
@@ -102,7 +78,7 @@ fn positive(text: &str) -> Result<u64, String> {
 }
 
 /// Parses a whole number, whose digits may be grouped: 1_000_000.
-fn whole(text: &str) -> Result<u64, String> {
+pub fn whole(text: &str) -> Result<u64, String> {
     let digits = text.replace('_', "");
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err("must be a non-negative integer".to_string());
@@ -129,10 +105,10 @@ mod tests {
     #[test]
     fn amounts_are_read() {
         assert_eq!(threads("8").map(NonZeroUsize::get), Ok(8));
-        assert_eq!(states("1_000_000"), Ok(1_000_000));
+        assert_eq!(positive("1_000_000"), Ok(1_000_000));
         assert_eq!(depth("7"), Ok(7));
         assert_eq!((reach("7"), reach("0")), (Ok(7), Ok(0)));
-        assert_eq!((walks("2_000"), steps("50"), seed("0")), (Ok(2_000), Ok(50), Ok(0)));
+        assert_eq!((positive("2_000"), depth("50"), whole("0")), (Ok(2_000), Ok(50), Ok(0)));
         assert_eq!(memory("20480KiB"), Ok(20 << 20));
         assert_eq!(memory("150mib"), Ok(150 << 20));
         assert_eq!(memory("1.5 GiB"), Ok(3 << 29));
@@ -145,10 +121,8 @@ mod tests {
     #[test]
     fn zero_is_refused() {
         assert!(threads("0").is_err());
-        assert!(states("0").is_err());
+        assert!(positive("0").is_err());
         assert!(depth("0").is_err());
-        assert!(walks("0").is_err());
-        assert!(steps("0").is_err());
         assert!(memory("0GiB").is_err());
         assert!(time("0s").is_err());
     }
@@ -159,7 +133,7 @@ mod tests {
             assert!(threads(text).is_err(), "{text}");
         }
         for text in ["", "-1", "0x7", "1.5", "dice", "18446744073709551616"] {
-            assert!(seed(text).is_err(), "{text}");
+            assert!(whole(text).is_err(), "{text}");
         }
         for text in ["", "7", "7MB", "9999999999GiB", "-4GiB", "nanGiB", "infGiB", "1e9GiB", "GiB", "1.2.3GiB"] {
             assert!(memory(text).is_err(), "{text}");
@@ -167,6 +141,6 @@ mod tests {
         for text in ["", "soon", "5d", "-1s", "99999999h", "1e400s"] {
             assert!(time(text).is_err(), "{text}");
         }
-        assert!(states("18446744073709551616").is_err());
+        assert!(positive("18446744073709551616").is_err());
     }
 }

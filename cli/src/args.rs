@@ -255,13 +255,14 @@ pub struct Simulate {
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Random seed; the same seed gives the same runs
-    #[arg(long, value_name = "S", value_parser = amount::seed, allow_hyphen_values = true, default_value = "1")]
+    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, default_value = "1")]
     pub seed: u64,
     /// Events (deliveries, timers, requests, faults) per system
-    #[arg(long, value_name = "N", value_parser = amount::events, allow_hyphen_values = true, default_value = "100000")]
+    #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
+    #[arg(default_value = "100000")]
     pub events: u64,
     /// Runs per system, of at most 10,000 events each; replaces --events
-    #[arg(long, value_name = "COUNT", value_parser = amount::events, allow_hyphen_values = true)]
+    #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
     #[arg(conflicts_with = "events")]
     pub runs: Option<u64>,
     /// Print one line of JSON per system
@@ -312,7 +313,7 @@ pub struct Replay {
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
     /// Maximum steps to check against the spec, over all nodes
-    #[arg(value_name = "N", value_parser = amount::steps, allow_hyphen_values = true, default_value = "300")]
+    #[arg(value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, default_value = "300")]
     #[arg(long = "max-steps", alias = "steps")]
     pub steps: usize,
     /// Print one line of JSON per node, and one for the specification
@@ -347,7 +348,7 @@ pub struct Judge {
     #[arg(long, value_parser = models(), default_value = Model::Linearizable.name(), hide_possible_values = true)]
     pub model: Model,
     /// Maximum search states
-    #[arg(value_name = "N", value_parser = amount::states, allow_hyphen_values = true, default_value = "10000000")]
+    #[arg(value_name = "N", value_parser = amount::positive, allow_hyphen_values = true, default_value = "10000000")]
     #[arg(long = "max-states", alias = "positions")]
     pub positions: u64,
     /// Write the conflicting operations to this SVG file
@@ -369,14 +370,14 @@ fn models() -> impl TypedValueParser<Value = Model> {
 #[command(next_help_heading = "Random walks")]
 pub struct Walking {
     /// Run COUNT random walks per system instead of an exhaustive search
-    #[arg(long, value_name = "COUNT", value_parser = amount::walks, allow_hyphen_values = true)]
+    #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
     #[arg(conflicts_with_all = ["threads", "max_depth"])]
     pub walks: Option<u64>,
     /// Maximum steps per random walk [default: 1000]
-    #[arg(long, value_name = "N", value_parser = amount::steps, allow_hyphen_values = true, requires = "walks")]
+    #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, requires = "walks")]
     pub steps: Option<usize>,
     /// Random seed; the same seed gives the same walks [default: 1]
-    #[arg(long, value_name = "S", value_parser = amount::seed, allow_hyphen_values = true, requires = "walks")]
+    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "walks")]
     pub seed: Option<u64>,
     /// Which of the walks are to be made here.
     #[command(flatten)]
@@ -414,7 +415,7 @@ pub struct Effort {
     #[arg(long, value_name = "N", value_parser = amount::threads, allow_hyphen_values = true)]
     pub threads: Option<NonZeroUsize>,
     /// Maximum states per search
-    #[arg(long, value_name = "N", value_parser = amount::states, allow_hyphen_values = true)]
+    #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
     pub max_states: Option<u64>,
     /// Memory limit, in KiB, MiB or GiB [default: 3/4 of free memory]
     #[arg(long, value_name = "SIZE", value_parser = amount::memory, allow_hyphen_values = true)]

@@ -99,12 +99,12 @@ mod tests {
     #[test]
     fn what_is_no_share_is_refused_with_the_reason() {
         for (text, why) in [
-            ("0/4", "of 4 shares the first is 1/4 and the last 4/4"),
-            ("5/4", "of 4 shares the first is 1/4 and the last 4/4"),
-            ("3/0", "there is at least one share, 1/1"),
-            ("3", "a share reads like 2/4, the second of four"),
-            ("a/b", "a share reads like 2/4, the second of four"),
-            ("-1/4", "a share reads like 2/4, the second of four"),
+            ("0/4", "the shard number must be between 1 and 4"),
+            ("5/4", "the shard number must be between 1 and 4"),
+            ("3/0", "the total number of shards must be at least 1"),
+            ("3", "expected NUMBER/TOTAL, such as 2/4 for the second of four shards"),
+            ("a/b", "expected NUMBER/TOTAL, such as 2/4 for the second of four shards"),
+            ("-1/4", "expected NUMBER/TOTAL, such as 2/4 for the second of four shards"),
         ] {
             let refusal = parsed(text).expect_err(text);
             let line = format!("error: invalid value '{text}' for '--shard <K/N>': {why}\n");

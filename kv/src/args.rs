@@ -121,7 +121,7 @@ Each node has its own configuration file, with its own id:
   data = \"/var/lib/orders\"
 
   # Everything below is optional except http. The values shown are the defaults, except that seed,
-  # listen, record.folder and transport.tls are unset by default.
+  # listen, record.directory and transport.tls are unset by default.
   seed = 7                          # random seed; if unset, a new one at each start
   batch = 256                       # maximum steps per disk sync
   listen = \"0.0.0.0:7000\"           # peer listen address, if not the node's entry in addresses
@@ -129,7 +129,7 @@ Each node has its own configuration file, with its own id:
   timers = { scale = 1.0 }          # 2.0 doubles every protocol timeout
 
   [record]                          # for synod replay raft_key_value /var/log/orders
-  folder = \"/var/log/orders\"        # if unset, nothing is recorded
+  directory = \"/var/log/orders\"     # if unset, nothing is recorded
   part_bytes = 67108864             # maximum size of one file
   parts = 16                        # number of files to keep
 
@@ -137,11 +137,11 @@ Each node has its own configuration file, with its own id:
   frame_limit = 4194304             # maximum frame size; larger messages are fragmented
   queue_messages = 16384            # send queue capacity per peer
   queue_bytes = 16777216
-  handshake = 5000
-  half_open = 64                    # maximum concurrent handshakes
+  handshake_timeout = 5000
+  max_handshakes = 64               # maximum concurrent handshakes
   keep_alive = 1000                 # idle time before a keep-alive is sent
-  silence = 5000                    # close a connection that is silent for this time
-  stall = 10000                     # close a connection whose peer reads nothing for this time
+  idle_timeout = 5000               # close a connection that is silent for this time
+  write_timeout = 10000             # close a connection whose peer reads nothing for this time
   backoff = 50                      # initial reconnect delay
   backoff_limit = 2000              # maximum reconnect delay
 

@@ -36,8 +36,9 @@ pub struct BestEffort<P> {
 }
 
 impl<P> BestEffort<P> {
-    /// Creates one of `processes` processes.
+    /// Creates one of `processes` processes. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         BestEffort { processes, payloads: PhantomData }
     }
 }

@@ -44,9 +44,10 @@ pub struct Gossip<P> {
 
 impl<P> Gossip<P> {
     /// Creates one of `processes` processes. `listeners` is the fanout: the process forwards each message to that
-    /// number of peers, or to all peers if there are fewer.
+    /// number of peers, or to all peers if there are fewer. Panics if `processes` is 0.
     #[doc(alias = "fanout")]
     pub fn new(processes: usize, listeners: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         Gossip { processes, listeners: listeners.min(processes - 1), payloads: PhantomData }
     }
 }
@@ -130,5 +131,14 @@ impl<P: Data> Gossip<P> {
             out.choose_random(key, left.map(|id| Listener { id, message: about }).collect());
             state.telling.insert(about, (message, told));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    #[should_panic(expected = "the number of processes must be at least 1, but is 0")]
+    fn zero_processes_are_rejected() {
+        super::Gossip::<u8>::new(0, 2);
     }
 }

@@ -55,8 +55,9 @@ pub struct Rounds<P> {
 }
 
 impl<P> Rounds<P> {
-    /// Creates the layer for one of `processes` processes.
+    /// Creates the layer for one of `processes` processes. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         Rounds { processes, period: PERIOD, batch_bytes: BATCH_BYTES, payloads: PhantomData }
     }
 

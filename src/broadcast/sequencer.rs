@@ -74,8 +74,9 @@ pub struct Sequencer<P> {
 }
 
 impl<P> Sequencer<P> {
-    /// Creates one of `processes` processes. Process 0 is the sequencer.
+    /// Creates one of `processes` processes. Process 0 is the sequencer. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         Sequencer { processes, sequencer: Id::from(0), payloads: PhantomData }
     }
 

@@ -65,8 +65,9 @@ pub struct Stamped<P> {
 }
 
 impl<P> Stamped<P> {
-    /// Creates one of `processes` processes.
+    /// Creates one of `processes` processes. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         Stamped { processes, payloads: PhantomData }
     }
 }

@@ -1,4 +1,5 @@
-//! The application of one process in one transaction: whether it was asked, has voted, and was told the decision.
+//! The state of one process's application in one transaction: whether it was asked to vote, has voted, and knows the
+//! decision.
 
 use super::{Decision, Indication, Transaction, Vote};
 use serde::{Deserialize, Serialize};

@@ -33,8 +33,9 @@ pub struct Arbiter<V> {
 }
 
 impl<V> Arbiter<V> {
-    /// Creates a process for a group of size `processes`.
+    /// Creates a process for a group of size `processes`. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         Arbiter { processes, values: PhantomData }
     }
 }

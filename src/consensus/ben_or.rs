@@ -43,8 +43,9 @@ pub struct BenOr {
 }
 
 impl BenOr {
-    /// Creates a process for a group of size `processes`.
+    /// Creates a process for a group of size `processes`. Panics if `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         BenOr { processes }
     }
 }

@@ -108,8 +108,9 @@ pub struct Transformed {
 
 impl Transformed {
     /// Creates the replica of process `me` in a cluster of size `processes`. All replicas must start from the same
-    /// `text`.
+    /// `text`. Panics if `processes` is 0.
     pub fn new(me: Id, processes: usize, text: &str) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         let (delivered, pending) = Default::default();
         Transformed { me, text: text.chars().collect(), delivered, pending, unseen: vec![VecDeque::new(); processes] }
     }

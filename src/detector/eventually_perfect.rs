@@ -63,8 +63,9 @@ impl EventuallyPerfect {
     ///
     /// # Panics
     ///
-    /// Panics if `first` is zero or exceeds `longest`.
+    /// Panics if `processes` is 0, or if `first` is zero or exceeds `longest`.
     pub fn new(processes: usize, first: Duration, longest: Duration) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         assert!(!first.is_zero(), "the detector's first round must be longer than zero");
         assert!(first <= longest, "the detector's first round ({first:?}) must not exceed its longest ({longest:?})");
         EventuallyPerfect { processes, first, longest }

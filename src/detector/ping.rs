@@ -55,7 +55,7 @@ const ROUND: u32 = 3;
 ///     .crash_stop(Faults::at_most(1).among([1]))
 ///     .sometimes("a stop is noticed")
 ///     .processes(|p| p.states().any(|(_, state)| state.suspected.contains(Id::from(1))))
-///     .always("only who has stopped is suspected")
+///     .always("only crashed processes are suspected")
 ///     .processes(|p| p.states().all(|(_, state)| state.suspected.iter().all(|other| p.get(other).state().is_none())));
 /// check(&system).verified();
 /// ```
@@ -71,8 +71,9 @@ impl Ping {
     ///
     /// # Panics
     ///
-    /// Panics if `delay` is zero.
+    /// Panics if `processes` is 0, or if `delay` is zero.
     pub fn new(processes: usize, delay: Duration) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         assert!(!delay.is_zero(), "the detector's message delay must be longer than zero");
         Ping { processes, delay }
     }

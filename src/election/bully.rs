@@ -37,13 +37,13 @@ use std::time::Duration;
 
 /// The times that a process waits, in delays.
 mod delays {
-    /// A leader says again that it leads.
+    /// The interval between the leader's heartbeats.
     pub const LEADING: u32 = 2;
-    /// More than a question and its answer.
+    /// The timeout for a reply to a challenge: longer than a round trip.
     pub const ASKING: u32 = 3;
-    /// More than a leader's silence and the way of its message.
+    /// A follower's timeout: longer than the heartbeat interval plus one message delay.
     pub const FOLLOWING: u32 = 4;
-    /// More than the question, the election of who answers, and the news of it.
+    /// The timeout for an announcement: longer than the challenge, the responder's election and its announcement.
     pub const WAITING: u32 = 6;
 }
 
@@ -75,8 +75,9 @@ impl Bully {
     ///
     /// # Panics
     ///
-    /// Panics if `delay` is zero.
+    /// Panics if `processes` is 0, or if `delay` is zero.
     pub fn new(processes: usize, delay: Duration) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         assert!(!delay.is_zero(), "the election's message delay must be longer than zero");
         Bully { processes, delay }
     }

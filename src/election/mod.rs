@@ -10,9 +10,11 @@
 //! | [`ring`] | a perfect detector, and links | yes | yes |
 //! | [`bully`] | a known bound on message delays | yes | yes |
 //!
-//! **There may temporarily be two leaders**, because processes learn of a crash at different times and a suspicion may
-//! be false. Rely on a leader for performance, for example as the only proposer in [Paxos](crate::consensus::paxos),
-//! but not for safety. [Raft](crate::consensus::raft) has its own election, with at most one leader per term.
+//! **If an algorithm's timing assumptions fail, there may temporarily be two leaders**, because a live leader can then
+//! be suspected. `monarch` on an eventually perfect detector allows this too. Even with one leader at a time, processes
+//! learn of a crash at different times, so some may still follow the crashed leader. Rely on a leader for performance,
+//! for example as the only proposer in [Paxos](crate::consensus::paxos), but not for safety.
+//! [Raft](crate::consensus::raft) has its own election, with at most one leader per term.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 6.2; Cachin, Guerraoui, Rodrigues,
 //! *Introduction to Reliable and Secure Distributed Programming*, section 2.6.

@@ -48,8 +48,8 @@ use std::collections::VecDeque;
 ///         Observation::Request { request: Request::Leave, .. } => *inside -= 1,
 ///         _ => {}
 ///     })
-///     .sometimes("somebody is inside").history(|inside| *inside == 1)
-///     .always("nobody else is").history(|inside| *inside <= 1);
+///     .sometimes("a process enters").history(|inside| *inside == 1)
+///     .always("mutual exclusion").history(|inside| *inside <= 1);
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]

@@ -53,8 +53,8 @@ use std::collections::BTreeMap;
 ///             *messages += under_way.len();
 ///         }
 ///     })
-///     .sometimes("the message is under way in the snapshot").history(|messages| *messages == 1)
-///     .always("it is under way once").history(|messages| *messages <= 1);
+///     .sometimes("the message is in flight in the snapshot").history(|messages| *messages == 1)
+///     .always("it is recorded at most once").history(|messages| *messages <= 1);
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]
@@ -64,8 +64,10 @@ pub struct ChandyLamport<A> {
 }
 
 impl<A> ChandyLamport<A> {
-    /// Wraps `actor`, which is one process in a group of `processes`, so that it takes part in snapshots.
+    /// Wraps `actor`, which is one process in a group of `processes`, so that it takes part in snapshots. Panics if
+    /// `processes` is 0.
     pub fn new(processes: usize, actor: A) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         ChandyLamport { processes, actor }
     }
 }

@@ -32,7 +32,7 @@ impl Harmless {
         let file = ["models", family, algorithm, "harmless.txt"].iter().collect::<PathBuf>();
         let text = match fs::read_to_string(project.join(&file)) {
             Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
-            text => text.map_err(|error| format!("{} cannot be read: {error}", file.display()))?,
+            text => text.map_err(|error| format!("cannot read {}: {error}", file.display()))?,
         };
         let reasons = read(&text).map_err(|(line, why)| format!("{}:{line}: {why}", file.display()))?;
         Ok(Harmless { file, reasons })

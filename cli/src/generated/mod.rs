@@ -239,7 +239,7 @@ mod tests {
     }
 
     fn seen() -> Seen {
-        Seen { system: Some("small".to_string()), why: "3 states, and 4 are pinned".to_string() }
+        Seen { system: Some("small".to_string()), why: "3 states, expected 4".to_string() }
     }
 
     #[test]
@@ -294,7 +294,7 @@ mod tests {
         let (summary, lines) = tell(false);
         assert_eq!(summary, "4 mutants: 1 caught, 1 counted, 1 missed, 1 unviable");
         let name = "\n    a.rs: f: leave out g()\n";
-        let counted = "src/a.rs:1:2: counted in small: 3 states, and 4 are pinned";
+        let counted = "src/a.rs:1:2: counted in small: 3 states, expected 4";
         assert_eq!(lines, format!("src/a.rs:1:2: MISSED{name}{counted}{name}"));
         let rows = tell(true).1;
         let first = concat!(

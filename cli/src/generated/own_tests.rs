@@ -15,7 +15,7 @@ impl Program {
     pub fn failing_test(&self, number: u32) -> Result<Option<String>, String> {
         let Some(path) = &self.tests else { return Ok(None) };
         run(Command::new(path).args(["--quiet", "altered::"]).env("SYNOD_ERROR", number.to_string()), PATIENCE)
-            .map_err(|error| format!("{} cannot be run: {error}", path.display()))
+            .map_err(|error| format!("cannot run {}: {error}", path.display()))
     }
 }
 

@@ -89,7 +89,7 @@ impl Program {
         let mut program = Command::new(&self.path);
         // What its handlers say when they panic is found by the search.
         let output = program.arg(number.to_string()).args(systems).stdin(Stdio::null()).stderr(Stdio::null()).output();
-        let output = output.map_err(|error| format!("{} cannot be started: {error}", self.path.display()))?;
+        let output = output.map_err(|error| format!("cannot start {}: {error}", self.path.display()))?;
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     }
 
@@ -150,7 +150,7 @@ fn read(output: &str) -> Outcome {
         }
     }
     match counted {
-        _ if !ended => Outcome::Caught(Seen { system: None, why: "the program does not survive it".to_string() }),
+        _ if !ended => Outcome::Caught(Seen { system: None, why: "the process crashed".to_string() }),
         Some(seen) => Outcome::Counted(seen),
         None => Outcome::Missed,
     }
@@ -170,7 +170,7 @@ fn survey(output: &str) -> Survey {
 mod tests {
     use super::*;
 
-    const COUNTS: &str = r#"{"system":"small","falls":false,"why":"3 states, and 4 are pinned"}"#;
+    const COUNTS: &str = r#"{"system":"small","falls":false,"why":"3 states, expected 4"}"#;
     const FALLS: &str = r#"{"system":"large","falls":true,"why":"agreement is violated"}"#;
 
     fn seen(system: &str, why: &str) -> Seen {
@@ -181,7 +181,7 @@ mod tests {
     fn a_property_tells_more_than_a_count() {
         let caught = Outcome::Caught(seen("large", "agreement is violated"));
         assert_eq!(read(&format!("{COUNTS}\n{FALLS}\n\"end\"\n")), caught);
-        let counted = Outcome::Counted(seen("small", "3 states, and 4 are pinned"));
+        let counted = Outcome::Counted(seen("small", "3 states, expected 4"));
         assert_eq!(read(&format!("{COUNTS}\n\"end\"\n")), counted);
         assert_eq!(read("\"end\"\n"), Outcome::Missed);
     }

@@ -24,19 +24,9 @@ pub struct Browser {
 impl Browser {
     pub fn start() -> Self {
         let files = tempfile::tempdir().expect("a folder");
-        let mut driver = Command::new("chromedriver")
-            .arg("--port=0")
-            .env("TMPDIR", files.path())
-            .stdout(Stdio::piped())
-            .spawn()
-            .expect("chromedriver is there: on Debian the package chromium-driver");
-        let lines = BufReader::new(driver.stdout.take().expect("a pipe")).lines();
-        let port = lines.map_while(Result::ok).find_map(|line| {
-            let rest = line.split_once("started successfully on port ")?.1;
-            Some(rest.trim_end_matches('.').to_string())
-        });
-        let mut browser =
-            Browser { driver, port: port.expect("it says where it listens"), session: String::new(), _files: files };
+        // chromedriver sometimes exits with "Address already in use", although it picks the port itself.
+        let (driver, port) = (0..5).find_map(|_| start_driver(&files)).expect("chromedriver starts in five attempts");
+        let mut browser = Browser { driver, port, session: String::new(), _files: files };
         // There is no sandbox for root, and the pages are our own.
         let arguments = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--window-size=1280,900"];
         let options = json!({ "goog:chromeOptions": { "args": arguments }, "timeouts": { "implicit": PATIENCE } });
@@ -112,6 +102,23 @@ impl Browser {
         answer.read_exact(&mut json).expect("an answer");
         serde_json::from_slice(&json).expect("JSON")
     }
+}
+
+/// Starts `chromedriver` and returns it with its port, or `None` if it exits instead of listening.
+fn start_driver(files: &TempDir) -> Option<(Child, String)> {
+    let mut driver = Command::new("chromedriver")
+        .arg("--port=0")
+        .env("TMPDIR", files.path())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("chromedriver must be installed: on Debian, the package chromium-driver");
+    for line in BufReader::new(driver.stdout.take().expect("a pipe")).lines().map_while(Result::ok) {
+        if let Some((_, port)) = line.split_once("started successfully on port ") {
+            return Some((driver, port.trim_end_matches('.').to_string()));
+        }
+    }
+    driver.wait().expect("it was started");
+    None
 }
 
 impl Drop for Browser {

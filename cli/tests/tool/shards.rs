@@ -56,7 +56,7 @@ fn what_cannot_be_divided_or_joined_is_refused_with_the_reason() {
         ("check paxos/one_process --shard 1/2", "--shard 1/2 requires --walks: an exhaustive search cannot be split"),
         ("simulate paxos/one_process --shard 1/2", "--shard 1/2 requires --runs: "),
         ("simulate paxos/one_process --runs 5 --events 9", "'--events <N>'"),
-        ("check paxos/one_process --walks 5 --shard 3/2", "of 2 shares the first is 1/2 and the last 2/2"),
+        ("check paxos/one_process --walks 5 --shard 3/2", "the shard number must be between 1 and 2"),
         ("join no/such/file.json", "cannot read no/such/file.json: "),
         (&format!("join {folder}"), "cannot read "),
     ] {

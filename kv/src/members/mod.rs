@@ -128,9 +128,10 @@ impl Members {
         if ![founders, present(&book.configured), present(&known)].contains(&present(configured)) {
             return Err(Refused(format!(
                 "addresses: the configuration lists {}, but the cluster of this store has {}; restore the list, and \
-                 change membership while the cluster runs (see 'synod members --help')",
+                 change membership while the cluster runs (see '{} members --help')",
                 in_words(&present(configured)),
-                in_words(&present(&known))
+                in_words(&present(&known)),
+                crate::output::program()
             )));
         }
         let is_new = book.configured != configured;

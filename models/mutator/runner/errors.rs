@@ -29,7 +29,7 @@ fn chosen() -> u32 {
 /// The error that a variable names: tests are given no arguments.
 #[cold]
 fn named() -> u32 {
-    crate::search::limit_memory();
+    limit_memory();
     choose(std::env::var("SYNOD_ERROR").map_or(0, |number| number.parse().expect("the number of an error")));
     chosen()
 }
@@ -66,3 +66,15 @@ pub fn compare(number: u32, answer: bool, other: impl FnOnce() -> bool) {
 pub fn that_matter() -> Vec<u32> {
     (0..).zip(&MATTERS).filter(|(_, matters)| matters.swap(false, Relaxed)).map(|(number, _)| number).collect()
 }
+
+/// Limits the address space, so that a mutant that allocates without end fails instead of exhausting the machine.
+#[cfg(unix)]
+pub fn limit_memory() {
+    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+    let limit = Rlimit { current: Some(3 << 30), ..getrlimit(Resource::As) };
+    // Where there is no such limit, the system has one of its own.
+    let _ = setrlimit(Resource::As, limit);
+}
+
+#[cfg(not(unix))]
+pub fn limit_memory() {}

@@ -16,14 +16,13 @@ const STATES: u64 = 1_000;
 /// The slowest searches find more states in a second, on a busy machine too, which may stop for a while.
 const SLOW: u64 = 200;
 const PAUSE: Duration = Duration::from_secs(10);
-const MEMORY: u64 = 3 << 30;
 
 /// Until when the present search has to end, and what it is of.
 static END: Mutex<Option<(Instant, &'static str)>> = Mutex::new(None);
 
 /// Searches the named systems from smallest to largest.
 pub fn all(mut cases: Vec<Case>, names: &[String]) {
-    limit_memory();
+    errors::limit_memory();
     thread::spawn(watch);
     let surveys = errors::is_none_made();
     cases.retain(|case| names.iter().any(|name| name == case.name));
@@ -66,11 +65,11 @@ fn judge(case: &Case, report: &Report) -> (bool, String) {
         Expectation::Violated { property, steps } => report.violates(property, steps),
     };
     match report.first_violation() {
-        _ if is_overdue(case, report) => (true, "nothing is violated where something should be".to_string()),
-        _ if report.verdict == Verdict::Incomplete => (false, "the search does not end where it should".to_string()),
-        _ if as_expected => (false, format!("{} states, and {} are pinned", report.unique, case.unique)),
+        _ if is_overdue(case, report) => (true, "the expected violation did not occur".to_string()),
+        _ if report.verdict == Verdict::Incomplete => (false, "the search exceeded its limits".to_string()),
+        _ if as_expected => (false, format!("{} states, expected {}", report.unique, case.unique)),
         Some(first) => (true, format!("{} is violated", first.name)),
-        None => (true, "nothing is violated where something should be".to_string()),
+        None => (true, "the expected violation did not occur".to_string()),
     }
 }
 
@@ -92,20 +91,9 @@ fn watch() {
         thread::sleep(Duration::from_millis(50));
         let end = *END.lock().expect("nobody panics with it");
         if let Some((_, system)) = end.filter(|(end, _)| *end < Instant::now()) {
-            tell(system, true, "a step does not end");
+            tell(system, true, "a step does not terminate");
             println!("\"end\"");
             exit(0);
         }
     }
 }
-
-#[cfg(unix)]
-pub fn limit_memory() {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-    let limit = Rlimit { current: Some(MEMORY), ..getrlimit(Resource::As) };
-    // Where there is no such limit, the system has one of its own.
-    let _ = setrlimit(Resource::As, limit);
-}
-
-#[cfg(not(unix))]
-pub fn limit_memory() {}

@@ -48,13 +48,13 @@ struct Span {
 /// Runs `cargo`, which must build a single executable.
 pub fn build(cargo: &mut Command) -> Result<Built, String> {
     let output = cargo.arg("--message-format=json").stdin(Stdio::null()).output();
-    let output = output.map_err(|error| format!("cargo cannot be started: {error}"))?;
+    let output = output.map_err(|error| format!("cannot start cargo: {error}"))?;
     let (program, complaints) = read(&String::from_utf8_lossy(&output.stdout));
     match program {
         Some(program) if output.status.success() => Ok(Built::Program(program)),
         _ if complaints.is_empty() => {
             let said = String::from_utf8_lossy(&output.stderr);
-            let why = said.lines().find(|line| line.starts_with("error")).unwrap_or("it does not say why");
+            let why = said.lines().find(|line| line.starts_with("error")).unwrap_or("it printed no error");
             Err(format!("cargo cannot build the mutants: {why}"))
         }
         _ => Ok(Built::Refused(complaints)),

@@ -4,7 +4,7 @@
 //! only nodes read. A `while` condition is never replaced with `true`, because it takes no search to see that such a
 //! loop never ends.
 
-use crate::modules::{Source, has_tests_alone};
+use crate::modules::{Source, has_tests_alone, one_line};
 use crate::signatures::Signatures;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -80,19 +80,6 @@ pub fn errors(source: &Source, signatures: &Signatures) -> Vec<Found> {
     finder.visit_file(&source.syntax);
     finder.found.sort_by_key(|found| (found.range.start, found.range.end));
     finder.found
-}
-
-/// Collapses a piece of source onto one line.
-pub fn one_line(text: &str) -> String {
-    let words: Vec<&str> = text.split_whitespace().collect();
-    let mut line = words.join(" ").replace("( ", "(").replace(", )", ")").replace(" )", ")").replace(" ?", "?");
-    // A method that stands in a line of its own, and not what `..` leaves out.
-    for place in line.match_indices(" .").map(|(place, _)| place).collect::<Vec<_>>().into_iter().rev() {
-        if !line[place..].starts_with(" ..") {
-            line.remove(place);
-        }
-    }
-    line
 }
 
 struct Finder<'a> {

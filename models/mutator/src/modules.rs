@@ -39,7 +39,7 @@ fn read(
     let places = [folder.join(format!("{name}.rs")), inner.join("mod.rs")];
     let path = places.into_iter().find(|path| project.join(path).exists());
     let path = path.ok_or_else(|| format!("there is no module {}", inner.display()))?;
-    let unreadable = |why: &dyn std::fmt::Display| format!("{} cannot be read: {why}", path.display());
+    let unreadable = |why: &dyn std::fmt::Display| format!("cannot read {}: {why}", path.display());
     let text = fs::read_to_string(project.join(&path)).map_err(|error| unreadable(&error))?;
     let text = text.trim_start_matches('\u{feff}').to_string();
     let syntax = syn::parse_file(&text).map_err(|error| unreadable(&error))?;
@@ -61,6 +61,19 @@ pub fn has_tests_alone(attributes: &[Attribute]) -> bool {
         Meta::List(list) => list.path.is_ident("cfg") && list.tokens.to_string() == "test",
         Meta::NameValue(_) => false,
     })
+}
+
+/// Collapses a piece of source onto one line.
+pub fn one_line(text: &str) -> String {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let mut line = words.join(" ").replace("( ", "(").replace(", )", ")").replace(" )", ")").replace(" ?", "?");
+    // A method that stands in a line of its own, and not what `..` leaves out.
+    for place in line.match_indices(" .").map(|(place, _)| place).collect::<Vec<_>>().into_iter().rev() {
+        if !line[place..].starts_with(" ..") {
+            line.remove(place);
+        }
+    }
+    line
 }
 
 #[cfg(test)]

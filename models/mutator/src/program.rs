@@ -38,7 +38,7 @@ pub fn build(
 ) -> Result<Program, String> {
     let Target { family, algorithm, mutated, copied } = target;
     let folder = folder.join(&mutated.name);
-    let unwritable = |error| format!("{} cannot be written: {error}", folder.display());
+    let unwritable = |error| format!("cannot write {}: {error}", folder.display());
     let (altered, systems, root) = (folder.join(ALTERED), folder.join("systems"), folder.join("root.rs"));
     for source in modules::of(project, &Path::new("models").join(family), algorithm)? {
         let text = transplant::systems(&source.text, target);

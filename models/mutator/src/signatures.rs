@@ -1,7 +1,6 @@
 //! Finds the function arguments that can be swapped because they have the same type.
 
-use crate::find::one_line;
-use crate::modules::{Source, has_tests_alone};
+use crate::modules::{Source, has_tests_alone, one_line};
 use std::collections::BTreeMap;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};

@@ -201,7 +201,7 @@ impl<'a, L: Layer, A: Module<Request = L::RequestBelow, Indication = L::Indicati
                 let pending = (&event, &self.between);
                 allowed = events_allowed(EVENTS_MAX, self.between.len(), size::of(&(&**state, pending)));
             }
-            assert!(handled < allowed, "layer and module answered each other {handled} times in one step");
+            assert!(handled < allowed, "livelock: layer and module exchanged {handled} events in one step");
             handled += 1;
             match event {
                 Between::Request(request) => self.below(state, |below, out| {

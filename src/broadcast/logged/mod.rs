@@ -104,8 +104,10 @@ impl<P, S> Logged<P, S> {
     /// Creates one of `processes` processes.
     ///
     /// The weight of an update is its size, as estimated by [`size::of`], in units of 4 KiB and rounded up. An update
-    /// above 256 MiB is rejected. A message holds up to [`BYTES`] of updates, or a single larger one.
+    /// above 256 MiB is rejected. A message holds up to [`BYTES`] of updates, or a single larger one. Panics if
+    /// `processes` is 0.
     pub fn new(processes: usize) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         Logged {
             processes,
             format: u32::MIN,

@@ -1,12 +1,14 @@
 //! The handlers of updates: a new one is sent to everyone, and a process that has missed some asks for them.
 
-use super::repair::PROBE;
 use super::{Body, Error, Indication, Log, Logged, Message, Request, Snapshot, Update, lacking};
 use crate::broadcast::Deliver;
 use crate::event::{Data, Emit, Event, others};
 use crate::time::vector::VectorClock;
 use stateright::actor::{Actor, Id, Out};
 use std::collections::BTreeMap;
+
+/// Added to the number of parts in a probe, and returned in the offer. No snapshot has as many parts.
+pub(super) const PROBE: usize = 1 << 31;
 
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -4,7 +4,7 @@
 //!
 //! Earlier releases take a probe for a question, and never get an offer because they send no probe.
 
-use super::process::Process;
+use super::process::{PROBE, Process};
 use super::{Body, Peer, Snapshot, lacking};
 use crate::event::Data;
 use crate::size;
@@ -13,8 +13,6 @@ use stateright::actor::Id;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Added to the number of parts in a probe, and returned in the offer. No snapshot has as many parts.
-pub(super) const PROBE: usize = 1 << 31;
 /// The bytes up to which a probe is answered like a question.
 pub(super) const SMALL: u64 = 1 << 10;
 /// The bytes from which an answer is too large to fetch from several peers at once.

@@ -1,6 +1,6 @@
 //! Long runs, limits, costs and bad input.
 
-use super::repair::PROBE;
+use super::process::PROBE;
 use super::*;
 use crate::broadcast::Deliver;
 use crate::by_hand::{Cluster, Process};

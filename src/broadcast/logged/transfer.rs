@@ -1,7 +1,7 @@
 //! The handlers of snapshots: they let the log forget, and go in parts to a process that lacks what is forgotten.
 
-use super::process::Process;
-use super::repair::{LARGE, PROBE, SMALL};
+use super::process::{PROBE, Process};
+use super::repair::{LARGE, SMALL};
 use super::{Body, Error, Indication, Peer, Snapshot};
 use crate::event::{Data, Emit};
 use crate::size;

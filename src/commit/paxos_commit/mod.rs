@@ -54,8 +54,9 @@ pub struct PaxosCommit {
 
 impl PaxosCommit {
     /// Creates the layer for one process in a cluster of size `processes`. `patience` is both the timeout for a
-    /// transaction's votes and the retransmission interval.
+    /// transaction's votes and the retransmission interval. Panics if `processes` is 0.
     pub fn new(processes: usize, patience: Range<Duration>) -> Self {
+        assert!(processes > 0, "the number of processes must be at least 1, but is 0");
         PaxosCommit { processes, patience }
     }
 }

@@ -6,9 +6,8 @@
 
 use super::StateMachine;
 use super::client_sessions::Operation;
-use super::limits::{Limits, Load, bytes_of};
-use super::proposals::Proposals;
-use crate::rename::Rename;
+use super::limits::{Limits, bytes_of};
+use super::proposals::{Forwarding, Proposals};
 use std::time::Duration;
 
 /// No further message is sent while this many proposals are in flight.
@@ -16,18 +15,6 @@ const PROPOSALS: u64 = 4096;
 
 /// The number of times that the retransmission timeout doubles.
 const DOUBLINGS: u8 = 3;
-
-/// The flow control state of a follower's proposals.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
-pub(super) struct Forwarding {
-    /// The first proposal that is held back, if any is.
-    held: Option<u64>,
-    load: Load,
-    /// The heartbeat intervals since the last progress or retransmission.
-    waited: u32,
-    /// Progress does not reset this, or a slow leader would get every message twice.
-    doublings: u8,
-}
 
 /// An event after which proposals may have to be forwarded.
 #[derive(Clone, Copy, Debug)]

@@ -1,6 +1,6 @@
 //! The pending proposals of a server's application.
 
-use super::forwarding::Forwarding;
+use super::limits::Load;
 use crate::rename::Rename;
 use std::collections::VecDeque;
 use std::fmt;
@@ -12,6 +12,18 @@ pub struct Proposals<C> {
     last: u64,
     waiting: VecDeque<Waiting<C>>,
     pub(super) forwarding: Forwarding,
+}
+
+/// The flow control state of a follower's proposals.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+pub(super) struct Forwarding {
+    /// The first proposal that is held back, if any is.
+    pub(super) held: Option<u64>,
+    pub(super) load: Load,
+    /// The heartbeat intervals since the last progress or retransmission.
+    pub(super) waited: u32,
+    /// Progress does not reset this, or a slow leader would get every message twice.
+    pub(super) doublings: u8,
 }
 
 /// A pending command.

@@ -6,26 +6,12 @@
 
 use super::durable::Durable;
 use super::limits::{self, Limits};
-use super::snapshot::{Part, Transfer};
-use crate::rename::Rename;
+use super::snapshot::{Cursor, Part, Transfer, window};
 use std::hash::Hash;
 use std::sync::Arc;
 
-/// The largest number of parts in flight.
-const PARTS: u64 = 4096;
-
 /// An outdated snapshot is replaced after this many heartbeats without progress.
 const STALLED: u8 = 100;
-
-/// The flow control state of a [`Transfer`], beside the number of the first unacknowledged part.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
-pub(super) struct Cursor {
-    /// The number of parts that were sent after the first unacknowledged one.
-    ahead: u64,
-    parity: bool,
-    /// The heartbeats without progress since the snapshot became outdated.
-    stalled: u8,
-}
 
 /// What to send for a transfer that is not acknowledged.
 pub enum Retry<P> {
@@ -33,11 +19,6 @@ pub enum Retry<P> {
     Part(Part<P>),
     /// A probe with this round number.
     Probe(u64),
-}
-
-/// Returns the number of parts that may be in flight when this many are acknowledged.
-pub(super) fn window(acknowledged: u64) -> u64 {
-    acknowledged.clamp(1, PARTS)
 }
 
 #[doc(hidden)]

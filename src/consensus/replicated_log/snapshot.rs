@@ -10,7 +10,6 @@ use super::entry::Position;
 use super::log::Log;
 use super::parts::Parts;
 use super::proposal_order::Sessions;
-use super::sending::{Cursor, window};
 use crate::rename::{Rename, Renaming};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -18,6 +17,9 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Formatter};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
+
+/// The largest number of parts in flight.
+const PARTS: u64 = 4096;
 
 /// The metadata of a snapshot: its log position, configuration and last proposals.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
@@ -47,6 +49,21 @@ pub struct Transfer<P> {
     pub snapshot: Arc<Snapshot<P>>,
     /// The number of the part that the follower needs next.
     pub number: u64,
+}
+
+/// The flow control state of a [`Transfer`], beside the number of the first unacknowledged part.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+pub(super) struct Cursor {
+    /// The number of parts that were sent after the first unacknowledged one.
+    pub(super) ahead: u64,
+    pub(super) parity: bool,
+    /// The heartbeats without progress since the snapshot became outdated.
+    pub(super) stalled: u8,
+}
+
+/// Returns the number of parts that may be in flight when this many are acknowledged.
+pub(super) fn window(acknowledged: u64) -> u64 {
+    acknowledged.clamp(1, PARTS)
 }
 
 /// The state machine and all other replicated state as of one log position. Clones share the parts.

@@ -70,7 +70,7 @@ impl<A: Module> Committer<A> {
         }
     }
 
-    /// Returns a channel that tells whether the present save has failed until now.
+    /// Returns a channel that reports whether the current save has failed so far.
     pub fn trouble(&self) -> watch::Receiver<Trouble> {
         self.trouble.clone()
     }

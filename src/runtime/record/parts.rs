@@ -18,7 +18,7 @@ pub(super) struct Parts {
 }
 
 impl Parts {
-    /// Begins the first part of a life, in a folder that is made if it is not there. A file is never written over.
+    /// Starts the first part of an incarnation, creating the directory if necessary. Never overwrites a file.
     pub fn begin(folder: &Path, settings: &Settings, head: Head) -> io::Result<Self> {
         fs::create_dir_all(folder)?;
         let keep = settings.parts.get();
@@ -28,8 +28,7 @@ impl Parts {
         Ok(parts)
     }
 
-    /// Writes whole lines, of which the first is line `first` of the life. When this returns they are the operating
-    /// system's.
+    /// Writes whole lines, starting at line `first` of the incarnation. On return, the operating system has them.
     pub fn write(&mut self, lines: &[u8], first: u64) -> io::Result<()> {
         let length = lines.len() as u64;
         if first > self.head.line && self.written + length > self.limit {

@@ -56,7 +56,7 @@ enum Pending<A: Module> {
 }
 
 impl<A: Module> Tape<A> {
-    /// Begins the record of a life.
+    /// Starts the recording of an incarnation.
     pub fn begin(scribe: Scribe<A>, folder: &Path, settings: &Settings, identity: &Identity) -> io::Result<Self> {
         let head = Head {
             record: FORMAT,
@@ -131,7 +131,7 @@ impl<A: Module> Tape<A> {
         self.line(&Line::Commit { line, time });
     }
 
-    /// Whether so much is gathered that it should be written out, whoever may have seen it.
+    /// Returns `true` if the buffer is large enough to be written out, even if no output has left yet.
     pub fn is_long(&self) -> bool {
         self.lines.len() > LONG
     }

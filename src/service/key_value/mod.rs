@@ -71,7 +71,7 @@ pub type Indication = Keyed<Key, crate::register::Indication<Entry>>;
 /// let (state, _) = start(&process, Id::from(0), 1, &None)?;
 /// let mut desk = Desk::new(Id::from(0), 1);
 /// let (_, request) = desk.submit("milk".into(), Operation::Write(Some(Bytes::from("2 pints"))), "Ann");
-/// let input = Input::Request(request.expect("nobody else is in line"));
+/// let input = Input::Request(request.expect("no other request is queued"));
 /// let (_, effects) = react(&process, Id::from(0), 1, &state, input)?;
 /// let (answers, _) = desk.take(effects.indications.into_iter().next().expect("a majority of one is up"));
 /// assert_eq!(answers[0].caller, "Ann");

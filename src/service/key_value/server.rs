@@ -49,7 +49,7 @@ const KEPT: u64 = 2 * FLIGHT as u64 * MESSAGE;
 /// use synod::step::{Input, react, start};
 ///
 /// # fn main() -> Result<(), synod::step::Misuse> {
-/// // A cluster of one, driven by hand: it leads as soon as it finds that nobody does.
+/// // A cluster of one, driven by hand: it becomes leader when its election timer fires.
 /// let process = server(1);
 /// let (state, _) = start(&process, Id::from(0), 1, &None)?;
 /// let (state, _) = react(&process, Id::from(0), 1, &state, Input::Timeout(Timer::Election))?;

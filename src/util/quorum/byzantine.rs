@@ -128,7 +128,7 @@ mod tests {
         assert_eq!(Byzantine::new(4, 1).map(|quorums| quorums.faulty()), Ok(1));
         assert_eq!(
             Byzantine::new(6, 2).unwrap_err().to_string(),
-            "2 faulty processes among 6 are too many: there must be more than 3 times as many processes as faulty ones"
+            "cluster size (6) must exceed 3 times the number of faulty processes (2)"
         );
     }
 

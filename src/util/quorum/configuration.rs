@@ -115,13 +115,13 @@ mod tests {
     fn refuses_a_list_without_quorums() {
         let error = Configuration::new(3, [set([0])], []).unwrap_err();
         assert_eq!(error, QuorumError::NoQuorum { operation: Operation::Write });
-        assert_eq!(error.to_string(), "the configuration has no write quorum, so no write could end");
+        assert_eq!(error.to_string(), "the configuration has no write quorum: add at least one");
     }
 
     #[test]
     fn refuses_members_outside_the_system() {
         let error = Configuration::new(3, [set([0, 1])], [set([0, 3])]).unwrap_err();
-        assert_eq!(error.to_string(), "the quorum {0, 3} has members outside the system, whose ids are below 3");
+        assert_eq!(error.to_string(), "the IDs in quorum {0, 3} must be less than cluster size (3)");
     }
 
     #[test]

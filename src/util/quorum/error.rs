@@ -84,7 +84,7 @@ impl Display for QuorumError {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Size { processes } => {
-                write!(f, "a quorum system has 1 to {} processes, not {processes}", ProcessSet::LIMIT)
+                write!(f, "cluster size ({processes}) must be between 1 and {}", ProcessSet::LIMIT)
             }
             Self::Unreachable { operation, threshold, processes } => {
                 write!(f, "{operation} quorum ({threshold}) must not exceed cluster size ({processes})")
@@ -94,17 +94,16 @@ impl Display for QuorumError {
             }
             Self::TooManyFaulty { faulty, processes, share } => write!(
                 f,
-                "{faulty} faulty processes among {processes} are too many: \
-                 there must be more than {share} times as many processes as faulty ones"
+                "cluster size ({processes}) must exceed {share} times the number of faulty processes ({faulty})"
             ),
             Self::NoQuorum { operation } => {
-                write!(f, "the configuration has no {operation} quorum, so no {operation} could end")
+                write!(f, "the configuration has no {operation} quorum: add at least one")
             }
             Self::Stranger { quorum, processes } => {
-                write!(f, "the quorum {quorum:?} has members outside the system, whose ids are below {processes}")
+                write!(f, "the IDs in quorum {quorum:?} must be less than cluster size ({processes})")
             }
             Self::Disjoint { read, write } => {
-                write!(f, "the read quorum {read:?} and the write quorum {write:?} have no process in common")
+                write!(f, "read quorum {read:?} and write quorum {write:?} must intersect")
             }
         }
     }

@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "a quorum system has 1 to 64 processes, not 0")]
+    #[should_panic(expected = "cluster size (0) must be between 1 and 64")]
     fn a_system_without_processes_panics() {
         Majority::new(0);
     }

@@ -74,7 +74,7 @@ impl ProcessSet {
     /// Panics if the ID is not below [`LIMIT`](Self::LIMIT).
     pub fn insert(&mut self, process: Id) -> bool {
         let Some(bit) = bit(process) else {
-            panic!("process {} cannot be in a ProcessSet: its ids go from 0 to 63", usize::from(process));
+            panic!("process {} cannot be in a ProcessSet: IDs must be less than 64", usize::from(process));
         };
         let new = self.0 & bit == 0;
         self.0 |= bit;
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "process 64 cannot be in a ProcessSet: its ids go from 0 to 63")]
+    #[should_panic(expected = "process 64 cannot be in a ProcessSet: IDs must be less than 64")]
     fn inserting_beyond_the_limit_panics() {
         set([64]);
     }

@@ -91,8 +91,8 @@ impl Display for Fault {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Fault::Vanished => f.write_str(
-                "not found; run `synod init` if this node has never run, but a node that has lost its storage must not \
-                 start with an empty one",
+                "not found; create the storage if this node has never run, but a node that has lost its storage must \
+                 not start with an empty one",
             ),
             Fault::NotEmpty { found } => {
                 write!(f, "the directory is not empty (it contains {}); use an empty directory", found.display())

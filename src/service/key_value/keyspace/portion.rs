@@ -72,12 +72,12 @@ impl<'d> Visitor<'d> for Written {
     type Value = Portion;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "a part of a snapshot")
+        write!(f, "a snapshot part")
     }
 
     /// Reads a format without names of fields, where the number of writes shows what follows.
     fn visit_seq<A: SeqAccess<'d>>(self, mut fields: A) -> Result<Portion, A::Error> {
-        let missing = || A::Error::custom("a part of a snapshot is cut off");
+        let missing = || A::Error::custom("the snapshot part is truncated");
         let writes = fields.next_element()?.ok_or_else(missing)?;
         if writes != NO_KEYS {
             return Ok(Portion::Keys(Part { writes, entries: fields.next_element()?.ok_or_else(missing)? }));
@@ -99,7 +99,7 @@ impl<'d> Visitor<'d> for Written {
         match (beside, writes, entries) {
             (Some(beside), ..) => Ok(Portion::Beside(beside)),
             (None, Some(writes), Some(entries)) => Ok(Portion::Keys(Part { writes, entries })),
-            _ => Err(A::Error::custom("a part of a snapshot has keys or something else")),
+            _ => Err(A::Error::custom("a snapshot part must have either `writes` and `entries`, or `beside`")),
         }
     }
 }
