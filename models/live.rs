@@ -1,7 +1,17 @@
-//! Networks on which liveness depends on fairness.
+//! Networks with unlimited faults, on which liveness depends on fairness.
 
 use synod::event::{Data, Module};
-use synod::system::{Fair, Fairness, Network, System};
+use synod::system::{Fair, Fairness, Limit, Network, System};
+
+/// Returns a network that may lose, duplicate and reorder any message, any number of times.
+pub fn any_network() -> Network {
+    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
+}
+
+/// Returns a network like [`any_network`] that eventually delivers a message that is retransmitted forever.
+pub fn any_links() -> Network {
+    Network::unordered().fair_loss().duplication(Limit::Unlimited)
+}
 
 /// Uses fair-loss links: loss is unlimited, but strong fairness eventually delivers a message that is retransmitted
 /// forever. Intended for actors over perfect links.

@@ -2,7 +2,7 @@
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use crate::Algorithm;
-use crate::conformance::{Conformance, Suite};
+use crate::conformance::Suite;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use synod::broadcast::agreed::{Agreed, Indication, Order};
@@ -12,6 +12,8 @@ use synod::event::{Data, Module};
 use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, Timing};
+
+pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for total order broadcast over Raft.
 pub fn algorithm() -> Algorithm {
@@ -54,12 +56,10 @@ pub fn suite() -> Suite {
         let system = in_step(delivery::asking(group(processes), Network::unordered(), scripts));
         delivery::ordered("MCDeliveryTotal", system.crash_stop(Faults::at_most(1).among([0])))
     };
-    Suite {
-        instances: vec![asked(2, &[&[1], &[2]]).taking(70).besides("the log, and who leads")],
-        walks: 100,
-        sampled: vec![asked(3, &[&[1, 3], &[2], &[]])],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        asked(2, &[&[1], &[2]]).taking(70).besides("the log, and who leads"),
+        asked(3, &[&[1, 3], &[2], &[]]),
+    )
 }
 
 /// Creates one process of a group of `processes`.
@@ -70,12 +70,6 @@ pub fn process<P: Data>(processes: usize) -> Agreed<P> {
 /// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Agreed<P>> {
     runs::over_perfect_links(process(processes))
-}
-
-/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
-/// `scripts[p]`, and any `stops` processes may crash.
-pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
-    delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }
 
 /// What a message takes at most.

@@ -56,40 +56,32 @@ fn cost_among<A: Broadcasting>(actors: Vec<A>) -> Cost {
     broadcast(&mut Cluster::new(actors))
 }
 
+/// Asserts that a broadcast among `n` processes costs `expected(n)`, and nothing for a single process.
+fn costs<A: Broadcasting + Clone>(actor: impl Fn(usize) -> A, expected: impl Fn(usize) -> Cost) {
+    assert_eq!(cost_among(vec![actor(1)]), Cost { messages: 0, delays: 0 });
+    for n in 2..=7 {
+        assert_eq!(cost_among(vec![actor(n); n]), expected(n));
+    }
+}
+
 #[test]
 fn best_effort_sends_one_message_to_each_other_process() {
-    assert_eq!(cost_among(vec![BestEffort::new(1)]), Cost { messages: 0, delays: 0 });
-    for n in 2..=7 {
-        let cost = cost_among(vec![BestEffort::new(n); n]);
-        assert_eq!(cost, Cost { messages: n - 1, delays: 1 });
-    }
+    costs(BestEffort::new, |n| Cost { messages: n - 1, delays: 1 });
 }
 
 #[test]
 fn eager_sends_one_message_from_each_process_to_each_other() {
-    assert_eq!(cost_among(vec![Eager::new(1)]), Cost { messages: 0, delays: 0 });
-    for n in 2..=7 {
-        let cost = cost_among(vec![Eager::new(n); n]);
-        assert_eq!(cost, Cost { messages: n * (n - 1), delays: 1 });
-    }
+    costs(Eager::new, |n| Cost { messages: n * (n - 1), delays: 1 });
 }
 
 #[test]
 fn uniform_sends_as_much_as_eager_and_waits_for_a_second_delay() {
-    assert_eq!(cost_among(vec![Uniform::new(Majority::new(1))]), Cost { messages: 0, delays: 0 });
-    for n in 2..=7 {
-        let cost = cost_among(vec![Uniform::new(Majority::new(n)); n]);
-        assert_eq!(cost, Cost { messages: n * (n - 1), delays: 2 });
-    }
+    costs(|n| Uniform::new(Majority::new(n)), |n| Cost { messages: n * (n - 1), delays: 2 });
 }
 
 #[test]
 fn stamps_cost_an_acknowledgement_from_each_process_to_each_other() {
-    assert_eq!(cost_among(vec![Stamped::new(1)]), Cost { messages: 0, delays: 0 });
-    for n in 2..=7 {
-        let cost = cost_among(vec![Stamped::new(n); n]);
-        assert_eq!(cost, Cost { messages: n - 1 + (n - 1) * (n - 1), delays: 2 });
-    }
+    costs(Stamped::new, |n| Cost { messages: n - 1 + (n - 1) * (n - 1), delays: 2 });
 }
 
 /// The first `broadcasts` messages of process 0, each of which has been delivered.

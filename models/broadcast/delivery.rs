@@ -25,7 +25,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::event::{Data, Module, processes};
-use synod::system::{Limit, Network, Observation, ObservationOf, Script, System, View};
+use synod::system::{Network, Observation, ObservationOf, Script, System, View};
 use tla_eval::{State, Value};
 
 type Message = (Id, Payload);
@@ -38,7 +38,7 @@ type Message = (Id, Payload);
 /// Panics if `run` has another order, which [`Deliveries`] does not record. Use [`ordered`] for those.
 pub fn conformance<A: Broadcasting>(run: &'static str, system: System<A, Deliveries>) -> Conformance {
     let order = order_of(run);
-    assert!(["none", "sender"].contains(&&*order), "{run} has {order} order, of which `Deliveries` know too little");
+    assert!(["none", "sender"].contains(&&*order), "{run} has {order} order, which `Deliveries` does not record");
     held(run, system, |deliveries| state(deliveries, &BTreeSet::new()))
 }
 
@@ -68,14 +68,18 @@ pub fn broadcasting<A: Broadcasting>(
     stops: u8,
     scripts: &[&[Payload]],
 ) -> Conformance {
-    let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
-    ordered(run, asking(actors, network, scripts).crash_stop(stops))
+    ordered(run, asking(actors, crate::live::any_network(), scripts).crash_stop(stops))
+}
+
+/// Returns the check of [`broadcasting`] for a total order broadcast.
+pub fn in_total_order<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
+    broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }
 
 fn order_of(run: &str) -> String {
     let manifest = Manifest::read();
     let order = manifest.run(run).constants.get("Order");
-    order.unwrap_or_else(|| panic!("{run} is no run of Delivery")).trim_matches('"').to_string()
+    order.unwrap_or_else(|| panic!("{run} is not a run of Delivery.tla")).trim_matches('"').to_string()
 }
 
 fn held<A: Broadcasting, H: Data>(
@@ -277,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic = "of which `Deliveries` know too little"]
+    #[should_panic = "which `Deliveries` does not record"]
     fn causal_order_needs_more_than_deliveries() {
         conformance("MCDeliveryCausal", three_messages(causal()));
     }

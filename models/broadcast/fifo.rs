@@ -49,16 +49,12 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite {
-        instances: vec![
-            conformance(vec![process(3); 3], 1, &[&[1, 3], &[2], &[]])
-                .taking(1_163)
-                .besides("what is relayed, and what waits"),
-        ],
-        walks: 100,
-        sampled: vec![conformance(vec![process(4); 4], 1, &[&[1, 3], &[2], &[], &[4]])],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(vec![process(3); 3], 1, &[&[1, 3], &[2], &[]])
+            .taking(1_163)
+            .besides("what is relayed, and what waits"),
+        conformance(vec![process(4); 4], 1, &[&[1, 3], &[2], &[], &[4]]),
+    )
 }
 
 /// Creates one process of a group of `processes`, over eager broadcast.

@@ -56,14 +56,10 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite {
-        instances: vec![
-            conformance(group(3, 1), 1, &[&[1], &[2], &[]]).taking(241).besides("the choice of who is told"),
-        ],
-        walks: 100,
-        sampled: vec![conformance(group(4, 2), 2, &[&[1, 3], &[2], &[], &[4]])],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(group(3, 1), 1, &[&[1], &[2], &[]]).taking(241).besides("the choice of who is told"),
+        conformance(group(4, 2), 2, &[&[1, 3], &[2], &[], &[4]]),
+    )
 }
 
 /// Creates one process of a group of `processes`, with a fanout of two.

@@ -2,7 +2,7 @@
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, fifo_order, happens, in_total_order, runs};
 use crate::Algorithm;
-use crate::conformance::{Conformance, Suite};
+use crate::conformance::Suite;
 use std::time::Duration;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::rounds::{Batch, Message, Rounds};
@@ -13,6 +13,8 @@ use synod::event::Data;
 use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Linked, Many, Stack};
 use synod::system::{Faults, Network, System};
+
+pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for consensus-based total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -54,12 +56,10 @@ pub fn suite() -> Suite {
         let system = delivery::asking(group(processes), Network::unordered(), scripts);
         delivery::ordered("MCDeliveryTotal", system.crash_stop(1))
     };
-    Suite {
-        instances: vec![asked(2, &[&[1], &[2, 3]]).taking(470).besides("relays and proposals")],
-        walks: 100,
-        sampled: vec![asked(3, &[&[1, 3], &[2], &[4]])],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        asked(2, &[&[1], &[2, 3]]).taking(470).besides("relays and proposals"),
+        asked(3, &[&[1, 3], &[2], &[4]]),
+    )
 }
 
 /// The layer, stacked on eager broadcast and the consensus algorithm `C`.
@@ -78,12 +78,6 @@ pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
 /// Creates one process of a group of `processes`, over perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<OnPaxos<P>> {
     runs::over_perfect_links(process(processes))
-}
-
-/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
-/// `scripts[p]`, and any `stops` processes may crash.
-pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
-    delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }
 
 fn group(n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {

@@ -2,7 +2,7 @@
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens};
 use crate::Algorithm;
-use crate::conformance::{Conformance, Suite};
+use crate::conformance::Suite;
 use synod::broadcast::sequencer::{Message, Sequencer};
 use synod::event::Data;
 use synod::link::ordered::OrderedLinks;
@@ -10,6 +10,8 @@ use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, System};
+
+pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for total order broadcast with a fixed sequencer.
 pub fn algorithm() -> Algorithm {
@@ -57,12 +59,7 @@ pub fn suite_of<A: Broadcasting>(group: fn(usize) -> Vec<A>) -> Suite {
         let system = delivery::asking(group(processes), Network::fifo(), scripts);
         delivery::ordered("MCDeliveryTotal", system.crash_stop(Faults::at_most(1).among(1..processes)))
     };
-    Suite {
-        instances: vec![asked(3, &[&[1, 3], &[2], &[]]).taking(626)],
-        walks: 100,
-        sampled: vec![asked(4, &[&[1, 3], &[2], &[], &[4]])],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(asked(3, &[&[1, 3], &[2], &[]]).taking(626), asked(4, &[&[1, 3], &[2], &[], &[4]]))
 }
 
 /// Creates one process of a group of `processes`. It requires FIFO links.
@@ -73,12 +70,6 @@ pub fn process<P: Data>(processes: usize) -> Sequencer<P> {
 /// Creates one process of a group of `processes`, over FIFO perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Sequencer<P>, OrderedLinks<Message<P>>> {
     linked(process(processes), PerfectLinks::new().in_order())
-}
-
-/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
-/// `scripts[p]`, and any `stops` processes may crash.
-pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
-    delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }
 
 fn group(n: usize) -> Vec<Sequencer<Payload>> {

@@ -2,13 +2,15 @@
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens};
 use crate::Algorithm;
-use crate::conformance::{Conformance, Suite};
+use crate::conformance::Suite;
 use synod::broadcast::stamped::{Message, Stamped};
 use synod::event::Data;
 use synod::link::ordered::OrderedLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::system::{Faults, Network, System};
+
+pub use super::delivery::in_total_order as conformance;
 
 /// Returns the registry entry for total order broadcast with Lamport timestamps.
 pub fn algorithm() -> Algorithm {
@@ -48,12 +50,10 @@ pub fn suite() -> Suite {
         let system = delivery::asking(group(processes), Network::fifo(), scripts);
         delivery::ordered("MCDeliveryTotal", system.crash_stop(1))
     };
-    Suite {
-        instances: vec![asked(2, &[&[1, 3], &[2]]).taking(305).besides("the acknowledgements")],
-        walks: 100,
-        sampled: vec![asked(3, &[&[1, 3], &[2], &[]])],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        asked(2, &[&[1, 3], &[2]]).taking(305).besides("the acknowledgements"),
+        asked(3, &[&[1, 3], &[2], &[]]),
+    )
 }
 
 /// Creates one process of a group of `processes`. It requires FIFO links.
@@ -64,12 +64,6 @@ pub fn process<P: Data>(processes: usize) -> Stamped<P> {
 /// Creates one process of a group of `processes`, over FIFO perfect links.
 pub fn over_links<P: Data>(processes: usize) -> Linked<Stamped<P>, OrderedLinks<Message<P>>> {
     linked(process(processes), PerfectLinks::new().in_order())
-}
-
-/// Returns a check that `actors` conform to the problem specification. Process `p` broadcasts the payloads in
-/// `scripts[p]`, and any `stops` processes may crash.
-pub fn conformance<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
-    delivery::broadcasting("MCDeliveryTotal", actors, stops, scripts)
 }
 
 fn group(n: usize) -> Vec<Stamped<Payload>> {

@@ -182,7 +182,7 @@ impl<'c> Comparison<'c> {
         let (before, after) = (self.judge.state(from), self.judge.state(to));
         let between =
             (self.conformance.between)(&Transition { conformance: self.conformance, state, step, before, after });
-        assert!(between.len() <= BETWEEN_MAX, "at most {BETWEEN_MAX} states of the spec lie within a step");
+        assert!(between.len() <= BETWEEN_MAX, "a step must not span more than {BETWEEN_MAX} states of the spec");
         let mut way: Vec<Kept> = between.into_iter().map(|state| self.judge.keep(state)).collect();
         way.push(to);
         let mut last = from;

@@ -29,7 +29,7 @@ impl Specification {
     /// Reads `NAME.tla` with further definitions, of which `next` takes the place of `Next`.
     pub(super) fn extended(name: &str, definitions: &str, next: &str) -> Self {
         let text = source(name);
-        let (module, _) = text.split_once("\n====").unwrap_or_else(|| panic!("{name} has no end"));
+        let (module, _) = text.split_once("\n====").unwrap_or_else(|| panic!("{name} has no closing ===="));
         Specification::parse(name, &format!("{module}\n{definitions}\n====\n"), next)
     }
 
@@ -46,7 +46,7 @@ impl Specification {
 }
 
 fn source(name: &str) -> String {
-    Library.source(name).unwrap_or_else(|| panic!("no family has a specification {name}"))
+    Library.source(name).unwrap_or_else(|| panic!("specification {name} not found in tla/"))
 }
 
 fn collect_disjuncts(expression: &Expr, actions: &mut Vec<String>) -> bool {

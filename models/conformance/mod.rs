@@ -237,7 +237,7 @@ impl Suite {
         Suite::in_full_view(explored.besides("the messages"), sampled)
     }
 
-    /// Like [`Suite::of`], for an exhaustive system without stuttering steps.
+    /// Like [`Suite::of`], but declares no stuttering steps beyond those that `explored` declares itself.
     pub fn in_full_view(explored: Instance, sampled: Conformance) -> Self {
         Suite { instances: vec![explored], walks: 100, sampled: vec![sampled], mutants: Vec::new() }
     }

@@ -5,6 +5,7 @@
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;
+use synod::system::Envelope;
 use tla_eval::{State, Value};
 
 /// Returns an integer.
@@ -15,7 +16,7 @@ use tla_eval::{State, Value};
 pub fn number(number: impl TryInto<i64>) -> Value {
     match number.try_into() {
         Ok(number) => Value::Int(number),
-        Err(_) => panic!("the evaluator counts with 64 bits"),
+        Err(_) => panic!("the evaluator supports only 64-bit integers"),
     }
 }
 
@@ -49,6 +50,16 @@ pub fn tuple(items: impl IntoIterator<Item = Value>) -> Value {
 /// Returns a record.
 pub fn record<const N: usize>(fields: [(&str, Value); N]) -> Value {
     Value::record(named(Vec::from(fields)))
+}
+
+/// Returns a message: a record with the fields `type`, `from` and `to`, and the given ones.
+pub fn addressed<M>(
+    kind: &str,
+    envelope: &Envelope<M>,
+    fields: impl IntoIterator<Item = (&'static str, Value)>,
+) -> Value {
+    let ends = [("type", string(kind)), ("from", process(envelope.from)), ("to", process(envelope.to))];
+    Value::record(named(ends.into_iter().chain(fields).collect()))
 }
 
 /// Returns a function whose domain is the processes `0 .. N-1`.

@@ -41,12 +41,7 @@ pub fn suite<A: Deciding>(group: fn(usize) -> Vec<A>, network: Network, steps: u
         let system = System::new(group(processes)).network(network.clone()).crash_stop(processes as u8);
         conformance(system.script(0, Script::at_any_time([Propose(1)])).script(1, Script::at_any_time([Propose(2)])))
     };
-    Suite {
-        instances: vec![deciding(2).taking(steps).besides(besides)],
-        walks: 100,
-        sampled: vec![deciding(3)],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(deciding(2).taking(steps).besides(besides), deciding(3))
 }
 
 /// Creates a conformance check for a system that has no history yet.

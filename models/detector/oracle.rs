@@ -36,12 +36,7 @@ systems! {
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let conformance = |n: usize| spec::conformance(true, told(vec![Oracle::new(); n]).crash_stop(n as u8));
-    Suite {
-        instances: vec![conformance(2).taking(8)],
-        walks: 100,
-        sampled: vec![conformance(3).constant("N", number(3))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(conformance(2).taking(8), conformance(3).constant("N", number(3)))
 }
 
 fn told<A: Detecting + Module<Wire = Obituary>>(actors: Vec<A>) -> System<A, Suspicions> {

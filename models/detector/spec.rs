@@ -15,12 +15,10 @@ pub fn suite<A: Detecting>(
     steps: u64,
 ) -> Suite {
     let besides = "questions, answers, and the passing of time";
-    Suite {
-        instances: vec![conformance(perfect, two.crash_stop(2)).taking(steps).besides(besides)],
-        walks: 100,
-        sampled: vec![conformance(perfect, three.crash_stop(3)).constant("N", number(3))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(perfect, two.crash_stop(2)).taking(steps).besides(besides),
+        conformance(perfect, three.crash_stop(3)).constant("N", number(3)),
+    )
 }
 
 /// Returns a check that a two-process system conforms to the specification.

@@ -18,12 +18,10 @@ pub fn suite<A: Electing, B: Electing>(
     three: System<B, Reigns>,
     steps: u64,
 ) -> Suite {
-    Suite {
-        instances: vec![conformance(run, two.crash_stop(2)).taking(steps).besides("how stops are noticed")],
-        walks: 100,
-        sampled: vec![conformance("MCElectionErring", three.crash_stop(3))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(run, two.crash_stop(2)).taking(steps).besides("how stops are noticed"),
+        conformance("MCElectionErring", three.crash_stop(3)),
+    )
 }
 
 /// Returns a check that `system` conforms to the specification, with the constants of the TLC configuration `config`.

@@ -6,7 +6,7 @@
 //! use synod_models::conformance::Report;
 //! use synod_models::link::{delivery, sending, system};
 //!
-//! // Messages are sent again and again: there is one copy of each in flight, or their number would have no end.
+//! // Messages are retransmitted forever. Keeping one copy of each in flight makes the state space finite.
 //! let system = system([PerfectLinks::new(), PerfectLinks::new()]).network(Network::unordered().copies(1));
 //! let system = sending(system.crash_stop(1), 0, [(1, 1), (1, 2)]);
 //! Report::conform(&[delivery::conformance("MCDeliveryLinks", system).explore()]);

@@ -50,16 +50,12 @@ systems! {
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
-    Suite {
-        instances: vec![
-            conformance(sending(two_messages(links(2).crash_recovery(1)), 1, [(0, 3)]))
-                .taking(57)
-                .besides("what arrives again"),
-        ],
-        walks: 100,
-        sampled: vec![conformance(both_send(links(2).crash_recovery(1)))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(sending(two_messages(links(2).crash_recovery(1)), 1, [(0, 3)]))
+            .taking(57)
+            .besides("what arrives again"),
+        conformance(both_send(links(2).crash_recovery(1))),
+    )
 }
 
 type Process = Stack<Once<Payload>, StubbornLinks<Numbered<Payload>>>;

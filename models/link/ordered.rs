@@ -3,9 +3,10 @@
 use super::{Linking, Payload, Traffic, delivery, happens, sending};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use crate::live::any_links;
 use synod::link::ordered::{Incoming, OrderedLinks};
 use synod::link::perfect::PerfectLinks;
-use synod::system::{Faults, Limit, Network, Processes, System, processes};
+use synod::system::{Faults, Network, Processes, System, processes};
 
 /// Returns the registry entry for FIFO perfect links.
 pub fn algorithm() -> Algorithm {
@@ -39,16 +40,12 @@ systems! {
 pub fn suite() -> Suite {
     let links = || super::system(pair()).network(Network::unordered().fair_loss().copies(1)).crash_recovery(1);
     let conformance = |system| delivery::conformance("MCDeliveryLinksInOrder", system);
-    Suite {
-        instances: vec![
-            conformance(sending(two_messages(links()), 1, [(0, 3)]))
-                .taking(53)
-                .besides("acknowledgements, what waits, and a recovery"),
-        ],
-        walks: 100,
-        sampled: vec![conformance(both_send(links()))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(sending(two_messages(links()), 1, [(0, 3)]))
+            .taking(53)
+            .besides("acknowledgements, what waits, and a recovery"),
+        conformance(both_send(links())),
+    )
 }
 
 fn links() -> PerfectLinks<Payload> {
@@ -66,11 +63,6 @@ fn windowed(messages: u64) -> OrderedLinks<Payload> {
 /// What links that keep the order guarantee.
 fn guarantees<A: Linking>(actors: impl IntoIterator<Item = A>) -> System<A, Traffic> {
     super::in_order(super::reliable_delivery(super::system(actors)))
-}
-
-/// A network that loses, duplicates and reorders as it likes, but delivers what is sent again and again.
-fn any_links() -> Network {
-    Network::unordered().fair_loss().duplication(Limit::Unlimited)
 }
 
 /// A message that comes early waits for those that were sent before it, and no longer.

@@ -48,14 +48,10 @@ systems! {
 pub fn suite() -> Suite {
     let links = || super::system(pair()).network(Network::unordered().fair_loss()).crash_recovery(1);
     let conformance = |system| delivery::conformance("MCDeliveryLinks", system);
-    Suite {
-        instances: vec![
-            conformance(sending(sending(links(), 0, [(1, 1), (1, 2)]), 1, [(0, 3)])).taking(57).besides("a recovery"),
-        ],
-        walks: 100,
-        sampled: vec![conformance(sending(sending(links(), 0, [(1, 1), (1, 2)]), 1, [(0, 3), (0, 4)]))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(sending(sending(links(), 0, [(1, 1), (1, 2)]), 1, [(0, 3)])).taking(57).besides("a recovery"),
+        conformance(sending(sending(links(), 0, [(1, 1), (1, 2)]), 1, [(0, 3), (0, 4)])),
+    )
 }
 
 fn pair() -> [PlainLinks<Payload>; 2] {

@@ -2,10 +2,11 @@
 
 use super::{Payload, Traffic, delivery, happens, no_creation, sending, system};
 use crate::conformance::Suite;
+use crate::live::any_links;
 use crate::{Algorithm, live};
 use synod::link::stubborn::StubbornLinks;
 use synod::stateright::actor::Id;
-use synod::system::{Limit, Network, System, history};
+use synod::system::{System, history};
 
 /// Returns the registry entry for stubborn links.
 pub fn algorithm() -> Algorithm {
@@ -52,21 +53,11 @@ pub fn suite() -> Suite {
         let system = sending(counting(1).network(any_links()).crash_recovery(1), 0, [(1, 1), (1, 2)]);
         delivery::conformance("MCDeliveryLinks", sending(system, 1, [(0, 3)]))
     };
-    Suite {
-        instances: vec![sent().taking(57).besides("what is delivered again")],
-        walks: 100,
-        sampled: vec![sent()],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(sent().taking(57).besides("what is delivered again"), sent())
 }
 
 fn links() -> StubbornLinks<Payload> {
     StubbornLinks::new()
-}
-
-/// A network that loses, duplicates and reorders as it likes, but delivers what is sent again and again.
-fn any_links() -> Network {
-    Network::unordered().fair_loss().duplication(Limit::Unlimited)
 }
 
 /// Two processes; deliveries of a message are counted up to `most`, and then from 1 again.

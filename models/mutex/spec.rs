@@ -23,12 +23,7 @@ pub fn suite_of<A: Excluding>(system: impl Fn(usize) -> System<A, Visits>, steps
         let system = system(processes).crash_stop(processes as u8);
         conformance((0..processes).fold(system, |system, process| visiting(system, process, 2)))
     };
-    Suite {
-        instances: vec![visited(2).taking(steps).besides(besides)],
-        walks: 100,
-        sampled: vec![visited(3)],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(visited(2).taking(steps).besides(besides), visited(3))
 }
 
 /// Creates a conformance check for `system`.

@@ -1,10 +1,10 @@
 //! The refinement mapping to `tla/broadcast/BestEffort.tla`.
 
+use crate::broadcast::Payload;
 use crate::broadcast::spec::{Applications, crashed, script, system};
-use crate::broadcast::{Broadcasting, Payload};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
-use synod::broadcast::best_effort::BestEffort;
+use synod::broadcast::best_effort::{BestEffort, Message};
 use synod::system::{Envelope, View};
 use tla_eval::{State, Value};
 
@@ -21,7 +21,7 @@ pub fn suite() -> Suite {
 }
 
 /// Returns a conformance check in which two of three processes broadcast three messages, and any two may crash.
-pub fn three_messages<A: Worded>(actors: Vec<A>) -> Conformance {
+pub fn three_messages(actors: Vec<BestEffort<Payload>>) -> Conformance {
     let system = system(actors, 2, &[&[1, 3], &[2], &[]]);
     Conformance::new("BestEffort", "MCBestEffort", system, state)
 }
@@ -32,41 +32,21 @@ fn four_processes() -> Conformance {
 
 /// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
 /// may crash.
-pub fn broadcasting<A: Worded>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
+pub fn broadcasting(actors: Vec<BestEffort<Payload>>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = number(actors.len());
     let conformance = Conformance::new("BestEffort", "MCBestEffort", system(actors, stops, scripts), state);
     conformance.constant("N", processes).constant("Script", script(scripts))
 }
 
-fn state<A: Worded>(view: View<'_, A, Applications>) -> State {
+fn state(view: View<'_, BestEffort<Payload>, Applications>) -> State {
     variables([
-        ("msgs", set(view.messages.iter().map(message::<A>))),
+        ("msgs", set(view.messages.iter().map(message))),
         ("delivered", view.history.delivered()),
         ("asked", view.history.asked()),
         ("crashed", crashed(&view)),
     ])
 }
 
-fn message<A: Worded>(envelope: &Envelope<A::Wire>) -> Value {
-    record([
-        ("from", process(envelope.from)),
-        ("to", process(envelope.to)),
-        ("payload", letters(A::payload(&envelope.message))),
-    ])
+fn message(envelope: &Envelope<Message<Payload>>) -> Value {
+    record([("from", process(envelope.from)), ("to", process(envelope.to)), ("payload", letters(envelope.message.0))])
 }
-
-/// An actor whose messages can be mapped to the specification: the library's, or a mutant.
-pub trait Worded: Broadcasting {
-    /// Returns the payload of a message.
-    fn payload(message: &Self::Wire) -> Payload;
-}
-
-const _: () = {
-    use crate::broadcast::Payload;
-
-    impl crate::broadcast::best_effort::spec::Worded for synod::broadcast::best_effort::BestEffort<Payload> {
-        fn payload(message: &synod::broadcast::best_effort::Message<Payload>) -> Payload {
-            message.0
-        }
-    }
-};

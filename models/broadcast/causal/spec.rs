@@ -6,11 +6,10 @@ use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
 use stateright::actor::{Actor, Id};
 use std::collections::BTreeSet;
-use synod::broadcast::causal::Causal;
+use synod::broadcast::Message;
+use synod::broadcast::causal::{Causal, Clocked, State as Local};
 use synod::broadcast::eager::Eager;
-use synod::broadcast::{Broadcast, Deliver, Message};
-use synod::event::Data;
-use synod::stack::{Layer, Stack};
+use synod::stack::Stack;
 use synod::system::View;
 use synod::time::vector::VectorClock;
 use tla_eval::{State, Value};
@@ -21,33 +20,33 @@ pub fn suite() -> Suite {
     // The spec allows 20 steps more. A message may release two that do not depend on one another; of a process that
     // dies then, the application may have seen either alone. The actors deliver that of the smaller sender first.
     Suite {
-        instances: vec![three_messages(Causal::new()).taking(12_950)],
+        instances: vec![three_messages().taking(12_950)],
         walks: 300,
         sampled: vec![four_processes()],
         mutants: Vec::new(),
     }
 }
 
-/// Returns a conformance check in which three processes run `layer` over eager broadcast.
-pub fn three_messages<L: Worded>(layer: L) -> Conformance {
-    let system = system(over_eager(layer, 3), 2, &[&[1, 3], &[2], &[]]);
+/// Returns a conformance check in which three processes run the layer over eager broadcast.
+pub fn three_messages() -> Conformance {
+    let system = system(over_eager(3), 2, &[&[1, 3], &[2], &[]]);
     Conformance::new("Causal", "MCCausalThree", system, state)
 }
 
 fn four_processes() -> Conformance {
-    broadcasting(over_eager(Causal::new(), 4), 2, &[&[1, 3], &[2], &[], &[4]])
+    broadcasting(over_eager(4), 2, &[&[1, 3], &[2], &[], &[4]])
 }
 
 /// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
 /// may crash.
-pub fn broadcasting<L: Worded>(actors: Vec<OverEager<L>>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
+pub fn broadcasting(actors: Vec<OverEager>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = number(actors.len());
     let conformance = Conformance::new("Causal", "MCCausalThree", system(actors, stops, scripts), state);
     conformance.constant("N", processes).constant("Script", script(scripts))
 }
 
-fn over_eager<L: Worded>(layer: L, n: usize) -> Vec<OverEager<L>> {
-    vec![Stack::new(layer, Eager::new(n)); n]
+fn over_eager(n: usize) -> Vec<OverEager> {
+    vec![Stack::new(Causal::new(), Eager::new(n)); n]
 }
 
 /// The contents of a message, regardless of which process relayed it.
@@ -59,17 +58,17 @@ pub struct Content {
 }
 
 impl Content {
-    fn of<L: Worded>(message: &Message<L::Carried>) -> Self {
-        let (dependencies, payload) = L::carried(&message.payload);
-        Content { sender: message.sender, dependencies: dependencies.clone(), payload }
+    fn of(message: &Message<Clocked<Payload>>) -> Self {
+        let Clocked { dependencies, payload } = &message.payload;
+        Content { sender: message.sender, dependencies: dependencies.clone(), payload: *payload }
     }
 
     /// Whether the layer of a process has delivered it, or keeps it until it can.
-    fn is_received<L: Worded>(&self, state: &L::State) -> bool {
+    fn is_received(&self, state: &Local<Payload>) -> bool {
         let (sender, number) = self.identity();
-        let is_it = |carried| L::carried(carried) == (&self.dependencies, self.payload);
-        number < L::delivered(state).get(sender)
-            || L::waiting(state).any(|waiting| waiting.sender == sender && is_it(&waiting.payload))
+        let is_it = |it: &Clocked<Payload>| it.dependencies == self.dependencies && it.payload == self.payload;
+        number < state.delivered.get(sender)
+            || state.buffer.iter().any(|waiting| waiting.sender == sender && is_it(&waiting.payload))
     }
 
     /// What tells it from all others: its sender, and its number.
@@ -83,20 +82,19 @@ impl Content {
     }
 }
 
-fn state<L: Worded>(view: View<'_, OverEager<L>, Applications>) -> State {
+fn state(view: View<'_, OverEager, Applications>) -> State {
     let n = view.processes.count();
     // Whatever a process has received was sent by somebody.
-    let contents: BTreeSet<Content> =
-        view.messages.iter().map(|envelope| Content::of::<L>(&envelope.message)).collect();
-    let received = |state: &<OverEager<L> as Actor>::State| {
-        let received = contents.iter().filter(|content| content.is_received::<L>(&state.layer));
+    let contents: BTreeSet<Content> = view.messages.iter().map(|envelope| Content::of(&envelope.message)).collect();
+    let received = |state: &<OverEager as Actor>::State| {
+        let received = contents.iter().filter(|content| content.is_received(&state.layer));
         set(received.map(|content| record(content.fields(n))))
     };
     let message = |(from, to, content): (Id, Id, Content)| {
         let [sender, deps, payload] = content.fields(n);
         record([("from", process(from)), ("to", process(to)), sender, deps, payload])
     };
-    let sent = view.messages.iter().map(|envelope| (envelope.from, envelope.to, Content::of::<L>(&envelope.message)));
+    let sent = view.messages.iter().map(|envelope| (envelope.from, envelope.to, Content::of(&envelope.message)));
     variables([
         ("msgs", set(sent.map(message))),
         ("received", by_process(view.processes.iter().map(|(_, process)| process.state().map_or(set([]), received)))),
@@ -120,47 +118,4 @@ fn before(contents: &BTreeSet<Content>) -> Value {
 }
 
 /// The layer over eager broadcast.
-pub type OverEager<L> = Stack<L, Eager<<L as Worded>::Carried>>;
-
-/// A layer whose state can be mapped to the specification: the library's, or a mutant.
-pub trait Worded:
-    Clone
-    + Layer<
-        Request = Broadcast<Payload>,
-        Indication = Deliver<Payload>,
-        RequestBelow = Broadcast<<Self as Worded>::Carried>,
-        IndicationBelow = Deliver<<Self as Worded>::Carried>,
-    >
-{
-    /// The payload type of the underlying broadcast.
-    type Carried: Data;
-    /// Returns a message's causal dependencies and its payload.
-    fn carried(message: &Self::Carried) -> (&VectorClock, Payload);
-    /// Returns the number of messages that the process has delivered from each sender.
-    fn delivered(state: &Self::State) -> &VectorClock;
-    /// Returns the messages that the process is holding back.
-    fn waiting(state: &Self::State) -> impl Iterator<Item = &Deliver<Self::Carried>>;
-}
-
-const _: () = {
-    use crate::broadcast::Payload;
-    use synod::broadcast::Deliver;
-    use synod::broadcast::causal::{Causal, Clocked, State};
-    use synod::time::vector::VectorClock;
-
-    impl crate::broadcast::causal::spec::Worded for Causal<Payload> {
-        type Carried = Clocked<Payload>;
-
-        fn carried(message: &Clocked<Payload>) -> (&VectorClock, Payload) {
-            (&message.dependencies, message.payload)
-        }
-
-        fn delivered(state: &State<Payload>) -> &VectorClock {
-            &state.delivered
-        }
-
-        fn waiting(state: &State<Payload>) -> impl Iterator<Item = &Deliver<Clocked<Payload>>> {
-            state.buffer.iter()
-        }
-    }
-};
+pub type OverEager = Stack<Causal<Payload>, Eager<Clocked<Payload>>>;

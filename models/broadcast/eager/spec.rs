@@ -1,12 +1,11 @@
 //! The refinement mapping to `tla/broadcast/Eager.tla`.
 
+use crate::broadcast::Payload;
 use crate::broadcast::spec::{Applications, crashed, identity, relayed, script, system};
-use crate::broadcast::{Payload, Relaying};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
-use stateright::actor::Id;
 use std::collections::BTreeSet;
-use synod::broadcast::eager::Eager;
+use synod::broadcast::eager::{Eager, State as Local};
 use synod::system::View;
 use tla_eval::State;
 
@@ -21,7 +20,7 @@ pub fn suite() -> Suite {
 }
 
 /// Returns a conformance check in which two of three processes broadcast three messages, and any two may crash.
-pub fn three_messages<A: Worded>(actors: Vec<A>) -> Conformance {
+pub fn three_messages(actors: Vec<Eager<Payload>>) -> Conformance {
     let system = system(actors, 2, &[&[1, 3], &[2], &[]]);
     Conformance::new("Eager", "MCEagerThree", system, state)
 }
@@ -32,16 +31,20 @@ fn four_processes() -> Conformance {
 
 /// Returns a conformance check in which process `p` broadcasts the payloads in `scripts[p]`, and any `stops` processes
 /// may crash.
-pub fn broadcasting<A: Worded>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
+pub fn broadcasting(actors: Vec<Eager<Payload>>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
     let processes = number(actors.len());
     let conformance = Conformance::new("Eager", "MCEagerThree", system(actors, stops, scripts), state);
     conformance.constant("N", processes).constant("Script", script(scripts))
 }
 
-fn state<A: Worded>(view: View<'_, A, Applications>) -> State {
+fn state(view: View<'_, Eager<Payload>, Applications>) -> State {
     // Whatever a process has seen was sent by somebody.
     let messages: BTreeSet<_> = view.messages.iter().map(|m| (m.message.sender, m.message.sequence)).collect();
-    let seen = |state| set(messages.iter().filter(|message| A::has_seen(state, **message)).map(identity));
+    let seen = |state: &Local| {
+        let has_seen =
+            |(sender, sequence): &&(_, _)| state.delivered.get(sender).is_some_and(|of| of.contains(*sequence));
+        set(messages.iter().filter(has_seen).map(identity))
+    };
     variables([
         ("msgs", relayed(view.messages.iter())),
         ("seen", by_process(view.processes.iter().map(|(_, process)| process.state().map_or(set([]), seen)))),
@@ -49,16 +52,4 @@ fn state<A: Worded>(view: View<'_, A, Applications>) -> State {
         ("asked", view.history.asked()),
         ("crashed", crashed(&view)),
     ])
-}
-
-/// An actor whose state can be mapped to the specification: the library's, or a mutant.
-pub trait Worded: Relaying {
-    /// Returns `true` if the process has recorded `message` as received.
-    fn has_seen(state: &Self::State, message: (Id, u64)) -> bool;
-}
-
-impl crate::broadcast::eager::spec::Worded for synod::broadcast::eager::Eager<crate::broadcast::Payload> {
-    fn has_seen(state: &synod::broadcast::eager::State, (sender, sequence): (stateright::actor::Id, u64)) -> bool {
-        state.delivered.get(&sender).is_some_and(|received| received.contains(sequence))
-    }
 }

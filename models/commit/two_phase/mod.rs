@@ -6,13 +6,13 @@ mod interchangeable;
 pub mod properties;
 pub mod spec;
 
-use self::properties::Protocol;
 use super::{Committing, Outcomes};
 use crate::Algorithm;
+use crate::live::any_network;
 use stateright::actor::Id;
 use std::time::Duration;
-use synod::commit::two_phase::TwoPhase;
 use synod::commit::two_phase::scalable::Scalable;
+use synod::commit::two_phase::{Joined, TwoPhase};
 use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
 
@@ -156,18 +156,13 @@ fn votes_on(transaction: Transaction) -> [Request; 2] {
     [vote(transaction, Vote::Yes), vote(transaction, Vote::No)]
 }
 
-/// A network that loses, duplicates and reorders as it likes.
-fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
-}
-
 /// Nothing is lost but what is repeated while it is still in flight.
 fn perfect_links() -> Network {
     Network::unordered().copies(1)
 }
 
 /// Closes actors off and states what holds always, in whatever system.
-fn closed<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn closed(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::whoever_waits_has_a_timer(super::system(actors))
 }
 
@@ -177,7 +172,7 @@ fn one_transaction<A: Committing>(system: System<A, Outcomes>, participants: &[u
 }
 
 /// As [`one_transaction`], but everyone votes yes.
-fn willing<A: Protocol>(system: System<A, Outcomes>, participants: &[usize]) -> System<A, Outcomes> {
+fn willing(system: System<TwoPhase, Outcomes>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     with_votes(system, participants, &[vote(first(), Vote::Yes)])
 }
 
@@ -194,48 +189,48 @@ fn with_votes<A: Committing>(
 }
 
 /// A process that asks nobody.
-fn nobody<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn nobody(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let closed = closed(actors).without_property("atomicity").network(any_network());
     let system = one_transaction(closed.crash_recovery(1), &[]);
     properties::crashes(properties::commits(system))
 }
 
 /// Without faults and time-outs: everyone decides.
-fn one_participant<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn one_participant(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::both_ends(properties::everyone_decides(one_transaction(closed(actors).firings(0), &[1])))
 }
 
 /// One participant on FIFO links. A message that arrives too early is ignored, and this network does not redeliver it.
-pub fn in_order<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn in_order(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = one_transaction(closed(actors).network(Network::fifo()).firings(0), &[1]);
     properties::both_ends(properties::everyone_decides(system))
 }
 
 /// Crashes befall whom they like, time-outs come when they like, and the network does what it likes.
-fn contested<A: Protocol>(actors: Vec<A>, participants: &[usize]) -> System<A, Outcomes> {
+fn contested(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(any_network()).crash_recovery(2);
     let system = properties::logs_agree(one_transaction(system, participants));
     properties::recoveries(properties::both_ends(system))
 }
 
 /// A coordinator and two participants.
-pub fn commit<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn commit(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::time_outs(contested(actors, &[1, 2]))
 }
 
 /// A coordinator and three participants.
-fn four_processes<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn four_processes(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     contested(actors, &[1, 2, 3])
 }
 
 /// The coordinator is also a participant.
-pub fn itself<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn itself(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     properties::what_is_believed_is_saved(contested(actors, &[0, 1, 2]))
 }
 
 /// Two transactions at the same time, of which each process coordinates one and takes part in the other, or takes part
 /// in both.
-fn two_coordinators<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn two_coordinators(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let (one, other) = (transaction(0, 0), transaction(1, 0));
     let system = closed(actors)
         .network(any_network())
@@ -246,7 +241,7 @@ fn two_coordinators<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// Two concurrent transactions of one coordinator, without faults or timeouts.
-pub fn two_at_once<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn two_at_once(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let votes = [votes_on(transaction(0, 0)), votes_on(transaction(0, 1))];
     let system = closed(actors)
         .firings(0)
@@ -256,7 +251,7 @@ pub fn two_at_once<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// A second transaction starts after the first is applied. Messages of the first, and a vote on it, arrive late.
-pub fn two_in_sequence<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn two_in_sequence(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let (one, other) = (transaction(0, 0), transaction(0, 1));
     let applied = vec![Request::Applied { transaction: one }];
     let late_votes = vec![vote(one, Vote::Yes), vote(other, Vote::Yes), vote(other, Vote::No)];
@@ -270,7 +265,7 @@ pub fn two_in_sequence<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// Process 2 never answers in the first transaction. Process 1 takes part only in a later one.
-pub fn one_waits<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let later = transaction(0, 2);
     closed(actors)
         .firings(0)
@@ -280,7 +275,8 @@ pub fn one_waits<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
         .processes(move |processes| {
             let log = processes.get(Id::from(1)).storage.as_ref();
             log.is_none_or(|log| {
-                A::joined(log) != [(later, Some(Decision::Commit))] || A::first_open(log, later.coordinator) == 2
+                let has_committed = log.joined.iter().eq([(&later, &Joined::Decided(Decision::Commit))]);
+                !has_committed || log.over.get(&later.coordinator).is_some_and(|over| over.first_gap() == 2)
             })
         })
         .sometimes("the later transaction commits")
@@ -302,7 +298,7 @@ fn window() -> System<Scalable, Outcomes> {
 }
 
 /// The coordinator's application requests the commit twice, and a participant's application votes twice.
-pub fn asked_again<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn asked_again(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let twice = Script::at_any_time([commit_of(0, [1, 2]), commit_of(0, [1, 2])]);
     let system = closed(actors).network(any_network()).crash_recovery(1);
     let votes = Script::choosing([votes_on(first()), votes_on(first())]);
@@ -311,7 +307,7 @@ pub fn asked_again<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// The participant's application waits until it is asked, and nobody gives up waiting for it.
-fn asked<A: Protocol>(actors: Vec<A>) -> System<A, bool> {
+fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
     System::new(actors)
         .firings(0)
         .script(0, Script::at_any_time([commit_of(0, [1])]))
@@ -327,7 +323,7 @@ fn asked<A: Protocol>(actors: Vec<A>) -> System<A, bool> {
 }
 
 /// The coordinator's application votes on its own transaction, although it is not a participant.
-pub fn no_vote<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn no_vote(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let asks = vec![commit_of(0, [1])];
     let system = closed(actors).network(perfect_links());
     let script = Script::choosing([votes_on(first()).to_vec(), asks]);
@@ -336,7 +332,7 @@ pub fn no_vote<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// Applications report that they have applied a decision, whether or not there is one.
-pub fn applied_too_soon<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn applied_too_soon(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let applied = || vec![Request::Applied { transaction: first() }];
     let system = closed(actors)
         .network(perfect_links())
@@ -346,7 +342,7 @@ pub fn applied_too_soon<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// Every process eventually applies the decision and forgets the transaction.
-pub fn applied<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn applied(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let decided = |_: &Request, indication: &Indication| matches!(indication, Indication::Decided { .. });
     let applied = vec![Request::Applied { transaction: first() }];
     let system = closed(actors)
@@ -358,14 +354,14 @@ pub fn applied<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 
 /// A synchronous network that loses up to two messages. Without loss, no participant is in doubt for longer than one
 /// message delay; with loss, the protocol recovers.
-pub fn questions<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn questions(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().loss(2);
     let system = closed(actors).network(network).timing(Timing::Synchronous { unit: DELAY }).firings(1);
     properties::losses(properties::both_ends(properties::everyone_decides(willing(system, &[1]))))
 }
 
 /// No time-outs: what is aborted is aborted because the coordinator has crashed.
-fn coordinator_recovers<A: Protocol>(actors: Vec<A>, participants: &[usize]) -> System<A, Outcomes> {
+fn coordinator_recovers(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().loss(Limit::Unlimited).copies(1);
     let crashes = Faults::at_most(1).among([0]);
     let system = closed(actors).network(network).crash_recovery(crashes).fair_recovery().firings(0);
@@ -373,57 +369,57 @@ fn coordinator_recovers<A: Protocol>(actors: Vec<A>, participants: &[usize]) -> 
 }
 
 /// Without faults.
-fn faultless<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn faultless(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = one_transaction(closed(actors).network(perfect_links()), &[1, 2]);
     let system = properties::everyone_acknowledges(properties::everyone_decides(system));
     properties::time_outs(properties::both_ends(system))
 }
 
 /// All participants vote yes, without faults or timeouts.
-pub fn unanimous<A: Protocol>(actors: Vec<A>, participants: &[usize]) -> System<A, Outcomes> {
+pub fn unanimous(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).firings(0);
     properties::everyone_commits(properties::commits(willing(system, participants)))
 }
 
 /// Checks termination and recovery on fair-loss links. When a timer fires, its process retransmits the messages that
 /// are no longer in flight.
-pub fn recovers<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn recovers(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = properties::everyone_decides(on_fair_links(actors));
     properties::recoveries(properties::everyone_acknowledges(system))
 }
 
 /// One transaction on fair-loss links, with at most one crash, from which the process eventually recovers.
-pub fn on_fair_links<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn on_fair_links(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().fair_loss().copies(1);
     one_transaction(closed(actors).network(network).crash_recovery(1).fair_recovery(), &[1, 2])
 }
 
 /// Termination of whole runs, from whatever time-outs, crash and losses there are.
-fn recovers_eventually<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn recovers_eventually(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = recovers(actors).without_property("everyone decides").without_property("nothing is left to tell");
     properties::everyone_decides_eventually(system)
 }
 
 /// Links are perfect, and one participant stops.
-fn participant_stops<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn participant_stops(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([1, 2]));
     properties::stops(properties::both_ends(properties::everyone_decides(one_transaction(system, &[1, 2]))))
 }
 
 /// What two-phase commit does not guarantee. Links are perfect, and the coordinator stops.
-fn blocked<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn blocked(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([0]));
     properties::everyone_decides(one_transaction(system, &[1, 2]))
 }
 
 /// The participant in doubt does not give up: its timer fires for ever, and it asks the others, who know no more.
-fn blocked_for_ever<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn blocked_for_ever(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links()).crash_stop(Faults::at_most(1).among([0]));
     properties::everyone_decides_eventually(willing(system, &[1, 2]))
 }
 
 /// At most one loss and one duplication, each as an explicit step.
-pub fn lossy<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn lossy(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
     let system = one_transaction(closed(actors).network(network), &[1, 2]);
     let system = properties::everyone_acknowledges(properties::everyone_decides(system));
@@ -431,7 +427,7 @@ pub fn lossy<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
 }
 
 /// A participant is cut off for a while.
-fn partition<A: Protocol>(actors: Vec<A>) -> System<A, Outcomes> {
+fn partition(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let network = perfect_links().partition([0, 1], [2]);
     let system = one_transaction(closed(actors).network(network), &[1, 2]);
     properties::cuts(properties::everyone_acknowledges(properties::everyone_decides(system)))

@@ -3,141 +3,53 @@
 use crate::commit::{Committing, Outcomes};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
+use synod::commit::two_phase::{Joined, Message, Round, State, Timer, TwoPhase};
 use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Messages, Process, Processes, System, View, processes};
 
-/// An actor that runs two-phase commit: the library's, or a mutant of it. Exposes its data to the properties.
-pub trait Protocol: Committing {
-    /// The transactions that the process has begun, and their decisions.
-    fn begun(log: &Self::Storage) -> Vec<(Transaction, Option<Decision>)>;
-    /// The transactions that the process has voted yes on, or decided, with the decision.
-    fn joined(log: &Self::Storage) -> Vec<(Transaction, Option<Decision>)>;
-    /// The number below which the process keeps nothing of a coordinator's transactions.
-    fn first_open(log: &Self::Storage, coordinator: Id) -> u64;
-    /// Returns the process's in-memory copy of its log.
-    fn believed(state: &Self::State) -> &Self::Storage;
-    /// Returns the events that the process waits for.
-    fn waits(state: &Self::State) -> BTreeSet<Wait>;
-    /// Returns the event that `timer` is the timeout for.
-    fn timed(timer: &Self::Timer) -> Wait;
-    /// Returns the transaction that `message` is about, and its meaning.
-    fn said(message: &Self::Wire) -> (Transaction, Said);
-}
-
-/// The meaning of a message about a transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Said {
-    /// A request for a vote.
-    Prepare,
-    /// A vote.
-    Vote(Vote),
-    /// The decision, and the number of the oldest transaction that the receiver has not acknowledged.
-    Decision(Decision, u64),
-    /// The sender has persisted the decision.
-    Acknowledge,
-    /// A request for the decision.
-    Ask,
-}
-
-/// The event that a process waits for, and the transaction it belongs to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Wait {
-    /// The participants' votes.
-    Votes(Transaction),
-    /// The participants' acknowledgments.
-    Acknowledgements(Transaction),
-    /// The prepare message, or the vote of the process's own application.
-    Vote(Transaction),
-    /// The decision.
-    Decision(Transaction),
-}
-
-const _: () = {
-    use crate::commit::two_phase::properties::{Protocol, Said, Wait};
-    use std::collections::BTreeSet;
-    use synod::commit::two_phase::{Joined, Log, Message, Round, State, Timer, TwoPhase};
-    use synod::commit::{Decision, Transaction};
-
-    impl Protocol for TwoPhase {
-        fn begun(log: &Log) -> Vec<(Transaction, Option<Decision>)> {
-            log.begun.iter().map(|(transaction, begun)| (*transaction, begun.decision)).collect()
-        }
-
-        fn joined(log: &Log) -> Vec<(Transaction, Option<Decision>)> {
-            let decision = |joined: &Joined| match joined {
-                Joined::InDoubt => None,
-                Joined::Decided(decision) => Some(*decision),
-            };
-            log.joined.iter().map(|(transaction, joined)| (*transaction, decision(joined))).collect()
-        }
-
-        fn first_open(log: &Log, coordinator: stateright::actor::Id) -> u64 {
-            log.over.get(&coordinator).map_or(0, |numbers| numbers.first_gap())
-        }
-
-        fn believed(state: &State) -> &Log {
-            &state.log
-        }
-
-        fn waits(state: &State) -> BTreeSet<Wait> {
-            let rounds = state.rounds.iter().map(|(transaction, round)| match round {
-                Round::Voting { .. } => Wait::Votes(*transaction),
-                Round::Telling { .. } => Wait::Acknowledgements(*transaction),
-            });
-            let unvoted = state.unvoted.keys().map(|transaction| Wait::Vote(*transaction));
-            let doubts = state.log.joined.iter().filter(|(_, joined)| **joined == Joined::InDoubt);
-            let doubts = doubts.map(|(transaction, _)| Wait::Decision(*transaction));
-            rounds.chain(unvoted).chain(doubts).collect()
-        }
-
-        fn timed(timer: &Timer) -> Wait {
-            match *timer {
-                Timer::Votes(transaction) => Wait::Votes(transaction),
-                Timer::Acknowledgements(transaction) => Wait::Acknowledgements(transaction),
-                Timer::Unvoted(transaction) => Wait::Vote(transaction),
-                Timer::Doubt(transaction) => Wait::Decision(transaction),
-            }
-        }
-
-        fn said(message: &Message) -> (Transaction, Said) {
-            match *message {
-                Message::Prepare { transaction } => (transaction, Said::Prepare),
-                Message::Vote { transaction, vote } => (transaction, Said::Vote(vote)),
-                Message::Decision { transaction, decision, oldest } => (transaction, Said::Decision(decision, oldest)),
-                Message::Acknowledge { transaction } => (transaction, Said::Acknowledge),
-                Message::Ask { transaction } => (transaction, Said::Ask),
-            }
-        }
-    }
-};
-
 /// Whether the process has it in its log that it voted yes, and no decision.
-fn in_doubt<A: Protocol>(process: &Process<A>) -> bool {
-    process.storage.as_ref().is_some_and(|log| A::joined(log).iter().any(|(_, decision)| decision.is_none()))
+fn in_doubt(process: &Process<TwoPhase>) -> bool {
+    process.storage.as_ref().is_some_and(|log| log.joined.values().any(|joined| *joined == Joined::InDoubt))
 }
 
-fn some_in_doubt<A: Protocol>(processes: Processes<'_, A>) -> bool {
-    processes.iter().any(|(_, process)| in_doubt::<A>(process))
+fn some_in_doubt(processes: Processes<'_, TwoPhase>) -> bool {
+    processes.iter().any(|(_, process)| in_doubt(process))
 }
 
 /// A coordinator is down, or has stopped, having begun transactions for whose decision this holds.
-fn down_with<A: Protocol>(processes: Processes<'_, A>, is: impl Fn(Option<Decision>) -> bool) -> bool {
+fn down_with(processes: Processes<'_, TwoPhase>, is: impl Fn(Option<Decision>) -> bool) -> bool {
     processes.iter().any(|(_, process)| {
         !process.is_up()
-            && process.storage.as_ref().is_some_and(|log| A::begun(log).iter().any(|(_, decision)| is(*decision)))
+            && process.storage.as_ref().is_some_and(|log| log.begun.values().any(|begun| is(begun.decision)))
     })
 }
 
 /// The decisions that processes have written down, each in their roles.
-fn written<A: Protocol>(processes: Processes<'_, A>) -> Vec<(Transaction, Decision)> {
-    let entries = processes.stored().flat_map(|(_, log)| A::begun(log).into_iter().chain(A::joined(log)));
-    entries.filter_map(|(transaction, decision)| Some((transaction, decision?))).collect()
+fn written(processes: Processes<'_, TwoPhase>) -> Vec<(Transaction, Decision)> {
+    let begun =
+        processes.stored().flat_map(|(_, log)| &log.begun).filter_map(|(of, begun)| Some((*of, begun.decision?)));
+    let joined = processes.stored().flat_map(|(_, log)| &log.joined).filter_map(|(of, joined)| match joined {
+        Joined::InDoubt => None,
+        Joined::Decided(decision) => Some((*of, *decision)),
+    });
+    begun.chain(joined).collect()
+}
+
+/// Returns a timer for each event that the process waits for.
+fn needed_timers(state: &State) -> BTreeSet<Timer> {
+    let rounds = state.rounds.iter().map(|(transaction, round)| match round {
+        Round::Voting { .. } => Timer::Votes(*transaction),
+        Round::Telling { .. } => Timer::Acknowledgements(*transaction),
+    });
+    let unvoted = state.unvoted.keys().copied().map(Timer::Unvoted);
+    let doubts = state.log.joined.iter().filter(|(_, joined)| **joined == Joined::InDoubt);
+    rounds.chain(unvoted).chain(doubts.map(|(transaction, _)| Timer::Doubt(*transaction))).collect()
 }
 
 /// Adds the invariant that all logged decisions on a transaction agree, across processes and roles.
-pub fn logs_agree<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    let some = processes(|p: Processes<'_, A>| written(p).len() >= 2);
+pub fn logs_agree(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    let some = processes(|p: Processes<'_, TwoPhase>| written(p).len() >= 2);
     system.always("logs agree").given(some).processes(|p| {
         let written = written(p);
         written.iter().all(|(one, decision)| written.iter().all(|(other, another)| one != other || decision == another))
@@ -145,10 +57,10 @@ pub fn logs_agree<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcome
 }
 
 /// Adds the invariant that each process's in-memory log equals its stable storage.
-pub fn what_is_believed_is_saved<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn what_is_believed_is_saved(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system.always("what is believed is saved").processes(|p| {
         p.iter().all(|(_, process)| match (process.state(), &process.storage) {
-            (Some(state), Some(log)) => A::believed(state) == log,
+            (Some(state), Some(log)) => state.log == *log,
             _ => true,
         })
     })
@@ -156,11 +68,10 @@ pub fn what_is_believed_is_saved<A: Protocol>(system: System<A, Outcomes>) -> Sy
 
 /// Adds the invariant that a process has a timer for each event that it waits for, and no other timer. The timer may
 /// have used up its firings.
-pub fn whoever_waits_has_a_timer<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn whoever_waits_has_a_timer(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system.always("whoever waits has a timer").processes(|p| {
         p.iter().all(|(_, process)| {
-            let timers = process.timers.keys().map(A::timed).collect();
-            process.state().is_none_or(|state| A::waits(state) == timers)
+            process.state().is_none_or(|state| needed_timers(state) == process.timers.keys().copied().collect())
         })
     })
 }
@@ -190,7 +101,7 @@ fn first_to_abort(outcomes: &Outcomes) -> Option<(Transaction, Id)> {
 }
 
 /// Requires that each row of the source's table of timeouts is reachable.
-pub fn time_outs<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn time_outs(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     let vote = |o: &Outcomes, of| o.votes.get(&of).copied();
     system
         .sometimes("votes are missing, and the coordinator aborts")
@@ -209,31 +120,31 @@ pub fn time_outs<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes
         .sometimes("a participant votes no, and aborts at once")
         .history(move |o: &Outcomes| first_to_abort(o).is_some_and(|first| vote(o, first) == Some(Vote::No)))
         .sometimes("a participant in doubt asks for the decision")
-        .messages(|m: Messages<'_, A>| m.iter().any(|sent| A::said(&sent.message).1 == Said::Ask))
+        .messages(|m: Messages<'_, TwoPhase>| m.iter().any(|sent| matches!(sent.message, Message::Ask { .. })))
 }
 
 /// Requires that crashes are reachable at the points that the source identifies as critical, and a commit after
 /// recovery.
-pub fn recoveries<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn recoveries(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
         .sometimes("the coordinator is down, undecided, and a participant in doubt")
         .processes(|p| down_with(p, |decision| decision.is_none()) && some_in_doubt(p))
         .sometimes("the coordinator is down with a decision of which nobody knows")
-        .everything(|view: View<'_, A, Outcomes>| {
+        .everything(|view: View<'_, TwoPhase, Outcomes>| {
             down_with(view.processes, |decision| decision.is_some()) && view.history.decided.is_empty()
         })
         .sometimes("the coordinator is down, one participant has committed, another is in doubt")
-        .everything(|view: View<'_, A, Outcomes>| {
-            let commit = |p: Processes<'_, A>| down_with(p, |decision| decision == Some(Decision::Commit));
+        .everything(|view: View<'_, TwoPhase, Outcomes>| {
+            let commit = |p: Processes<'_, TwoPhase>| down_with(p, |decision| decision == Some(Decision::Commit));
             let participants = view.history.asked.iter().flat_map(|(t, all)| all.iter().map(|p| (*t, p)));
             commit(view.processes)
                 && some_in_doubt(view.processes)
                 && participants.into_iter().any(|(t, p)| view.history.has(p, t, Decision::Commit))
         })
         .sometimes("a participant is down in doubt")
-        .processes(|p| p.iter().any(|(_, process)| !process.is_up() && in_doubt::<A>(process)))
+        .processes(|p| p.iter().any(|(_, process)| !process.is_up() && in_doubt(process)))
         .sometimes("everyone is up again and commits")
-        .everything(|view: View<'_, A, Outcomes>| {
+        .everything(|view: View<'_, TwoPhase, Outcomes>| {
             view.spent.crashes > 0
                 && view.processes.iter().all(|(_, process)| process.is_up())
                 && view.history.is_everywhere(Decision::Commit)
@@ -241,8 +152,8 @@ pub fn recoveries<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcome
 }
 
 /// Requires a run in which all processes decide after a crash and recovery.
-pub fn crashes<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.sometimes("everyone is up again and decides").everything(|view: View<'_, A, Outcomes>| {
+pub fn crashes(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.sometimes("everyone is up again and decides").everything(|view: View<'_, TwoPhase, Outcomes>| {
         let processes: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         let asked = !view.history.asked.is_empty();
         view.spent.crashes > 0
@@ -253,7 +164,7 @@ pub fn crashes<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> 
 }
 
 /// Requires a run in which one transaction commits everywhere and another aborts everywhere.
-pub fn either_end<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn either_end(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system.sometimes("one transaction is committed, and another aborted").history(|o: &Outcomes| {
         let comes_to = |decision| o.asked.keys().any(|transaction| o.is_decided_everywhere(*transaction, decision));
         comes_to(Decision::Commit) && comes_to(Decision::Abort)
@@ -261,34 +172,34 @@ pub fn either_end<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcome
 }
 
 /// Requires a run that commits despite a lost message.
-pub fn losses<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system
-        .sometimes("a loss, and everyone commits")
-        .everything(|view: View<'_, A, Outcomes>| view.spent.losses > 0 && view.history.is_everywhere(Decision::Commit))
+pub fn losses(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.sometimes("a loss, and everyone commits").everything(|view: View<'_, TwoPhase, Outcomes>| {
+        view.spent.losses > 0 && view.history.is_everywhere(Decision::Commit)
+    })
 }
 
 /// Requires a run that commits despite a duplicated message.
-pub fn duplications<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.sometimes("a duplication, and everyone commits").everything(|view: View<'_, A, Outcomes>| {
+pub fn duplications(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.sometimes("a duplication, and everyone commits").everything(|view: View<'_, TwoPhase, Outcomes>| {
         view.spent.duplications > 0 && view.history.is_everywhere(Decision::Commit)
     })
 }
 
 /// Requires a run with a partition while a participant is in doubt, and a run that commits after a partition heals.
-pub fn cuts<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn cuts(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
         .sometimes("a cut while a participant is in doubt")
-        .everything(|view: View<'_, A, Outcomes>| view.spent.cut.is_some() && some_in_doubt(view.processes))
+        .everything(|view: View<'_, TwoPhase, Outcomes>| view.spent.cut.is_some() && some_in_doubt(view.processes))
         .sometimes("everyone commits after a heal")
-        .everything(|view: View<'_, A, Outcomes>| {
+        .everything(|view: View<'_, TwoPhase, Outcomes>| {
             view.spent.cuts > 0 && view.spent.cut.is_none() && view.history.is_everywhere(Decision::Commit)
         })
 }
 
 /// Requires a run in which a process crashes permanently while in doubt.
-pub fn stops<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.sometimes("a process stops in doubt").everything(|view: View<'_, A, Outcomes>| {
-        view.spent.stops > 0 && view.processes.iter().any(|(_, p)| !p.is_up() && in_doubt::<A>(p))
+pub fn stops(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.sometimes("a process stops in doubt").everything(|view: View<'_, TwoPhase, Outcomes>| {
+        view.spent.stops > 0 && view.processes.iter().any(|(_, p)| !p.is_up() && in_doubt(p))
     })
 }
 
@@ -302,26 +213,26 @@ pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A,
 
 /// Adds termination as a liveness property: from some point on, each live process knows the decisions of its
 /// transactions.
-pub fn everyone_decides_eventually<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.eventually_always("everyone decides eventually").everything(|view: View<'_, A, Outcomes>| {
+pub fn everyone_decides_eventually(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.eventually_always("everyone decides eventually").everything(|view: View<'_, TwoPhase, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         view.history.is_decided_at(up)
     })
 }
 
 /// Adds non-triviality: in every final state, all processes have committed.
-pub fn everyone_commits<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn everyone_commits(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system.finally("commit is decided").history(|o: &Outcomes| o.is_everywhere(Decision::Commit))
 }
 
 /// Adds the property that in every final state no coordinator has a decision left to send, so its memory is freed.
-pub fn everyone_acknowledges<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
-    system.finally("nothing is left to tell").processes(|p| p.stored().all(|(_, log)| A::begun(log).is_empty()))
+pub fn everyone_acknowledges(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.finally("nothing is left to tell").processes(|p| p.stored().all(|(_, log)| log.begun.is_empty()))
 }
 
 /// Adds the property that in every final state all logs are empty.
-pub fn everything_is_forgotten<A: Protocol>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn everything_is_forgotten(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
         .finally("everything is forgotten")
-        .processes(|p| p.stored().all(|(_, log)| A::begun(log).is_empty() && A::joined(log).is_empty()))
+        .processes(|p| p.stored().all(|(_, log)| log.begun.is_empty() && log.joined.is_empty()))
 }

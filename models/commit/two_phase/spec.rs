@@ -1,12 +1,12 @@
 //! The refinement mapping to `tla/commit/TwoPhase.tla`.
 
-use super::properties::{Protocol, Said};
 use super::{any_network, first, one_transaction, three};
 use crate::commit::Outcomes;
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
+use synod::commit::two_phase::{Joined, Message, Round, TwoPhase, Unvoted};
 use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Envelope, Process, System, View};
@@ -23,7 +23,7 @@ pub fn suite() -> Suite {
 }
 
 /// A coordinator and two participants, of which one may crash once.
-pub fn one_crash<A: Worded>(actors: Vec<A>) -> Conformance {
+pub fn one_crash(actors: Vec<TwoPhase>) -> Conformance {
     let system = crate::commit::system(actors).network(any_network()).crash_recovery(1);
     in_the_words_of("MCTwoPhaseOneCrash", one_transaction(system, &[1, 2]), the_first())
 }
@@ -51,8 +51,8 @@ fn the_first() -> Instance {
 
 /// Creates a conformance check for `transactions`, each given with its participants. The system must have at most
 /// `crashes` crashes and must lose no request.
-pub fn committing<A: Worded>(
-    system: System<A, Outcomes>,
+pub fn committing(
+    system: System<TwoPhase, Outcomes>,
     crashes: usize,
     transactions: &BTreeMap<Transaction, ProcessSet>,
 ) -> Conformance {
@@ -71,22 +71,22 @@ pub fn committing<A: Worded>(
 }
 
 /// A process that dies in a step, once that is durable, takes the step and crashes then.
-fn in_the_words_of<A: Worded>(config: &'static str, system: System<A, Outcomes>, instance: Instance) -> Conformance {
+fn in_the_words_of(config: &'static str, system: System<TwoPhase, Outcomes>, instance: Instance) -> Conformance {
     Conformance::new("TwoPhase", config, system, move |view| state(&instance, view))
         .between(|transition| transition.survived().into_iter().collect())
 }
 
 /// What is durable is mapped from the storage, so that what is believed and not saved counts as nothing.
-fn state<A: Worded>(instance: &Instance, view: View<'_, A, Outcomes>) -> State {
+fn state(instance: &Instance, view: View<'_, TwoPhase, Outcomes>) -> State {
     let processes = || view.processes.iter();
     let of_each = |value: &dyn Fn(Transaction) -> Value| {
         Value::record(instance.transactions.iter().map(|(transaction, name)| (name.clone(), value(*transaction))))
     };
     let coordinator = |of: Transaction| view.processes.get(of.coordinator);
-    let heard = |of: Transaction| coordinator(of).state().map_or_else(Default::default, |state| A::heard(state, of));
-    let is_lost = |process: &Process<A>| instance.has_one_request && process.asked > 0;
+    let heard = |of: Transaction| heard(of, coordinator(of));
+    let is_lost = |process: &Process<TwoPhase>| instance.has_one_request && process.asked > 0;
     let asked = |of: Transaction| view.history.asked.contains_key(&of) || is_lost(coordinator(of));
-    let said = |of: Transaction, (id, process): (Id, &Process<A>)| match view.history.votes.get(&(of, id)) {
+    let said = |of: Transaction, (id, process): (Id, &Process<TwoPhase>)| match view.history.votes.get(&(of, id)) {
         // The coordinator is asked to commit, and not to vote.
         _ if id == of.coordinator => "nothing",
         Some(seen) => vote(*seen),
@@ -94,12 +94,12 @@ fn state<A: Worded>(instance: &Instance, view: View<'_, A, Outcomes>) -> State {
         None => "nothing",
     };
     let told = |of, id| view.history.decided.get(&(of, id)).and_then(|decisions| decisions.first().copied());
-    let part = |of, (id, process): (Id, &Process<A>)| string(part::<A>(of, process, told(of, id)));
-    let messages = view.messages.iter().filter_map(|envelope| message::<A>(instance, envelope));
+    let part = |of, (id, process): (Id, &Process<TwoPhase>)| string(part(of, process, told(of, id)));
+    let messages = view.messages.iter().filter_map(|envelope| message(instance, envelope));
     variables([
-        ("coord", of_each(&|of| string(coordinated::<A>(of, coordinator(of))))),
-        ("votes", of_each(&|of| set(heard(of).0.into_iter().map(process)))),
-        ("acked", of_each(&|of| set(heard(of).1.into_iter().map(process)))),
+        ("coord", of_each(&|of| string(coordinated(of, coordinator(of))))),
+        ("votes", of_each(&|of| set(heard(of).0.iter().map(process)))),
+        ("acked", of_each(&|of| set(heard(of).1.iter().map(process)))),
         ("part", of_each(&|of| by_process(processes().map(|process| part(of, process))))),
         ("asked", of_each(&|of| Value::Bool(asked(of)))),
         ("said", of_each(&|of| by_process(processes().map(|process| string(said(of, process)))))),
@@ -123,106 +123,59 @@ fn vote(vote: Vote) -> &'static str {
     }
 }
 
-fn coordinated<A: Worded>(of: Transaction, coordinator: &Process<A>) -> &'static str {
+fn coordinated(of: Transaction, coordinator: &Process<TwoPhase>) -> &'static str {
     let Some(log) = &coordinator.storage else {
         return "none";
     };
-    match find(A::begun(log), of) {
-        Some(Some(decided)) => decision(decided),
-        Some(None) => "voting",
-        None if A::has_begun(log, of) => "over",
+    match log.begun.get(&of) {
+        Some(begun) => begun.decision.map_or("voting", decision),
+        None if log.last >= Some(of) => "over",
         None => "none",
     }
 }
 
-/// Whoever has applied a decision may forget it: then it is the one that its application was told.
-fn part<A: Worded>(of: Transaction, process: &Process<A>, told: Option<Decision>) -> &'static str {
-    let log = process.storage.as_ref();
-    match log.and_then(|log| find(A::joined(log), of)) {
-        Some(Some(decided)) => decision(decided),
-        Some(None) => "doubt",
-        None if log.is_some_and(|log| A::has_applied(log, of)) => told.map_or("none", decision),
-        None => process.state().and_then(|state| A::unvoted(state, of)).unwrap_or("none"),
+/// Returns the participants from which the coordinator has a yes vote, and those that have acknowledged.
+fn heard(of: Transaction, coordinator: &Process<TwoPhase>) -> (ProcessSet, ProcessSet) {
+    let none = ProcessSet::new();
+    let Some(state) = coordinator.state() else { return (none, none) };
+    match state.rounds.get(&of) {
+        Some(Round::Voting { votes }) => {
+            (votes.iter().filter(|(_, vote)| **vote == Some(Vote::Yes)).map(|(from, _)| *from).collect(), none)
+        }
+        Some(Round::Telling { waiting }) => (none, state.log.begun[&of].participants.difference(*waiting)),
+        None => (none, none),
     }
 }
 
-/// What is written down of a transaction.
-fn find(log: Vec<(Transaction, Option<Decision>)>, of: Transaction) -> Option<Option<Decision>> {
-    log.into_iter().find(|(transaction, _)| *transaction == of).map(|(_, decided)| decided)
+/// A process may forget a decision that it has applied. The decision is then the one that its application received.
+fn part(of: Transaction, process: &Process<TwoPhase>, told: Option<Decision>) -> &'static str {
+    let log = process.storage.as_ref();
+    let over = log.and_then(|log| log.over.get(&of.coordinator));
+    match log.and_then(|log| log.joined.get(&of)) {
+        Some(Joined::Decided(decided)) => decision(*decided),
+        Some(Joined::InDoubt) => "doubt",
+        None if over.is_some_and(|numbers| numbers.contains(of.number)) => told.map_or("none", decision),
+        None => match process.state().and_then(|state| state.unvoted.get(&of)) {
+            Some(Unvoted::Ready) => "ready",
+            Some(Unvoted::Asked) => "asked",
+            None => "none",
+        },
+    }
 }
 
 /// Questions of those in doubt are not in the spec.
-fn message<A: Worded>(instance: &Instance, envelope: &Envelope<A::Wire>) -> Option<Value> {
-    let (transaction, said) = A::said(&envelope.message);
-    let name = instance.transactions.get(&transaction)?;
-    let about = |kind| [("type", string(kind)), ("about", string(name))];
+fn message(instance: &Instance, envelope: &Envelope<Message>) -> Option<Value> {
     let (from, to) = (("from", process(envelope.from)), ("to", process(envelope.to)));
-    match said {
-        Said::Prepare => {
-            let [kind, about] = about("prepare");
-            Some(record([kind, about, to]))
+    let (kind, transaction, fields) = match envelope.message {
+        Message::Prepare { transaction } => ("prepare", transaction, vec![to]),
+        Message::Vote { transaction, vote: said } => ("vote", transaction, vec![from, ("vote", string(vote(said)))]),
+        Message::Decision { transaction, decision: decided, .. } => {
+            ("decision", transaction, vec![to, ("decision", string(decision(decided)))])
         }
-        Said::Vote(said) => {
-            let [kind, about] = about("vote");
-            Some(record([kind, about, from, ("vote", string(vote(said)))]))
-        }
-        Said::Decision(decided, _) => {
-            let [kind, about] = about("decision");
-            Some(record([kind, about, to, ("decision", string(decision(decided)))]))
-        }
-        Said::Acknowledge => {
-            let [kind, about] = about("acknowledgement");
-            Some(record([kind, about, from]))
-        }
-        Said::Ask => None,
-    }
+        Message::Acknowledge { transaction } => ("acknowledgement", transaction, vec![from]),
+        Message::Ask { .. } => return None,
+    };
+    let about = string(instance.transactions.get(&transaction)?);
+    let fields = [("type", string(kind)), ("about", about)].into_iter().chain(fields);
+    Some(Value::record(fields.map(|(name, value)| (name.to_string(), value))))
 }
-
-/// An actor whose data can be mapped to the specification: the library's, or a mutant of it.
-pub trait Worded: Protocol {
-    /// Whether the process has ever begun a transaction.
-    fn has_begun(log: &Self::Storage, transaction: Transaction) -> bool;
-    /// Whether the transaction is over for the process: its application has applied the decision.
-    fn has_applied(log: &Self::Storage, transaction: Transaction) -> bool;
-    /// Returns the participants from which the coordinator has a yes vote, and those that have acknowledged.
-    fn heard(state: &Self::State, transaction: Transaction) -> (Vec<Id>, Vec<Id>);
-    /// Returns the phase of a participant that has not voted.
-    fn unvoted(state: &Self::State, transaction: Transaction) -> Option<&'static str>;
-}
-
-const _: () = {
-    use stateright::actor::Id;
-    use synod::commit::Transaction;
-    use synod::commit::two_phase::{Log, Round, State, TwoPhase, Unvoted};
-
-    impl crate::commit::two_phase::spec::Worded for TwoPhase {
-        fn has_begun(log: &Log, transaction: Transaction) -> bool {
-            log.last >= Some(transaction)
-        }
-
-        fn has_applied(log: &Log, transaction: Transaction) -> bool {
-            log.over.get(&transaction.coordinator).is_some_and(|numbers| numbers.contains(transaction.number))
-        }
-
-        fn heard(state: &State, transaction: Transaction) -> (Vec<Id>, Vec<Id>) {
-            match state.rounds.get(&transaction) {
-                Some(Round::Voting { votes }) => {
-                    let said_yes = votes.iter().filter(|(_, vote)| **vote == Some(synod::commit::Vote::Yes));
-                    (said_yes.map(|(from, _)| *from).collect(), Vec::new())
-                }
-                Some(Round::Telling { waiting }) => {
-                    let participants = state.log.begun[&transaction].participants;
-                    (Vec::new(), participants.difference(*waiting).iter().collect())
-                }
-                None => (Vec::new(), Vec::new()),
-            }
-        }
-
-        fn unvoted(state: &State, transaction: Transaction) -> Option<&'static str> {
-            state.unvoted.get(&transaction).map(|unvoted| match unvoted {
-                Unvoted::Ready => "ready",
-                Unvoted::Asked => "asked",
-            })
-        }
-    }
-};

@@ -3,6 +3,7 @@
 pub mod spec;
 
 use crate::Algorithm;
+use crate::live::any_network;
 use crate::register::journal::Journal;
 use crate::register::runs::{Scripts, doing};
 use crate::register::{Atomic, Value, atomic, impatient};
@@ -17,7 +18,7 @@ use synod::consistency::Operation::{Read, Write};
 use synod::event::{Emit, Event, Module};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::register::{Indication, Request};
-use synod::system::{Faults, Limit, Network, Processes, System, Timing};
+use synod::system::{Faults, Network, Processes, System, Timing};
 
 /// Returns the registry entry for Multi-Paxos.
 pub fn algorithm() -> Algorithm {
@@ -149,10 +150,6 @@ fn servers(quorums: Configuration, candidates: usize) -> Vec<Server> {
         timers: if id < candidates { &[Timer::Election] } else { &[] },
     };
     (0..quorums.processes()).map(server).collect()
-}
-
-fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
 }
 
 /// Claims what holds whatever happens, on links that keep the order.

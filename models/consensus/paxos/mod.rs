@@ -7,13 +7,14 @@ pub mod spec;
 
 use self::properties::Synod;
 use super::{Decisions, Value};
+use crate::live::any_network;
 use crate::{Algorithm, live};
 use synod::consensus::Propose;
 use synod::consensus::paxos::Paxos;
 use synod::link::perfect::PerfectLinks;
 use synod::quorum::{Grid, Majority, ReadWrite};
 use synod::stack::{self, Linked};
-use synod::system::{Faults, Limit, Network, Script, System};
+use synod::system::{Faults, Network, Script, System};
 
 /// Returns the registry entry for Paxos.
 pub fn algorithm() -> Algorithm {
@@ -102,11 +103,6 @@ fn proposing<A: Synod>(
     values: impl IntoIterator<Item = Value>,
 ) -> System<A, Decisions> {
     system.script(process, Script::at_any_time(values.into_iter().map(Propose)))
-}
-
-/// A network that loses, duplicates and reorders as it likes.
-fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
 }
 
 /// Proposers compete while two crashes befall whom they like and the network does what it likes.

@@ -1,83 +1,21 @@
 //! Properties specific to Paxos: the key invariant of its source, and reachability.
 
 use crate::consensus::{Decisions, Value};
-use stateright::actor::Id;
+use stateright::actor::{Actor, Id};
+use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, State, Vote};
 use synod::consensus::{Decide, Propose};
 use synod::event::Module;
 use synod::quorum::{ProcessSet, Quorums};
 use synod::system::{Processes, System, View, history, processes};
 
-/// A ballot: its round, and its owner.
-pub type Ballot = (u64, usize);
-
-/// An actor that runs single-decree Paxos (the Synod protocol): the library's, or a mutant of it. Exposes its data to
-/// the properties.
-pub trait Synod: Module<Request = Propose<Value>, Indication = Decide<Value>> {
-    /// Returns the persisted promise and last vote of a process.
-    fn acceptor(storage: &Self::Storage) -> (Option<Ballot>, Option<(Ballot, Value)>);
-    /// Returns the in-memory promise and last vote of a live process, whether or not they are persisted.
-    fn believed(state: &Self::State) -> (Option<Ballot>, Option<(Ballot, Value)>);
-    /// Returns the ballot that a process is running as proposer, and its value once it has one.
-    fn proposal(state: &Self::State) -> Option<(Ballot, Option<Value>)>;
-    /// Returns the value that a process has decided.
-    fn decided(state: &Self::State) -> Option<Value>;
-    /// Returns the information that `message` carries about a ballot.
-    fn said(message: &Self::Wire) -> Option<Said>;
+/// Single-decree Paxos (the Synod protocol), with any quorum system.
+pub trait Synod:
+    Module<Request = Propose<Value>, Indication = Decide<Value>, Wire = Message<Value>>
+    + Actor<State = State<Value>, Storage = Acceptor<Value>>
+{
 }
 
-/// The information that a message carries about a ballot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Said {
-    /// The ballot exists.
-    Exists(Ballot),
-    /// The ballot has this value.
-    Has(Ballot, Value),
-    /// The sender has voted for the ballot.
-    Voted(Ballot),
-}
-
-const _: () = {
-    use crate::consensus::Value;
-    use crate::consensus::paxos::properties::{self, Said, Synod};
-    use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, State};
-
-    fn plain(ballot: Ballot) -> properties::Ballot {
-        (ballot.round, ballot.owner.into())
-    }
-
-    impl<Q: synod::quorum::Quorums> Synod for Paxos<Value, Q> {
-        fn acceptor(storage: &Acceptor<Value>) -> (Option<properties::Ballot>, Option<(properties::Ballot, Value)>) {
-            let vote = storage.vote.as_ref().map(|vote| (plain(vote.ballot), vote.value));
-            (storage.promised.map(plain), vote)
-        }
-
-        fn believed(state: &State<Value>) -> (Option<properties::Ballot>, Option<(properties::Ballot, Value)>) {
-            Self::acceptor(&state.acceptor)
-        }
-
-        fn proposal(state: &State<Value>) -> Option<(properties::Ballot, Option<Value>)> {
-            let proposal = state.proposal.as_ref()?;
-            let value = match &proposal.phase {
-                Phase::Preparing { .. } => None,
-                Phase::Voting { value, .. } => Some(*value),
-            };
-            Some((plain(proposal.ballot), value))
-        }
-
-        fn decided(state: &State<Value>) -> Option<Value> {
-            state.decided
-        }
-
-        fn said(message: &Message<Value>) -> Option<Said> {
-            match message {
-                Message::Prepare { ballot } => Some(Said::Exists(plain(*ballot))),
-                Message::Accept { ballot, value } => Some(Said::Has(plain(*ballot), *value)),
-                Message::Accepted { ballot } => Some(Said::Voted(plain(*ballot))),
-                Message::Promise { .. } | Message::Decided { .. } => None,
-            }
-        }
-    }
-};
+impl<Q: Quorums> Synod for Paxos<Value, Q> {}
 
 /// Adds the source's key invariant: if a ballot has a value, each smaller ballot has the same value or is dead.
 ///
@@ -94,11 +32,11 @@ pub fn key_invariant<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums
 /// Adds the invariant that a decided value has been chosen: the last votes of a write quorum are for it. This stays
 /// true because later ballots have the same value.
 pub fn decisions_are_chosen<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums: Q) -> System<A, Decisions> {
-    let decided = |p: Processes<'_, A>| p.states().filter_map(|(_, state)| A::decided(state)).collect::<Vec<_>>();
+    let decided = |p: Processes<'_, A>| p.states().filter_map(|(_, state)| state.decided).collect::<Vec<_>>();
     let claim = system.always("what is decided is chosen").given(processes(move |p| !decided(p).is_empty()));
     claim.processes(move |p| {
         decided(p).into_iter().all(|value| {
-            let is_for_it = |storage| A::acceptor(storage).1.is_some_and(|(_, vote)| vote == value);
+            let is_for_it = |storage: &Acceptor<Value>| storage.vote.as_ref().is_some_and(|vote| vote.value == value);
             let voters = p.stored().filter(|(_, storage)| is_for_it(storage)).map(|(id, _)| id);
             quorums.is_write_quorum(voters.collect())
         })
@@ -140,24 +78,24 @@ fn ballots<A: Synod>(view: View<'_, A, Decisions>) -> Ballots {
     let mut ballots = Ballots { values: Vec::new(), votes: Vec::new(), promised: Vec::new() };
     for (id, process) in view.processes.iter() {
         // What a process believes counts as long as it is up; a crash leaves what was saved.
-        let acceptor = match process.state() {
-            Some(state) => Some(A::believed(state)),
-            None => process.storage.as_ref().map(A::acceptor),
-        };
-        let (promised, vote) = acceptor.unwrap_or((None, None));
-        ballots.promised.push(promised);
-        if let Some((ballot, value)) = vote {
-            ballots.votes.push((id.into(), ballot));
-            ballots.values.push((ballot, Some(value)));
+        let acceptor = process.state().map(|state| &state.acceptor).or(process.storage.as_ref());
+        ballots.promised.push(acceptor.and_then(|acceptor| acceptor.promised));
+        if let Some(vote) = acceptor.and_then(|acceptor| acceptor.vote.as_ref()) {
+            ballots.votes.push((id.into(), vote.ballot));
+            ballots.values.push((vote.ballot, Some(vote.value)));
         }
-        ballots.values.extend(process.state().and_then(A::proposal));
+        let proposal = process.state().and_then(|state| state.proposal.as_ref());
+        ballots.values.extend(proposal.map(|proposal| match proposal.phase {
+            Phase::Preparing { .. } => (proposal.ballot, None),
+            Phase::Voting { value, .. } => (proposal.ballot, Some(value)),
+        }));
     }
     for envelope in view.messages.iter() {
-        match A::said(&envelope.message) {
-            Some(Said::Exists(ballot)) => ballots.values.push((ballot, None)),
-            Some(Said::Has(ballot, value)) => ballots.values.push((ballot, Some(value))),
-            Some(Said::Voted(ballot)) => ballots.votes.push((envelope.from.into(), ballot)),
-            None => {}
+        match envelope.message {
+            Message::Prepare { ballot } => ballots.values.push((ballot, None)),
+            Message::Accept { ballot, value } => ballots.values.push((ballot, Some(value))),
+            Message::Accepted { ballot } => ballots.votes.push((envelope.from.into(), ballot)),
+            Message::Promise { .. } | Message::Decided { .. } => {}
         }
     }
     ballots
@@ -174,21 +112,18 @@ pub fn takeover<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> 
         .sometimes("two values are proposed and one is decided")
         .history(|d: &Decisions| d.proposed.len() >= 2 && d.decided.len() == 1)
         .sometimes("everyone has decided")
-        .processes(|p| p.states().all(|(_, s)| A::decided(s).is_some()))
+        .processes(|p| p.states().all(|(_, s)| s.decided.is_some()))
         .sometimes("a ballot takes over the value of another owner's")
-        .processes(|p| some_two_votes(p, |(a, v), (b, w)| a.1 != b.1 && v == w))
+        .processes(|p| some_two_votes(p, |a, b| a.ballot.owner != b.ballot.owner && a.value == b.value))
 }
 
 /// Like [`takeover`], and also requires a state with votes for different values.
 pub fn contention<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    takeover(system).sometimes("votes for different values").processes(|p| some_two_votes(p, |(_, v), (_, w)| v != w))
+    takeover(system).sometimes("votes for different values").processes(|p| some_two_votes(p, |a, b| a.value != b.value))
 }
 
-fn some_two_votes<A: Synod>(
-    processes: Processes<'_, A>,
-    are: impl Fn((Ballot, Value), (Ballot, Value)) -> bool,
-) -> bool {
-    let votes = || processes.stored().filter_map(|(_, storage)| A::acceptor(storage).1);
+fn some_two_votes<A: Synod>(processes: Processes<'_, A>, are: impl Fn(&Vote<Value>, &Vote<Value>) -> bool) -> bool {
+    let votes = || processes.stored().filter_map(|(_, storage)| storage.vote.as_ref());
     votes().any(|one| votes().any(|other| are(one, other)))
 }
 
@@ -204,20 +139,20 @@ pub fn recoveries<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions
 /// Requires a run with two proposals in which a proposer crashes after its ballot has a value, but before a decision.
 pub fn crash_between_phases<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a crash between the phases of one of two ballots").everything(|view: View<'_, A, Decisions>| {
-        let down = |id: usize| !view.processes.get(Id::from(id)).is_up();
+        let down = |id| !view.processes.get(id).is_up();
         view.history.proposed.len() >= 2
             && view.history.decided.is_empty()
             && view
                 .messages
                 .iter()
-                .any(|envelope| matches!(A::said(&envelope.message), Some(Said::Has((_, owner), _)) if down(owner)))
+                .any(|envelope| matches!(envelope.message, Message::Accept { ballot, .. } if down(ballot.owner)))
     })
 }
 
 /// Requires a run in which a process crashes permanently and the others decide.
 pub fn stops<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a decision though a process has stopped").everything(|view: View<'_, A, Decisions>| {
-        view.spent.stops > 0 && view.processes.states().all(|(_, s)| A::decided(s).is_some())
+        view.spent.stops > 0 && view.processes.states().all(|(_, s)| s.decided.is_some())
     })
 }
 
@@ -239,7 +174,7 @@ pub fn cuts<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
 
 /// Adds termination: in every final state, each live process has decided.
 pub fn finally_everyone_decides<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.finally("everyone decides").processes(|p| p.states().all(|(_, state)| A::decided(state).is_some()))
+    system.finally("everyone decides").processes(|p| p.states().all(|(_, state)| state.decided.is_some()))
 }
 
 /// Adds termination, and requires that a decision is reachable.
@@ -249,9 +184,7 @@ pub fn everyone_decides<A: Synod>(system: System<A, Decisions>) -> System<A, Dec
 
 /// Adds termination as a liveness property: every live process eventually decides.
 pub fn everyone_decides_eventually<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system
-        .eventually("everyone decides eventually")
-        .processes(|p| p.states().all(|(_, state)| A::decided(state).is_some()))
+    system.eventually("everyone decides eventually").processes(|p| p.states().all(|(_, state)| state.decided.is_some()))
 }
 
 /// Adds the weakest form of termination: some process eventually decides.
@@ -262,6 +195,6 @@ pub fn a_decision_eventually<A: Synod>(system: System<A, Decisions>) -> System<A
 /// Adds the property that in every final state, if one process has decided, each live process has.
 pub fn decision_reaches_everyone<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.finally("a decision reaches everyone").everything(|view: View<'_, A, Decisions>| {
-        view.history.decided.is_empty() || view.processes.states().all(|(_, s)| A::decided(s).is_some())
+        view.history.decided.is_empty() || view.processes.states().all(|(_, s)| s.decided.is_some())
     })
 }

@@ -1,13 +1,12 @@
 //! The refinement mapping to `tla/consensus/Paxos.tla`.
 
-use super::properties::{Ballot, Synod};
 use super::{any_network, three};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
 use crate::consensus::{Value, Word};
-use stateright::actor::Id;
 use synod::consensus::Propose;
-use synod::event::Module;
+use synod::consensus::paxos::{Ballot, Message, Paxos, Phase, Proposal, Vote};
+use synod::quorum::Majority;
 use synod::system::{Envelope, Script, System, View};
 use tla_eval::{State, Value as Spec};
 
@@ -22,13 +21,13 @@ pub fn suite() -> Suite {
 }
 
 /// Two proposers, with a ballot each; one process may crash.
-pub fn two_ballots<A: Worded + Synod>(actors: Vec<A>) -> Conformance {
+pub fn two_ballots(actors: Vec<Paxos<Value, Majority>>) -> Conformance {
     let system = System::new(actors).network(any_network()).crash_recovery(1);
     let system = system.script(0, proposing([1])).script(1, proposing([2]));
     in_the_words_of("MCPaxosOneCrash", system)
 }
 
-fn three_ballots<A: Worded + Synod>(actors: Vec<A>) -> Conformance {
+fn three_ballots(actors: Vec<Paxos<Value, Majority>>) -> Conformance {
     let system = System::new(actors).network(any_network()).crash_recovery(2);
     let system = system.script(0, proposing([1, 3])).script(1, proposing([2]));
     in_the_words_of("MCPaxosThreeBallots", system).constant("MaxCrashes", number(2))
@@ -42,22 +41,22 @@ fn proposing<I>(values: impl IntoIterator<Item = Value>) -> Script<Propose<Value
 ///
 /// A crash during a step, after its state is persisted, maps to the step followed by a crash. A recovery is a
 /// stuttering step, because the specification lets a crashed process simply continue.
-pub fn in_the_words_of<A: Worded>(config: &'static str, system: System<A>) -> Conformance {
+pub fn in_the_words_of<V: Word>(config: &'static str, system: System<Paxos<V, Majority>>) -> Conformance {
     Conformance::new("Paxos", config, system, state).between(|transition| transition.survived().into_iter().collect())
 }
 
 /// What is durable is mapped from the storage, so that what is believed and not saved counts as nothing.
-fn state<A: Worded>(view: View<'_, A, ()>) -> State {
+fn state<V: Word>(view: View<'_, Paxos<V, Majority>, ()>) -> State {
     let processes = || view.processes.iter().map(|(_, process)| process);
-    let acceptors = || processes().map(|process| process.storage.as_ref().map_or((None, None), A::acceptor));
+    let acceptors = || processes().map(|process| process.storage.as_ref());
     let n = view.processes.count();
-    let proposal = |state: Option<&A::State>| state.and_then(A::conducted).unwrap_or_else(Conducted::none);
+    let states = || processes().map(|process| process.state());
     variables([
-        ("promised", by_process(acceptors().map(|(promised, _)| ballot(promised, n)))),
-        ("vote", by_process(acceptors().map(|(_, vote)| self::vote(vote, n)))),
-        ("proposal", by_process(processes().map(|process| proposal(process.state()).in_words(n)))),
-        ("decided", by_process(processes().map(|process| value(process.state().and_then(A::decided))))),
-        ("msgs", set(view.messages.iter().map(|envelope| message::<A>(envelope, n)))),
+        ("promised", by_process(acceptors().map(|saved| ballot(saved.and_then(|saved| saved.promised), n)))),
+        ("vote", by_process(acceptors().map(|saved| vote(saved.and_then(|saved| saved.vote.as_ref()), n)))),
+        ("proposal", by_process(states().map(|up| proposal(up.and_then(|up| up.proposal.as_ref()), n)))),
+        ("decided", by_process(states().map(|up| value(up.and_then(|up| up.decided.clone()))))),
+        ("msgs", set(view.messages.iter().map(|envelope| message(envelope, n)))),
         ("asked", by_process(processes().map(|process| number(process.asked)))),
         ("crashes", number(view.spent.crashes)),
     ])
@@ -65,7 +64,7 @@ fn state<A: Worded>(view: View<'_, A, ()>) -> State {
 
 /// Ballots of the spec are numbers in the same order.
 fn ballot(ballot: Option<Ballot>, n: usize) -> Spec {
-    number(ballot.map_or(0, |(round, owner)| (round as usize - 1) * n + owner + 1))
+    number(ballot.map_or(0, |Ballot { round, owner }| (round as usize - 1) * n + usize::from(owner) + 1))
 }
 
 /// Returns the specification's name for `value`, or "None".
@@ -73,156 +72,45 @@ pub fn value<V: Word>(value: Option<V>) -> Spec {
     string(value.map_or_else(|| "None".to_string(), |value| value.word()).as_str())
 }
 
-fn vote<V: Word>(vote: LastVote<V>, n: usize) -> Spec {
-    let (on, voted) = vote.map_or((None, None), |(ballot, value)| (Some(ballot), Some(value)));
+fn vote<V: Word>(vote: Option<&Vote<V>>, n: usize) -> Spec {
+    let (on, voted) = vote.map(|vote| (vote.ballot, vote.value.clone())).unzip();
     record([("ballot", ballot(on, n)), ("value", value(voted))])
 }
 
-/// A process's last vote.
-pub type LastVote<V> = Option<(Ballot, V)>;
-
-/// The ballot that a process is running as proposer.
-pub struct Conducted<V> {
-    /// The ballot, and the process's own value.
-    pub ballot: Option<(Ballot, V)>,
-    /// Phase 1: the promises received.
-    pub promises: Vec<(Id, LastVote<V>)>,
-    /// Phase 2: the ballot's value.
-    pub chosen: Option<V>,
-    /// Phase 2: the voters.
-    pub votes: Vec<Id>,
-}
-
-impl<V: Word> Conducted<V> {
-    /// Returns the value for a process that is running no ballot.
-    pub fn none() -> Self {
-        Conducted { ballot: None, promises: Vec::new(), chosen: None, votes: Vec::new() }
-    }
-
-    fn in_words(self, n: usize) -> Spec {
-        let promise = |(from, last)| record([("from", process(from)), ("vote", vote(last, n))]);
-        let (conducted, own) = self.ballot.map_or((None, None), |(ballot, own)| (Some(ballot), Some(own)));
-        record([
-            ("ballot", ballot(conducted, n)),
-            ("value", value(own)),
-            ("promises", set(self.promises.into_iter().map(promise))),
-            ("chosen", value(self.chosen)),
-            ("votes", set(self.votes.into_iter().map(process))),
-        ])
-    }
-}
-
-/// A message, in a form that is independent of the actor's type.
-pub enum Says<V> {
-    /// A prepare message.
-    Prepare(Ballot),
-    /// A promise message.
-    Promise(Ballot, LastVote<V>),
-    /// An accept message.
-    Accept(Ballot, V),
-    /// An accepted message.
-    Accepted(Ballot),
-    /// A decided message.
-    Decided(V),
-}
-
-fn message<A: Worded>(envelope: &Envelope<A::Wire>, n: usize) -> Spec {
-    let ends = |kind| [("type", string(kind)), ("from", process(envelope.from)), ("to", process(envelope.to))];
-    let about = |kind, on| {
-        let [kind, from, to] = ends(kind);
-        [kind, from, to, ("ballot", ballot(Some(on), n))]
+fn proposal<V: Word>(proposal: Option<&Proposal<V>>, n: usize) -> Spec {
+    let promise = |(from, last): (&_, &Option<_>)| record([("from", process(*from)), ("vote", vote(last.as_ref(), n))]);
+    let (promises, chosen, votes) = match proposal.map(|proposal| &proposal.phase) {
+        Some(Phase::Preparing { answers }) => (set(answers.iter().map(promise)), None, set([])),
+        Some(Phase::Voting { value, votes }) => (set([]), Some(value.clone()), set(votes.iter().map(process))),
+        None => (set([]), None, set([])),
     };
-    match A::says(&envelope.message) {
-        Says::Prepare(on) => record(about("prepare", on)),
-        Says::Promise(on, last) => {
-            let [kind, from, to, on] = about("promise", on);
-            record([kind, from, to, on, ("vote", vote(last, n))])
-        }
-        Says::Accept(on, chosen) => {
-            let [kind, from, to, on] = about("accept", on);
-            record([kind, from, to, on, ("value", value(Some(chosen)))])
-        }
-        Says::Accepted(on) => record(about("accepted", on)),
-        Says::Decided(decided) => {
-            let [kind, from, to] = ends("decided");
-            record([kind, from, to, ("value", value(Some(decided)))])
-        }
-    }
+    record([
+        ("ballot", ballot(proposal.map(|proposal| proposal.ballot), n)),
+        ("value", value(proposal.map(|proposal| proposal.value.clone()))),
+        ("promises", promises),
+        ("chosen", value(chosen)),
+        ("votes", votes),
+    ])
 }
 
-/// An actor that runs single-decree Paxos and whose data can be mapped to the specification: the library's, or a mutant
-/// of it.
-pub trait Worded: Module {
-    /// The type of the decided value.
-    type Value: Word;
-    /// Returns the persisted promise and last vote of a process.
-    fn acceptor(storage: &Self::Storage) -> (Option<Ballot>, LastVote<Self::Value>);
-    /// Returns the value that a process has decided.
-    fn decided(state: &Self::State) -> Option<Self::Value>;
-    /// Returns the ballot that a process is running as proposer.
-    fn conducted(state: &Self::State) -> Option<Conducted<Self::Value>>;
-    /// Returns the contents of `message`.
-    fn says(message: &Self::Wire) -> Says<Self::Value>;
+fn message<V: Word>(envelope: &Envelope<Message<V>>, n: usize) -> Spec {
+    let on = |on: &Ballot| ("ballot", ballot(Some(*on), n));
+    let of = |of: &V| ("value", value(Some(of.clone())));
+    match &envelope.message {
+        Message::Prepare { ballot } => addressed("prepare", envelope, [on(ballot)]),
+        Message::Promise { ballot, vote: last } => {
+            addressed("promise", envelope, [on(ballot), ("vote", vote(last.as_ref(), n))])
+        }
+        Message::Accept { ballot, value } => addressed("accept", envelope, [on(ballot), of(value)]),
+        Message::Accepted { ballot } => addressed("accepted", envelope, [on(ballot)]),
+        Message::Decided { value } => addressed("decided", envelope, [of(value)]),
+    }
 }
-
-const _: () = {
-    use crate::consensus::Word;
-    use crate::consensus::paxos::properties;
-    use crate::consensus::paxos::spec::{Conducted, LastVote, Says, Worded};
-    use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, State, Vote};
-
-    fn plain(ballot: Ballot) -> properties::Ballot {
-        (ballot.round, ballot.owner.into())
-    }
-
-    fn last<V: Word>(vote: &Option<Vote<V>>) -> LastVote<V> {
-        vote.as_ref().map(|vote| (plain(vote.ballot), vote.value.clone()))
-    }
-
-    impl<V: Word, Q: synod::quorum::Quorums> Worded for Paxos<V, Q> {
-        type Value = V;
-
-        fn acceptor(storage: &Acceptor<V>) -> (Option<properties::Ballot>, LastVote<V>) {
-            (storage.promised.map(plain), last(&storage.vote))
-        }
-
-        fn decided(state: &State<V>) -> Option<V> {
-            state.decided.clone()
-        }
-
-        fn conducted(state: &State<V>) -> Option<Conducted<V>> {
-            let proposal = state.proposal.as_ref()?;
-            let own = (plain(proposal.ballot), proposal.value.clone());
-            let conducted = Conducted { ballot: Some(own), ..Conducted::none() };
-            Some(match &proposal.phase {
-                Phase::Preparing { answers } => {
-                    let promises = answers.iter().map(|(from, vote)| (*from, last(vote))).collect();
-                    Conducted { promises, ..conducted }
-                }
-                Phase::Voting { value, votes } => {
-                    Conducted { chosen: Some(value.clone()), votes: votes.iter().collect(), ..conducted }
-                }
-            })
-        }
-
-        fn says(message: &Message<V>) -> Says<V> {
-            match message {
-                Message::Prepare { ballot } => Says::Prepare(plain(*ballot)),
-                Message::Promise { ballot, vote } => Says::Promise(plain(*ballot), last(vote)),
-                Message::Accept { ballot, value } => Says::Accept(plain(*ballot), value.clone()),
-                Message::Accepted { ballot } => Says::Accepted(plain(*ballot)),
-                Message::Decided { value } => Says::Decided(value.clone()),
-            }
-        }
-    }
-};
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::conformance::Manifest;
-    use synod::consensus::paxos::Paxos;
-    use synod::quorum::Majority;
 
     /// One process, which has two ballots to make and may crash once: being a quorum by itself, it decides in one step.
     fn one_process() -> System<Paxos<Value, Majority>> {

@@ -1,87 +1,86 @@
 //! Further reachability properties for the systems of perfect links.
 
-use super::properties::{Perfect, Said, Sent};
-use crate::link::Traffic;
-use synod::received::Received;
+use super::properties::Links;
+use crate::link::{Payload, Traffic};
+use synod::link::perfect::{Frame, Incoming, Outgoing, State};
 use synod::system::{System, View};
 
 /// Requires a run in which a message is queued at its sender until the window advances.
-pub fn waiting<A: Perfect>(system: System<A, Traffic>, window: u64) -> System<A, Traffic> {
+pub fn waiting(system: System<Links, Traffic>, window: u64) -> System<Links, Traffic> {
     system.sometimes("a message waits for the window to move").processes(move |p| {
-        let is_beyond = |sent: &Sent| {
+        let is_beyond = |sent: &Outgoing<Payload>| {
             let mut numbers = sent.unacknowledged.keys();
             let base = numbers.next();
             base.is_some_and(|base| numbers.any(|number| *number >= base + window))
         };
-        p.states().any(|(_, state)| A::outgoing(state).values().any(is_beyond))
+        p.states().any(|(_, state)| state.outgoing.values().any(is_beyond))
     })
 }
 
 /// Requires a run in which a timeout holds back a message that was already sent.
-pub fn held_back<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
-    system.sometimes("a message that was sent is held back").everything(|view: View<'_, A, Traffic>| {
+pub fn held_back(system: System<Links, Traffic>) -> System<Links, Traffic> {
+    system.sometimes("a message that was sent is held back").everything(|view: View<'_, Links, Traffic>| {
         view.messages.iter().any(|envelope| {
-            let Said::Data { sequence, .. } = A::said(&envelope.message) else { return false };
+            let Frame::Data { sequence, .. } = envelope.message else { return false };
             let sender = view.processes.get(envelope.from).state();
-            sender.is_some_and(|state| A::outgoing(state)[&envelope.to].next <= sequence)
+            sender.is_some_and(|state| state.outgoing[&envelope.to].next <= sequence)
         })
     })
 }
 
 /// Requires a run in which a message overtakes an earlier one from the same sender. On a FIFO network, this happens
 /// when the earlier one is lost.
-pub fn overtaking<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
+pub fn overtaking(system: System<Links, Traffic>) -> System<Links, Traffic> {
     system.sometimes("a message overtakes another").processes(|p| {
-        let has_gap = |(_, received): &(u64, Received)| received.end() > received.first_gap();
-        p.states().any(|(_, state)| A::incoming(state).values().any(has_gap))
+        let has_gap = |Incoming { received, .. }: &Incoming| received.end() > received.first_gap();
+        p.states().any(|(_, state)| state.incoming.values().any(has_gap))
     })
 }
 
 /// Requires a run in which a process retransmits forever to a crashed process.
-pub fn in_vain<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
+pub fn in_vain(system: System<Links, Traffic>) -> System<Links, Traffic> {
     system.sometimes("a process sends for ever to one that has stopped").processes(|p| {
         p.states().any(|(_, state)| {
-            A::outgoing(state).iter().any(|(to, sent)| !p.get(*to).is_up() && !sent.unacknowledged.is_empty())
+            state.outgoing.iter().any(|(to, sent)| !p.get(*to).is_up() && !sent.unacknowledged.is_empty())
         })
     })
 }
 
 /// Requires two runs in which the receiver recovers: in one it delivers a message again, and in the other it learns
 /// from the sender's window base that it need not wait for that message.
-pub fn receiver_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
+pub fn receiver_recovers(system: System<Links, Traffic>) -> System<Links, Traffic> {
     system
         .sometimes("a message is delivered again, in the next incarnation of its receiver")
         .history(|t: &Traffic| t.earlier.keys().any(|message| t.delivered.contains_key(message)))
         .sometimes("what an earlier incarnation has delivered is not waited for")
-        .everything(|view: View<'_, A, Traffic>| {
-            let has_both = |(_, received): &(u64, Received)| received.first_gap() == 2;
+        .everything(|view: View<'_, Links, Traffic>| {
+            let has_both = |Incoming { received, .. }: &Incoming| received.first_gap() == 2;
             let mut states = view.processes.states();
-            let is_past_both = states.any(|(_, state)| A::incoming(state).values().any(has_both));
+            let is_past_both = states.any(|(_, state)| state.incoming.values().any(has_both));
             is_past_both && view.history.delivered.len() == 1
         })
 }
 
 /// Requires runs in which the sender, process 0, recovers: a message of its first incarnation arrives before any of its
 /// second, such a message arrives too late, and an acknowledgment arrives too late.
-pub fn sender_recovers<A: Perfect>(system: System<A, Traffic>) -> System<A, Traffic> {
+pub fn sender_recovers(system: System<Links, Traffic>) -> System<Links, Traffic> {
     system
         .sometimes("messages of both incarnations are delivered")
         .history(|t: &Traffic| t.recoveries == [1, 0] && t.delivered.len() == 3 && t.owed.len() < 3)
         .sometimes("a message of an incarnation that is over comes too late")
-        .everything(|view: View<'_, A, Traffic>| {
-            let hears = |(_, state)| A::incoming(state).values().any(|(incarnation, _)| *incarnation == 1);
+        .everything(|view: View<'_, Links, Traffic>| {
+            let hears = |(_, state): (_, &State<Payload>)| state.incoming.values().any(|link| link.incarnation == 1);
             let t = view.history;
             let mut cut_off = t.sent.keys().filter(|message| !t.owed.contains_key(message));
             view.processes.states().any(hears) && cut_off.any(|message| !t.delivered.contains_key(message))
         })
         .sometimes("an acknowledgement for an incarnation that is over comes too late")
-        .everything(|view: View<'_, A, Traffic>| {
-            let late = Said::Acknowledgement { incarnation: 0, sequence: 0 };
-            let waits_for_the_same = |(_, state)| {
-                A::incarnation(state) == 1
-                    && A::outgoing(state).values().any(|sent| sent.unacknowledged.contains_key(&0))
+        .everything(|view: View<'_, Links, Traffic>| {
+            let late = Frame::Acknowledgement { incarnation: 0, sequence: 0 };
+            let waits_for_the_same = |(_, state): (_, &State<Payload>)| {
+                state.incarnation == 1 && state.outgoing.values().any(|sent| sent.unacknowledged.contains_key(&0))
             };
             view.processes.states().any(waits_for_the_same)
-                && view.messages.iter().any(|envelope| A::said(&envelope.message) == late)
+                && view.messages.iter().any(|envelope| envelope.message == late)
         })
 }

@@ -5,12 +5,12 @@ pub mod happens;
 pub mod properties;
 pub mod spec;
 
-use self::properties::Perfect;
+use self::properties::Links;
 use super::happens as link;
-use super::{Payload, Traffic, sending};
+use super::{Traffic, sending};
 use crate::Algorithm;
-use synod::link::perfect::PerfectLinks;
-use synod::received::Received;
+use crate::live::any_links;
+use synod::link::perfect::{Incoming, PerfectLinks};
 use synod::system::{Faults, Limit, Network, System, history, processes};
 
 /// Returns the registry entry for perfect (reliable) links.
@@ -110,21 +110,21 @@ systems! {
     untold: violated(23, "delivered once at least", 4, untold(pair(1)));
 }
 
-fn links(window: u64) -> PerfectLinks<Payload> {
+fn links(window: u64) -> Links {
     PerfectLinks::new().window(window)
 }
 
 /// Links whose window of bytes holds three messages, and whose probe is one.
-fn narrow() -> PerfectLinks<Payload> {
+fn narrow() -> Links {
     links(4).window_bytes(70)
 }
 
-fn pair(window: u64) -> [PerfectLinks<Payload>; 2] {
+fn pair(window: u64) -> [Links; 2] {
     [links(window), links(window)]
 }
 
 /// What perfect links guarantee.
-fn guarantees<A: Perfect>(actors: impl IntoIterator<Item = A>, window: u64) -> System<A, Traffic> {
+fn guarantees(actors: impl IntoIterator<Item = Links>, window: u64) -> System<Links, Traffic> {
     properties::invariants(properties::rest(super::reliable_delivery(super::system(actors))), window)
 }
 
@@ -133,49 +133,44 @@ fn finite(network: Network) -> Network {
     network.copies(1)
 }
 
-/// A network that loses, duplicates and reorders as it likes, but delivers what is sent again and again.
-fn any_links() -> Network {
-    Network::unordered().fair_loss().duplication(Limit::Unlimited)
-}
-
 /// Returns a system with one message and one loss, of either the message or its acknowledgment.
-pub fn lossy<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn lossy(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 1).network(finite(Network::unordered().loss(1)));
     link::losses(link::everything_arrives(sending(system, 0, [(1, 1)]), 1))
 }
 
 /// Returns a system with one message and one duplicate.
-pub fn duplicating<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn duplicating(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 1).network(finite(Network::unordered().duplication(1)));
     link::duplications(sending(system, 0, [(1, 1)]), 1)
 }
 
-fn fair_loss<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn fair_loss(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = properties::promptness(guarantees(actors, 1).network(any_links()), 1);
     link::everything_arrives(sending(system, 0, [(1, 1)]), 1)
 }
 
-fn lossy_and_duplicating<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn lossy_and_duplicating(actors: [Links; 2]) -> System<Links, Traffic> {
     let network = finite(Network::unordered().loss(2).duplication(1));
     let system = sending(guarantees(actors, 2).network(network), 0, [(1, 1), (1, 2)]);
     happens::overtaking(link::duplications(link::losses(system), 2))
 }
 
-fn any_network<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn any_network(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = properties::promptness(guarantees(actors, 2).network(any_links()), 2);
     let system = sending(sending(system, 0, [(1, 1), (1, 2)]), 1, [(0, 3), (0, 4)]);
     happens::overtaking(link::everything_arrives(system, 4))
 }
 
 /// Returns a system with three messages, at most one of them in flight.
-pub fn window_of_one<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn window_of_one(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 1).network(finite(Network::unordered().loss(1)));
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
     happens::waiting(link::losses(link::everything_arrives(system, 3)), 1)
 }
 
 /// Returns a system with three messages, at most two of them in flight, with reordering.
-pub fn window_of_two<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn window_of_two(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = properties::promptness(guarantees(actors, 2).network(any_links()), 2);
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
     happens::overtaking(happens::waiting(link::everything_arrives(system, 3), 2))
@@ -183,108 +178,108 @@ pub fn window_of_two<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
 
 /// Returns a system in which the sender's window bounds the messages in flight, and the receiver's smaller window
 /// bounds its memory: it records nothing beyond a gap.
-pub fn narrow_receiver<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn narrow_receiver(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1)));
     let system = sending(system, 0, [(1, 1), (1, 2), (1, 3)]);
     let system = link::everything_arrives(link::losses(system), 3);
-    let claim = system.always("nothing is remembered beyond a gap").given(processes(properties::has_received::<A>));
+    let claim = system.always("nothing is remembered beyond a gap").given(processes(properties::has_received));
     claim.processes(|p| {
-        let has_no_gap = |(_, received): &(u64, Received)| received.end() == received.first_gap();
-        p.states().all(|(_, state)| A::incoming(state).values().all(has_no_gap))
+        let has_no_gap = |Incoming { received, .. }: &Incoming| received.end() == received.first_gap();
+        p.states().all(|(_, state)| state.incoming.values().all(has_no_gap))
     })
 }
 
 /// Returns a system with four messages, three of which fit in the byte window.
-pub fn probing<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn probing(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = sending(guarantees(actors, 3).network(any_links()), 0, [(1, 1), (1, 2), (1, 3), (1, 4)]);
     happens::held_back(happens::overtaking(link::everything_arrives(system, 4)))
 }
 
 /// Returns a system in which the same payload is sent twice.
-pub fn equal_messages<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn equal_messages(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1).duplication(1)));
     let system = sending(system, 0, [(1, 1), (1, 1)]);
     link::duplications(link::losses(system), 2)
 }
 
 /// What process 0 sends to itself is delivered in the same step, and leaves no trace.
-fn three_processes<A: Perfect>(actors: Vec<A>) -> System<A, Traffic> {
+fn three_processes(actors: Vec<Links>) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1)));
     let system = sending(sending(system, 0, [(1, 1), (2, 2), (0, 3)]), 1, [(2, 1)]);
     link::losses(link::everything_arrives(system, 4))
         .always("nobody keeps a link to itself")
         .given(history(|t: &Traffic| t.sent.keys().any(|(from, to, _)| from == to)))
-        .processes(|p| p.states().all(|(id, state)| !A::outgoing(state).contains_key(&id)))
+        .processes(|p| p.states().all(|(id, state)| !state.outgoing.contains_key(&id)))
 }
 
 /// Returns a system in which a process may crash permanently. The others make progress, although some retransmit to it
 /// forever.
-pub fn stops<A: Perfect>(actors: Vec<A>) -> System<A, Traffic> {
+pub fn stops(actors: Vec<Links>) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(any_links()).crash_stop(1);
     let system = sending(sending(system, 0, [(1, 1), (2, 2)]), 1, [(2, 3)]);
     happens::in_vain(link::everything_arrives(link::stops(system), 3))
 }
 
 /// Where processes recover, and recovery is fair.
-fn recovering<A: Perfect>(actors: [A; 2], window: u64, crashes: Faults) -> System<A, Traffic> {
+fn recovering(actors: [Links; 2], window: u64, crashes: Faults) -> System<Links, Traffic> {
     let system = guarantees(actors, window).network(any_links()).crash_recovery(crashes).fair_recovery();
     link::recoveries(system)
 }
 
 /// Returns a system in which the receiver crashes and recovers, and does not wait for messages that it already
 /// acknowledged.
-pub fn receiver_recovers<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn receiver_recovers(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = recovering(actors, 1, Faults::at_most(1).among([1]));
     happens::receiver_recovers(sending(system, 0, [(1, 1), (1, 2)]))
 }
 
 /// Returns a system in which the sender crashes and recovers, and its incarnations are distinguished.
-pub fn sender_recovers<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+pub fn sender_recovers(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = recovering(actors, 2, Faults::at_most(1).among([0]));
     happens::sender_recovers(sending(system, 0, [(1, 1), (1, 2), (1, 3)]))
 }
 
-fn both_recover<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn both_recover(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 2, Faults::at_most(2)), 0, [(1, 1), (1, 2), (1, 3)])
 }
 
-fn both_send_and_recover<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn both_send_and_recover(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = recovering(actors, 1, Faults::at_most(2));
     sending(sending(system, 0, [(1, 1), (1, 2)]), 1, [(0, 3), (0, 4)])
 }
 
-fn fifo<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn fifo(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::fifo().fair_loss()));
     let system = sending(system, 0, [(1, 1), (1, 2)]);
     happens::overtaking(link::everything_arrives(system, 2))
 }
 
-fn partition<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn partition(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().partition([0], [1])));
     link::cuts(sending(sending(system, 0, [(1, 1)]), 1, [(0, 2)]), 2)
 }
 
 /// Outside the model: all that is sent may be lost, again and again.
-fn unfair_loss<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn unfair_loss(actors: [Links; 2]) -> System<Links, Traffic> {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     sending(guarantees(actors, 1).network(network), 0, [(1, 1)])
 }
 
 /// Outside the model: links that are down for ever.
-fn lasting_partition<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn lasting_partition(actors: [Links; 2]) -> System<Links, Traffic> {
     let network = finite(Network::unordered().fair_loss().partition([0], [1]).lasting());
     sending(guarantees(actors, 1).network(network), 0, [(1, 1)])
 }
 
 /// No receiver remembers, beyond a crash, what it has delivered.
-fn delivered_again<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn delivered_again(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 1, Faults::at_most(1).among([1])), 0, [(1, 1)])
         .always("delivered once in all")
         .history(|t: &Traffic| t.sent.keys().all(|message| t.deliveries(message) <= 1))
 }
 
 /// A process acknowledges what it delivers in the same step, and may die before its application has seen it.
-fn untold<A: Perfect>(actors: [A; 2]) -> System<A, Traffic> {
+fn untold(actors: [Links; 2]) -> System<Links, Traffic> {
     sending(recovering(actors, 1, Faults::at_most(1).among([1])), 0, [(1, 1)])
         .finally("delivered once at least")
         .history(|t: &Traffic| t.sent.keys().all(|message| t.deliveries(message) >= 1))

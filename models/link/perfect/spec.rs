@@ -1,16 +1,16 @@
 //! The refinement mapping to `tla/link/Perfect.tla`.
 
-use super::properties::{Perfect, Said, Sent};
+use super::properties::Links;
 use super::{any_links, links};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
-use crate::link::{Linking, Payload};
+use crate::link::Payload;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use synod::event::processes;
+use synod::link::perfect::{Frame, Incoming, Outgoing};
 use synod::link::{Deliver, Send};
-use synod::received::Received;
 use synod::system::{Envelope, Observation, ObservationOf, Script, System, View};
 use tla_eval::{State, Value};
 
@@ -32,7 +32,7 @@ pub fn suite() -> Suite {
 type Delivered = Vec<BTreeSet<(Id, Payload)>>;
 
 /// Returns a conformance check in which process 0 sends three messages to process 1, and either may crash once.
-pub fn three_messages<A: Perfect>(actors: [A; 2]) -> Conformance {
+pub fn three_messages(actors: [Links; 2]) -> Conformance {
     in_the_words_of("MCPerfect", system(actors, 1, &[sends(1, 1..=3), Vec::new()]))
 }
 
@@ -46,7 +46,7 @@ fn sends(to: usize, payloads: RangeInclusive<Payload>) -> Vec<Send<Payload>> {
 
 /// Returns a conformance check in which process `p` sends the messages in `scripts[p]`, with up to `crashes` crashes of
 /// any processes. `window` must be the actors' window size.
-pub fn sending<A: Perfect>(actors: Vec<A>, window: u64, crashes: u8, scripts: &[Vec<Send<Payload>>]) -> Conformance {
+pub fn sending(actors: Vec<Links>, window: u64, crashes: u8, scripts: &[Vec<Send<Payload>>]) -> Conformance {
     in_the_words_of("MCPerfect", system(actors, crashes, scripts))
         .constant("N", number(scripts.len()))
         .constant("Window", number(window))
@@ -56,20 +56,20 @@ pub fn sending<A: Perfect>(actors: Vec<A>, window: u64, crashes: u8, scripts: &[
 }
 
 /// Processes that are asked to send to one another, of which some may crash.
-fn system<A: Perfect>(
-    actors: impl IntoIterator<Item = A>,
+fn system(
+    actors: impl IntoIterator<Item = Links>,
     crashes: u8,
     scripts: &[Vec<Send<Payload>>],
-) -> System<A, Delivered> {
+) -> System<Links, Delivered> {
     let system = System::new(actors).network(any_links()).crash_recovery(crashes);
     let nothing = vec![BTreeSet::new(); scripts.len()];
-    let system = system.observing(nothing, |delivered: &mut Delivered, seen| observe::<A>(delivered, seen));
+    let system = system.observing(nothing, observe);
     scripts.iter().enumerate().fold(system, |system, (process, requests)| {
         system.script(process, Script::at_any_time(requests.iter().cloned()))
     })
 }
 
-fn observe<A: Linking>(delivered: &mut Delivered, seen: &ObservationOf<A>) {
+fn observe(delivered: &mut Delivered, seen: &ObservationOf<Links>) {
     match seen {
         Observation::Indication { process, indication: Deliver { from, message } } => {
             delivered[usize::from(*process)].insert((*from, *message));
@@ -80,25 +80,25 @@ fn observe<A: Linking>(delivered: &mut Delivered, seen: &ObservationOf<A>) {
 }
 
 /// A process that dies in a step, once that is durable, takes the step and crashes then.
-fn in_the_words_of<A: Perfect>(config: &'static str, system: System<A, Delivered>) -> Conformance {
+fn in_the_words_of(config: &'static str, system: System<Links, Delivered>) -> Conformance {
     Conformance::new("Perfect", config, system, state).between(|transition| transition.survived().into_iter().collect())
 }
 
 /// The incarnation is mapped from the storage, so that what is believed and not saved counts as nothing.
-fn state<A: Perfect>(view: View<'_, A, Delivered>) -> State {
+fn state(view: View<'_, Links, Delivered>) -> State {
     let n = view.processes.count();
     let all = || view.processes.iter().map(|(_, process)| process);
-    let outgoing = |state: Option<&A::State>| state.map(A::outgoing).unwrap_or_default();
-    let incoming = |state: Option<&A::State>| state.map(A::incoming).unwrap_or_default();
+    let outgoing = || all().map(|process| process.state().map(|state| &state.outgoing));
+    let incoming = all().map(|process| process.state().map(|state| &state.incoming));
     let delivery = |(from, message): &(Id, Payload)| tuple([process(*from), letters(*message)]);
     let is_down = |id: &Id| !view.processes.get(*id).is_up();
     variables([
         ("incarnation", by_process(all().map(|process| number(process.storage.unwrap_or(0))))),
-        ("next", by_process(all().map(|process| by_peer(n, &outgoing(process.state()), next)))),
-        ("unacked", by_process(all().map(|process| by_peer(n, &outgoing(process.state()), unacknowledged)))),
-        ("heard", by_process(all().map(|process| by_peer(n, &incoming(process.state()), heard)))),
+        ("next", by_process(outgoing().map(|links| by_peer(n, links, next)))),
+        ("unacked", by_process(outgoing().map(|links| by_peer(n, links, unacknowledged)))),
+        ("heard", by_process(incoming.map(|links| by_peer(n, links, heard)))),
         ("delivered", by_process(view.history.iter().map(|deliveries| set(deliveries.iter().map(delivery))))),
-        ("msgs", set(view.messages.iter().map(message::<A>))),
+        ("msgs", set(view.messages.iter().map(message))),
         ("asked", by_process(all().map(|process| number(process.asked)))),
         ("down", set(processes(n).filter(is_down).map(process))),
         ("crashes", number(view.spent.crashes)),
@@ -106,36 +106,34 @@ fn state<A: Perfect>(view: View<'_, A, Delivered>) -> State {
 }
 
 /// What a process keeps of each of the others, whether it has heard of them or not.
-fn by_peer<T>(n: usize, kept: &BTreeMap<Id, T>, in_words: impl Fn(Option<&T>) -> Value) -> Value {
-    by_process(processes(n).map(|peer| in_words(kept.get(&peer))))
+fn by_peer<T>(n: usize, kept: Option<&BTreeMap<Id, T>>, in_words: impl Fn(Option<&T>) -> Value) -> Value {
+    by_process(processes(n).map(|peer| in_words(kept.and_then(|kept| kept.get(&peer)))))
 }
 
-fn next(sent: Option<&Sent>) -> Value {
+fn next(sent: Option<&Outgoing<Payload>>) -> Value {
     number(sent.map_or(0, |sent| sent.next))
 }
 
-fn unacknowledged(sent: Option<&Sent>) -> Value {
+fn unacknowledged(sent: Option<&Outgoing<Payload>>) -> Value {
     let entries = sent.iter().flat_map(|sent| &sent.unacknowledged);
     set(entries.map(|(sequence, message)| tuple([number(*sequence), letters(*message)])))
 }
 
-fn heard(received: Option<&(u64, Received)>) -> Value {
-    let incarnation = received.map_or(0, |(incarnation, _)| *incarnation);
-    let numbers = received.iter().flat_map(|(_, received)| (0..received.end()).filter(|n| received.contains(*n)));
+fn heard(link: Option<&Incoming>) -> Value {
+    let incarnation = link.map_or(0, |link| link.incarnation);
+    let numbers = link.iter().flat_map(|link| (0..link.received.end()).filter(|n| link.received.contains(*n)));
     record([("incarnation", number(incarnation)), ("received", set(numbers.map(number)))])
 }
 
-fn message<A: Perfect>(envelope: &Envelope<A::Wire>) -> Value {
-    let ends = |kind| [("type", string(kind)), ("from", process(envelope.from)), ("to", process(envelope.to))];
-    match A::said(&envelope.message) {
-        Said::Data { incarnation, base, sequence, payload: said } => {
-            let [kind, from, to] = ends("data");
-            let [incarnation, sequence] = [("incarnation", number(incarnation)), ("seq", number(sequence))];
-            record([kind, from, to, incarnation, ("base", number(base)), sequence, ("payload", letters(said))])
+fn message(envelope: &Envelope<Frame<Payload>>) -> Value {
+    let numbered = |incarnation: u64, sequence: u64| [("incarnation", number(incarnation)), ("seq", number(sequence))];
+    match envelope.message {
+        Frame::Data { incarnation, base, sequence, message } => {
+            let data = [("base", number(base)), ("payload", letters(message))];
+            addressed("data", envelope, numbered(incarnation, sequence).into_iter().chain(data))
         }
-        Said::Acknowledgement { incarnation, sequence } => {
-            let [kind, from, to] = ends("acknowledgement");
-            record([kind, from, to, ("incarnation", number(incarnation)), ("seq", number(sequence))])
+        Frame::Acknowledgement { incarnation, sequence } => {
+            addressed("acknowledgement", envelope, numbered(incarnation, sequence))
         }
     }
 }

@@ -11,6 +11,7 @@ pub mod spec;
 use self::properties::Abdlike;
 use super::{Atomic, JudgeOfRegisters, Operations, Value, impatient, operating, termination};
 use crate::Algorithm;
+use crate::live::any_network;
 use stateright::actor::Id;
 use synod::consistency::Judge;
 use synod::consistency::Operation::{self, Read, Write};
@@ -268,11 +269,6 @@ pub fn duplicating<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
     let system = operating(termination(super::atomic(actors).network(network)), 0, &[Write(1), Write(2)]);
     let system = properties::everything_ends(operating(system, 1, &[Read]), [(0, 2), (1, 1)]);
     properties::replicas_never_go_back(properties::overtaking(system))
-}
-
-/// A network that loses, duplicates and reorders as it likes.
-fn any_network() -> Network {
-    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
 }
 
 /// Some processes crash and recover. Process 0 writes, process 1 reads.

@@ -1,83 +1,21 @@
 //! Properties specific to ABD: invariants of the replicas, and reachability.
 
 use crate::register::{JudgeOfRegisters, Keeping, Operations, Value};
-use stateright::actor::Id;
+use stateright::actor::{Actor, Id};
 use std::collections::BTreeMap;
+use synod::event::Module;
+use synod::quorum::Quorums;
+use synod::register::abd::{Abd, Message, Replica, State, Stubborn, Timestamp, Version};
 use synod::system::{Messages, Processes, System, View, history, messages};
 
-/// A timestamp: its number, and its writer.
-pub type Timestamp = (u64, usize);
-
-/// A version: its timestamp, and its value.
-pub type Version = (Timestamp, Value);
-
-/// An actor that runs ABD: the library's, or a mutant of it. Exposes its data to the properties.
-pub trait Abdlike: Keeping {
-    /// The version that a process has stored.
-    fn stored(storage: &Self::Storage) -> Option<Version>;
-    /// Returns `true` if a process's in-memory state matches its stable storage.
-    fn is_stored(state: &Self::State, storage: &Self::Storage) -> bool;
-    /// Returns the information that `message` carries about a version.
-    fn said(message: &Self::Wire) -> Option<Said>;
+/// ABD with any quorum system, with or without retransmission.
+pub trait Abdlike:
+    Keeping + Module<Wire = Message<Value>> + Actor<State = State<Value>, Storage = Replica<Value>>
+{
 }
 
-/// The information that a message carries about a version.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Said {
-    /// The sender has this version.
-    Has(Version),
-    /// The receiver must store this version.
-    Keep(Version),
-    /// The sender has the version with this timestamp, or a later one.
-    Kept(Timestamp),
-}
-
-const _: () = {
-    use crate::register::Value;
-    use crate::register::abd::properties::{self, Abdlike, Said};
-    use synod::register::abd::{Abd, Message, Replica, State, Stubborn, Timestamp, Version};
-
-    fn plain(timestamp: Timestamp) -> properties::Timestamp {
-        (timestamp.number, timestamp.writer.into())
-    }
-
-    fn version(version: &Version<Value>) -> properties::Version {
-        (plain(version.timestamp), version.value)
-    }
-
-    impl<Q: synod::quorum::Quorums> Abdlike for Abd<Value, Q> {
-        fn stored(storage: &Replica<Value>) -> Option<properties::Version> {
-            storage.version.as_ref().map(version)
-        }
-
-        fn is_stored(state: &State<Value>, storage: &Replica<Value>) -> bool {
-            state.replica == *storage
-        }
-
-        fn said(message: &Message<Value>) -> Option<Said> {
-            match message {
-                Message::Answer { version: latest, .. } => latest.as_ref().map(|latest| Said::Has(version(latest))),
-                Message::Store { version: new } => Some(Said::Keep(version(new))),
-                Message::Stored { timestamp } => Some(Said::Kept(plain(*timestamp))),
-                Message::Ask { .. } => None,
-            }
-        }
-    }
-
-    impl<Q: synod::quorum::Quorums> Abdlike for Stubborn<Value, Q> {
-        fn stored(storage: &Replica<Value>) -> Option<properties::Version> {
-            Abd::<Value, Q>::stored(storage)
-        }
-
-        fn is_stored(state: &State<Value>, storage: &Replica<Value>) -> bool {
-            Abd::<Value, Q>::is_stored(state, storage)
-        }
-
-        fn said(message: &Message<Value>) -> Option<Said> {
-            Abd::<Value, Q>::said(message)
-        }
-    }
-};
+impl<Q: Quorums> Abdlike for Abd<Value, Q> {}
+impl<Q: Quorums> Abdlike for Stubborn<Value, Q> {}
 
 type Systems<A, J> = System<A, Operations<J>>;
 
@@ -91,7 +29,7 @@ pub fn one_value_for_each_timestamp<A: Abdlike, J: JudgeOfRegisters>(system: Sys
 pub fn what_is_believed_is_stored<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.always("what is believed is stored").processes(|p| {
         p.iter().all(|(_, process)| match (process.state(), &process.storage) {
-            (Some(state), Some(storage)) => A::is_stored(state, storage),
+            (Some(state), Some(storage)) => state.replica == *storage,
             (state, _) => state.is_none(),
         })
     })
@@ -100,39 +38,50 @@ pub fn what_is_believed_is_stored<A: Abdlike, J: JudgeOfRegisters>(system: Syste
 /// Adds the invariants that in-memory state matches stable storage, and that replicas never regress: each stores the
 /// version that it has reported to others, or a later one.
 pub fn replicas_never_go_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
-    let tells = |said| matches!(said, Some(Said::Has(_) | Said::Kept(_)));
     what_is_believed_is_stored(system)
         .always("what was told is stored")
-        .given(messages(move |m: Messages<'_, A>| m.iter().any(|envelope| tells(A::said(&envelope.message)))))
+        .given(messages(|m: Messages<'_, A>| m.iter().any(|envelope| reported(&envelope.message).is_some())))
         .everything(|view: View<'_, A, _>| {
             view.messages.iter().all(|envelope| {
-                let storage = &view.processes.get(envelope.from).storage;
-                let stored = storage.as_ref().and_then(A::stored).map(|(timestamp, _)| timestamp);
-                match A::said(&envelope.message) {
-                    Some(Said::Has((timestamp, _)) | Said::Kept(timestamp)) => stored >= Some(timestamp),
-                    Some(Said::Keep(_)) | None => true,
-                }
+                stored_at(view.processes, envelope.from).map(|version| version.timestamp) >= reported(&envelope.message)
             })
         })
 }
 
+/// Returns the timestamp that the sender of `message` claims to have reached.
+fn reported(message: &Message<Value>) -> Option<Timestamp> {
+    match message {
+        Message::Answer { version, .. } => version.as_ref().map(|version| version.timestamp),
+        Message::Stored { timestamp } => Some(*timestamp),
+        Message::Ask { .. } | Message::Store { .. } => None,
+    }
+}
+
+fn stored_at<A: Abdlike>(processes: Processes<'_, A>, id: Id) -> Option<&Version<Value>> {
+    processes.get(id).storage.as_ref()?.version.as_ref()
+}
+
+fn versions<A: Abdlike>(processes: Processes<'_, A>) -> impl Iterator<Item = &Version<Value>> {
+    processes.stored().filter_map(|(_, replica)| replica.version.as_ref())
+}
+
 fn has_one_value_for_each_timestamp<A: Abdlike, H>(view: View<'_, A, H>) -> bool {
-    let stored = view.processes.stored().filter_map(|(_, storage)| A::stored(storage));
-    let said = view.messages.iter().filter_map(|envelope| match A::said(&envelope.message) {
-        Some(Said::Has(version) | Said::Keep(version)) => Some(version),
-        Some(Said::Kept(_)) | None => None,
+    let sent = view.messages.iter().filter_map(|envelope| match &envelope.message {
+        Message::Answer { version, .. } => version.as_ref(),
+        Message::Store { version } => Some(version),
+        Message::Ask { .. } | Message::Stored { .. } => None,
     });
     let mut values = BTreeMap::new();
-    stored.chain(said).all(|(timestamp, value)| *values.entry(timestamp).or_insert(value) == value)
+    versions(view.processes)
+        .chain(sent)
+        .all(|&Version { timestamp, value }| *values.entry(timestamp).or_insert(value) == value)
 }
 
 /// Requires a run in which a read writes back its version, because it did not find it at a write quorum.
 pub fn writes_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a read writes back").messages(|m| {
-        m.iter().any(|envelope| match A::said(&envelope.message) {
-            Some(Said::Keep(((_, writer), _))) => envelope.from != Id::from(writer),
-            _ => false,
-        })
+        m.iter()
+            .any(|sent| matches!(&sent.message, Message::Store { version } if sent.from != version.timestamp.writer))
     })
 }
 
@@ -140,9 +89,8 @@ pub fn writes_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Sy
 pub fn overtaking<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a version is overtaken").everything(|view: View<'_, A, _>| {
         view.messages.iter().any(|envelope| {
-            let storage = &view.processes.get(envelope.to).storage;
-            let stored = storage.as_ref().and_then(A::stored);
-            matches!(A::said(&envelope.message), Some(Said::Keep(version)) if stored > Some(version))
+            let stored = stored_at(view.processes, envelope.to);
+            matches!(&envelope.message, Message::Store { version } if stored > Some(version))
         })
     })
 }
@@ -150,8 +98,8 @@ pub fn overtaking<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Sys
 /// Requires a run in which two concurrent writers choose the same timestamp number.
 pub fn ties<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("timestamps of one number").processes(|p| {
-        let stamps = || p.stored().filter_map(|(_, storage)| A::stored(storage)).map(|(timestamp, _)| timestamp);
-        stamps().any(|(number, writer)| stamps().any(|(same, other)| same == number && other != writer))
+        let stamps = || versions(p).map(|version| version.timestamp);
+        stamps().any(|one| stamps().any(|other| one.number == other.number && one.writer != other.writer))
     })
 }
 
@@ -196,7 +144,7 @@ pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
 /// is stored at some replica.
 pub fn writes_again<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a restarted writer writes again").everything(|view: View<'_, A, _>| {
-        let stored = |value| view.processes.stored().any(|(_, s)| A::stored(s).is_some_and(|(_, v)| v == value));
+        let stored = |value| versions(view.processes).any(|version| version.value == value);
         view.spent.crashes > 0 && stored(1) && stored(2) && has_ended(view.processes, 0, 2)
     })
 }
@@ -225,5 +173,5 @@ pub fn refusals<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Syste
         .sometimes("a request is refused")
         .history(|o: &Operations<J>| o.refused)
         .sometimes("a request is granted")
-        .processes(|p| p.stored().any(|(_, storage)| A::stored(storage).is_some()))
+        .processes(|p| versions(p).next().is_some())
 }

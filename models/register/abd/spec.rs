@@ -1,13 +1,13 @@
 //! The refinement mapping to `tla/register/Abd.tla`.
 
-use super::properties::{Abdlike, Timestamp, Version};
 use super::{any_network, owned, shared};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
-use crate::register::{Keeping, Value, numbered};
+use crate::register::{Value, numbered};
 use std::collections::BTreeSet;
 use synod::consistency::Operation::{self, Read, Write};
 use synod::quorum::{Majority, ProcessSet};
+use synod::register::abd::{Abd, Message, Operation as Running, Phase, Query, Timestamp, Version};
 use synod::register::{Indication, Request};
 use synod::system::{Envelope, Observation, ObservationOf, Process, Script, System, View};
 use tla_eval::{State, Value as Spec};
@@ -25,6 +25,8 @@ pub fn suite() -> Suite {
         mutants: Vec::new(),
     }
 }
+
+type Register = Abd<Value, Majority>;
 
 /// The history of the applications, as the specification needs it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -50,7 +52,7 @@ struct Client {
 }
 
 impl Applications {
-    fn observe<A: Keeping>(&mut self, seen: &ObservationOf<A>) {
+    fn observe(&mut self, seen: &ObservationOf<Register>) {
         match seen {
             Observation::Request { process, request } => {
                 let writes = match request {
@@ -76,15 +78,10 @@ impl Applications {
 }
 
 /// Process p does what `scripts[p]` says; so many crashes befall whom they like.
-fn operating<A: Worded>(
-    config: &'static str,
-    actors: Vec<A>,
-    scripts: &[&[Operation<Value>]],
-    crashes: u8,
-) -> Conformance {
+fn operating(config: &'static str, actors: Vec<Register>, scripts: &[&[Operation<Value>]], crashes: u8) -> Conformance {
     let first = Applications { ended: BTreeSet::new(), clients: vec![Client::default(); actors.len()] };
     let system = System::new(actors).network(any_network()).crash_recovery(crashes);
-    let system = system.observing(first, |applications: &mut Applications, seen| applications.observe::<A>(seen));
+    let system = system.observing(first, Applications::observe);
     let system = scripts.iter().enumerate().fold(system, |system, (process, operations)| {
         system.script(process, Script::in_turn(numbered(operations), Request::is_answered_by))
     });
@@ -93,7 +90,7 @@ fn operating<A: Worded>(
 }
 
 /// Creates a conformance check for a multi-writer register with majority quorums, whose processes run `scripts`.
-pub fn sharing<A: Worded>(actors: Vec<A>, scripts: &[&[Operation<Value>]], crashes: u8) -> Conformance {
+pub fn sharing(actors: Vec<Register>, scripts: &[&[Operation<Value>]], crashes: u8) -> Conformance {
     let processes = actors.len();
     operating("MCAbdManyWriters", actors, scripts, crashes)
         .constant("N", number(processes))
@@ -111,23 +108,23 @@ fn script(scripts: &[&[Operation<Value>]]) -> Spec {
 }
 
 /// Process 0 writes, process 1 reads; one process may crash.
-pub fn write_and_read<A: Worded>(actors: Vec<A>) -> Conformance {
+pub fn write_and_read(actors: Vec<Register>) -> Conformance {
     operating("MCAbd", actors, &[&[Write(1)], &[Read], &[]], 1)
 }
 
 /// What is durable is mapped from the storage, so that what is believed and not saved counts as nothing.
-fn state<A: Worded>(view: View<'_, A, Applications>) -> State {
+fn state(view: View<'_, Register, Applications>) -> State {
     let n = view.processes.count();
     let processes = || view.processes.iter().map(|(_, process)| process);
-    let stored = |process: &Process<A>| process.storage.as_ref().and_then(A::stored);
-    let operation = |process: &Process<A>| process.state().and_then(A::conducted).unwrap_or_default();
+    let stored = processes().map(|process| process.storage.as_ref().and_then(|replica| replica.version.as_ref()));
+    let running = processes().map(|process| process.state().and_then(|state| state.operation.as_ref()));
     let clients = || view.history.clients.iter();
     variables([
-        ("version", by_process(processes().map(|process| version(stored(process), n)))),
-        ("incarnation", by_process(processes().map(|process| number(incarnation::<A>(process))))),
-        ("queries", by_process(processes().map(|process| number(process.state().map_or(0, A::queries))))),
-        ("operation", by_process(processes().map(|process| operation(process).in_words(n)))),
-        ("msgs", set(view.messages.iter().map(|envelope| message::<A>(envelope, n)))),
+        ("version", by_process(stored.map(|stored| version(stored, n)))),
+        ("incarnation", by_process(processes().map(|process| number(incarnation(process))))),
+        ("queries", by_process(processes().map(|process| number(process.state().map_or(0, |up| up.queries))))),
+        ("operation", by_process(running.map(|running| operation(running, n)))),
+        ("msgs", set(view.messages.iter().map(|envelope| message(envelope, n)))),
         ("asked", by_process(processes().map(|process| number(process.asked)))),
         ("crashes", number(view.spent.crashes)),
         ("ended", ended(&view.history.ended)),
@@ -137,162 +134,60 @@ fn state<A: Worded>(view: View<'_, A, Applications>) -> State {
 }
 
 /// A process that is down is for the spec one that has started again and does nothing yet.
-fn incarnation<A: Worded>(process: &Process<A>) -> u64 {
-    let stored = process.storage.as_ref().map_or(0, A::incarnation);
+fn incarnation(process: &Process<Register>) -> u64 {
+    let stored = process.storage.as_ref().map_or(0, |replica| replica.incarnation);
     if process.is_up() { stored } else { stored + 1 }
 }
 
 /// Timestamps of the spec are numbers in the same order.
-fn stamp((number, writer): Timestamp, n: usize) -> Spec {
-    self::number((number as usize - 1) * n + writer + 1)
+fn stamp(Timestamp { number, writer }: Timestamp, n: usize) -> Spec {
+    self::number((number as usize - 1) * n + usize::from(writer) + 1)
 }
 
 fn value(value: Option<Value>) -> Spec {
     value.map_or_else(|| string("None"), letters)
 }
 
-fn version(version: Option<Version>, n: usize) -> Spec {
-    let stamp = version.map_or(number(0), |(timestamp, _)| stamp(timestamp, n));
-    record([("stamp", stamp), ("value", value(version.map(|(_, value)| value)))])
+fn version(version: Option<&Version<Value>>, n: usize) -> Spec {
+    let stamp = version.map_or(number(0), |version| stamp(version.timestamp, n));
+    record([("stamp", stamp), ("value", value(version.map(|version| version.value)))])
 }
 
 fn ended(ended: &BTreeSet<Ended>) -> Spec {
     set(ended.iter().map(|(kind, written)| tuple([string(kind), value(Some(*written))])))
 }
 
-/// The operation that a process is running, if any.
-#[derive(Default)]
-pub struct Conducted {
-    /// The request and its current phase.
-    pub phase: Option<(Request<Value>, &'static str)>,
-    /// Phase 1: the processes that have responded.
-    pub from: ProcessSet,
-    /// Phase 1: the latest version so far; phase 2: the version of the operation.
-    pub latest: Option<Version>,
-    /// The processes that hold that version.
-    pub holders: ProcessSet,
-}
-
-impl Conducted {
-    fn in_words(self, n: usize) -> Spec {
-        let request = match &self.phase {
-            None => string("None"),
-            Some((Request::Read { .. }, _)) => string("Read"),
-            Some((Request::Write { value: written, .. }, _)) => value(Some(*written)),
-        };
-        record([
-            ("phase", string(self.phase.map_or("none", |(_, phase)| phase))),
-            ("request", request),
-            ("from", set(self.from.iter().map(process))),
-            ("latest", version(self.latest, n)),
-            ("holders", set(self.holders.iter().map(process))),
-        ])
-    }
-}
-
-/// The identifier of a query: the incarnation, and a sequence number within it.
-pub type Query = (u64, u64);
-
-/// A message, in a form that is independent of the actor's type.
-pub enum Says {
-    /// An ask message.
-    Ask(Query),
-    /// An answer message.
-    Answer(Query, Option<Version>),
-    /// A store message.
-    Store(Version),
-    /// A stored message.
-    Stored(Timestamp),
-}
-
-fn message<A: Worded>(envelope: &Envelope<A::Wire>, n: usize) -> Spec {
-    let ends = |kind| [("type", string(kind)), ("from", process(envelope.from)), ("to", process(envelope.to))];
-    let with = |kind, what, that| {
-        let [kind, from, to] = ends(kind);
-        [kind, from, to, (what, that)]
+fn operation(running: Option<&Running<Value>>, n: usize) -> Spec {
+    let request = match running.map(|running| &running.request) {
+        None => string("None"),
+        Some(Request::Read { .. }) => string("Read"),
+        Some(Request::Write { value: written, .. }) => value(Some(*written)),
     };
-    let query = |(incarnation, query): Query| tuple([number(incarnation), number(query)]);
-    match A::says(&envelope.message) {
-        Says::Ask(asked) => record(with("ask", "query", query(asked))),
-        Says::Answer(asked, latest) => {
-            let [kind, from, to, asked] = with("answer", "query", query(asked));
-            record([kind, from, to, asked, ("version", version(latest, n))])
-        }
-        Says::Store(new) => record(with("store", "version", version(Some(new), n))),
-        Says::Stored(timestamp) => record(with("stored", "stamp", stamp(timestamp, n))),
-    }
+    let (phase, from, latest, holders) = match running.map(|running| &running.phase) {
+        None => ("none", ProcessSet::new(), None, ProcessSet::new()),
+        Some(Phase::Asking { answers }) => ("asking", answers.from, answers.latest.as_ref(), answers.holders),
+        Some(Phase::Storing { version, holders }) => ("storing", ProcessSet::new(), Some(version), *holders),
+    };
+    record([
+        ("phase", string(phase)),
+        ("request", request),
+        ("from", set(from.iter().map(process))),
+        ("latest", version(latest, n)),
+        ("holders", set(holders.iter().map(process))),
+    ])
 }
 
-/// An actor that runs ABD and whose data can be mapped to the specification: the library's, or a mutant of it.
-pub trait Worded: Abdlike {
-    /// Returns the number of times that a process has started.
-    fn incarnation(storage: &Self::Storage) -> u64;
-    /// Returns the number of queries that the process has made since it last started.
-    fn queries(state: &Self::State) -> u64;
-    /// Returns the operation that the process is running.
-    fn conducted(state: &Self::State) -> Option<Conducted>;
-    /// Returns the contents of `message`.
-    fn says(message: &Self::Wire) -> Says;
+fn message(envelope: &Envelope<Message<Value>>, n: usize) -> Spec {
+    let asked = |query: &Query| ("query", tuple([number(query.incarnation), number(query.number)]));
+    match &envelope.message {
+        Message::Ask { query } => addressed("ask", envelope, [asked(query)]),
+        Message::Answer { query, version: latest } => {
+            addressed("answer", envelope, [asked(query), ("version", version(latest.as_ref(), n))])
+        }
+        Message::Store { version: new } => addressed("store", envelope, [("version", version(Some(new), n))]),
+        Message::Stored { timestamp } => addressed("stored", envelope, [("stamp", stamp(*timestamp, n))]),
+    }
 }
-
-const _: () = {
-    use crate::register::Value;
-    use crate::register::abd::properties;
-    use crate::register::abd::spec::{self, Conducted, Says, Worded};
-    use synod::register::abd::{Abd, Message, Phase, Query, Replica, State, Timestamp, Version};
-
-    fn stamp(timestamp: Timestamp) -> properties::Timestamp {
-        (timestamp.number, timestamp.writer.into())
-    }
-
-    fn version(version: &Version<Value>) -> properties::Version {
-        (stamp(version.timestamp), version.value)
-    }
-
-    fn query(query: Query) -> spec::Query {
-        (query.incarnation, query.number)
-    }
-
-    impl<Q: synod::quorum::Quorums> Worded for Abd<Value, Q> {
-        fn incarnation(storage: &Replica<Value>) -> u64 {
-            storage.incarnation
-        }
-
-        fn queries(state: &State<Value>) -> u64 {
-            state.queries
-        }
-
-        fn conducted(state: &State<Value>) -> Option<Conducted> {
-            let operation = state.operation.as_ref()?;
-            let request = operation.request.clone();
-            Some(match &operation.phase {
-                Phase::Asking { answers } => Conducted {
-                    phase: Some((request, "asking")),
-                    from: answers.from,
-                    latest: answers.latest.as_ref().map(version),
-                    holders: answers.holders,
-                },
-                Phase::Storing { version: stored, holders } => Conducted {
-                    phase: Some((request, "storing")),
-                    from: synod::quorum::ProcessSet::new(),
-                    latest: Some(version(stored)),
-                    holders: *holders,
-                },
-            })
-        }
-
-        fn says(message: &Message<Value>) -> Says {
-            match message {
-                Message::Ask { query: asked } => Says::Ask(query(*asked)),
-                Message::Answer { query: asked, version: latest } => {
-                    Says::Answer(query(*asked), latest.as_ref().map(version))
-                }
-                Message::Store { version: new } => Says::Store(version(new)),
-                Message::Stored { timestamp } => Says::Stored(stamp(*timestamp)),
-            }
-        }
-    }
-};
 
 #[cfg(test)]
 mod tests {

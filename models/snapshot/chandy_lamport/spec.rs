@@ -14,12 +14,10 @@ use tla_eval::{State, Value};
 /// Returns a suite that checks two processes exhaustively and samples three.
 pub fn suite() -> Suite {
     let in_order = |group: Vec<Process>, coins| system(group, coins, [0]).network(Network::fifo());
-    Suite {
-        instances: vec![conformance(in_order(group([1, 1]), 2)).taking(294)],
-        walks: 100,
-        sampled: vec![conformance(in_order(group([1, 1, 1]), 3)).constant("N", number(3))],
-        mutants: Vec::new(),
-    }
+    Suite::in_full_view(
+        conformance(in_order(group([1, 1]), 2)).taking(294),
+        conformance(in_order(group([1, 1, 1]), 3)).constant("N", number(3)),
+    )
 }
 
 /// Creates a conformance check for a system of two processes.
