@@ -131,6 +131,23 @@ impl Conformance {
         Conformance { between: Box::new(between), ..self }
     }
 
+    /// Makes every call of the system's code and of the refinement mapping through `scope`, which must call its
+    /// argument once. Mutation testing uses this to select a mutant.
+    pub fn scoped(self, scope: impl Fn(&mut dyn FnMut()) + Copy + Send + Sync + 'static) -> Self {
+        let Conformance { system, map, between, .. } = self;
+        let map: Map = Box::new(move |state| {
+            let mut mapped = SpecState::default();
+            scope(&mut || mapped = map(state));
+            mapped
+        });
+        let between: Between = Box::new(move |step| {
+            let mut states = Vec::new();
+            scope(&mut || states = between(step));
+            states
+        });
+        Conformance { system: system.scoped(scope), map, between, ..self }
+    }
+
     /// Splits each step into specification steps: one for all other variables, then one for each changed variable in
     /// `later`, in that order.
     pub fn one_after_another(self, later: &'static [&'static str]) -> Self {

@@ -14,6 +14,7 @@ mod checkers;
 mod digested;
 mod model;
 mod recent;
+mod scoped;
 mod value;
 
 #[cfg(feature = "runtime")]

@@ -78,6 +78,15 @@ impl AnySystem {
         AnySystem { exhaustive: self.exhaustive, ..AnySystem::new(self.system.without_reduction()) }
     }
 
+    /// Returns the system with every call of its handlers, observer and properties made through `scope`, which must
+    /// call its argument once. Mutation testing uses this to select a mutant on the checker's threads. The result
+    /// cannot be simulated. This is not a stable interface.
+    #[doc(hidden)]
+    pub fn scoped(self, scope: impl Fn(&mut dyn FnMut()) + Send + Sync + 'static) -> Self {
+        let scoped = super::scoped::Scoped { system: self.system, scope: Arc::new(scope) };
+        AnySystem { exhaustive: self.exhaustive, ..AnySystem::new(Arc::new(scoped)) }
+    }
+
     /// Makes stateright's checkers explore every state, instead of stopping once every property is decided.
     pub fn exhaustive(self) -> Self {
         AnySystem { exhaustive: true, ..self }
