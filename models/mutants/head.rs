@@ -13,11 +13,12 @@
 //!
 //! `System` names one of the algorithm's systems, and `Falls` names the first property to be violated. `Refused` is
 //! present if the specification also rejects the mutant; it gives the first rejected step and the action that comes
-//! closest to allowing it. `Source: NAME` replaces the diff and reuses that of another mutant, to check it in another
-//! system.
+//! closest to allowing it. `Instance` names the TLC run of the conformance instance that rejects it, if that is not the
+//! first. `Source: NAME` reuses the diff of another mutant, to check it in another system; a diff of the mutant's own
+//! is then optional, and is applied second.
 
 /// The header of a mutant's diff.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Head<'a> {
     /// A one-sentence description of the bug.
     pub about: &'a str,
@@ -31,6 +32,8 @@ pub struct Head<'a> {
     pub last: (&'a str, Option<usize>),
     /// The step that the specification rejects, and the action that comes closest to allowing it.
     pub refused: Option<(&'a str, &'a str)>,
+    /// The TLC run of the conformance instance that rejects the mutant. By default, the first instance does.
+    pub instance: Option<&'a str>,
     /// The mutant whose diff this one reuses.
     pub source: Option<&'a str>,
 }
@@ -62,6 +65,7 @@ impl<'a> Head<'a> {
             steps: count.parse().map_err(|_| unreadable())?,
             last,
             refused: entry("Refused").map(|refused| refused.split_once(", ").unwrap_or((refused, ""))),
+            instance: entry("Instance"),
             source: entry("Source"),
         })
     }

@@ -2,38 +2,44 @@
 //! specification.
 //!
 //! A mutant is one file, `ALGORITHM/VARIANT.diff`. Its [header](Head) describes the bug, and names a system and the
-//! property that is violated there. The rest is a diff of the algorithm's source. `build.rs` applies it to a copy, and
-//! compiles the algorithm's systems against that copy. (Raft's mutants instead tamper with its real actors, and are
-//! defined next to its systems.)
+//! property that is violated there. The rest is a diff of the algorithm's source. `build.rs` compiles one copy of each
+//! algorithm and its systems, in which a thread-local switch selects the mutant. A mutant's system sets that switch
+//! around every call of its code, so any number of mutants can be searched at once, on any threads.
 //!
-//! This is a separate package because each mutant has its own types. There are many mutants and their searches are
-//! short, so this package is compiled without optimization, unlike the systems.
+//! This is a separate package because the copies have their own types. Their searches are short, so this package is
+//! compiled without optimization, unlike the systems.
+
+// The copies name the switch by this path, because their `crate::` is rewritten.
+extern crate self as synod_mutants;
 
 mod head;
+mod switch;
 
 pub use head::Head;
 
-use synod_models::conformance::{Conformance, RefusedMutant, Suite};
+use synod_models::conformance::{RefusedMutant, Suite};
 use synod_models::{Algorithm, Case, Mutant, Wrong};
 
-/// The mutated copies of the algorithms' source, each with a copy of its systems. Mutants that a specification rejects
-/// can be used from here, together with their refinement mappings.
-#[allow(missing_docs, dead_code, unused_imports, unused_variables, unused_mut, clippy::all)]
+/// The copies of the algorithms and their systems. The mutants that tests run on real nodes are exported from here,
+/// together with their refinement mappings.
+#[allow(missing_docs, unused, deprecated, clippy::all)]
 pub mod wrong {
     use super::Variant;
     include!(concat!(env!("OUT_DIR"), "/wrong/wrong.rs"));
 }
 
-/// A variant as `build.rs` has made it.
+/// A mutant as `build.rs` generates it.
 struct Variant {
     algorithm: &'static str,
     name: &'static str,
-    /// The diff, with its head.
+    /// The value of the switch that selects it.
+    number: usize,
+    /// The diff, with its header.
     head: &'static str,
-    /// The system that it alters, or why there is none.
+    /// The system that it alters, or the reason why there is none.
     system: Result<fn() -> Case, &'static str>,
-    /// What is held against the specification.
-    instance: Option<fn() -> Conformance>,
+    /// The conformance checks of its copy, if the specification must reject it.
+    suite: Option<fn() -> Suite>,
 }
 
 impl Variant {
@@ -41,13 +47,18 @@ impl Variant {
         wrong::VARIANTS.iter().filter(move |variant| variant.algorithm == algorithm)
     }
 
+    fn scope(&self) -> impl Fn(&mut dyn FnMut()) + Copy + use<> {
+        let number = self.number;
+        move |run| switch::with(number, run)
+    }
+
     fn mutant(&self) -> Mutant {
-        let unreadable =
-            Head { about: "", system: "", property: "", steps: 0, last: ("", None), refused: None, source: None };
         let (head, system) = match (Head::read(self.head), self.system) {
-            (Ok(head), Ok(system)) => (head, Wrong::System(system().system)),
+            (Ok(head), Ok(system)) => {
+                (head, Wrong::System(switch::with(self.number, system).system.scoped(self.scope())))
+            }
             (Ok(head), Err(why)) => (head, Wrong::Unmade(why.to_string())),
-            (Err(why), _) => (unreadable, Wrong::Unmade(why)),
+            (Err(why), _) => (Head::default(), Wrong::Unmade(why)),
         };
         Mutant {
             name: self.name,
@@ -61,9 +72,19 @@ impl Variant {
     }
 
     fn refused(&self) -> Option<RefusedMutant> {
-        let refused = Head::read(self.head).ok()?.refused?;
-        Some(RefusedMutant { name: self.name, refused, instance: self.instance?() })
+        let head = Head::read(self.head).ok()?;
+        let instances = switch::with(self.number, self.suite?).instances;
+        let mut instances = instances.into_iter().map(|instance| instance.conformance);
+        let instance = instances.find(|instance| head.instance.is_none_or(|config| instance.config() == config));
+        let instance = instance.unwrap_or_else(|| panic!("the Instance of mutant {} does not exist", self.name));
+        Some(RefusedMutant { name: self.name, refused: head.refused?, instance: instance.scoped(self.scope()) })
     }
+}
+
+/// Calls `run` with the mutant `name` of `algorithm` active on this thread, in the copy that the algorithm's mutants
+/// share. Returns `None` if there is no such mutant.
+pub fn with_mutant<T>(algorithm: &str, name: &str, run: impl FnOnce() -> T) -> Option<T> {
+    Variant::of(algorithm).find(|variant| variant.name == name).map(|variant| switch::with(variant.number, run))
 }
 
 /// Returns [`synod_models::algorithms`], with this package's mutants added.

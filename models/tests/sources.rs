@@ -7,6 +7,8 @@ mod coverage;
 mod faults;
 #[path = "sources/names.rs"]
 mod names;
+#[path = "../mutants/patches.rs"]
+mod patches;
 
 use diffy::{Hunk, Line, Patch};
 use std::fs;
@@ -93,12 +95,14 @@ struct Change {
 }
 
 impl Change {
-    /// Reads a diff. A mutant that shares that of another has none.
-    fn read(diff: &Path) -> Option<Self> {
-        let text = read(diff);
-        let begin = text.find("\n--- ")?;
+    /// Reads a mutant's changes, one for each file. A mutant that reuses the diff of another may have none.
+    fn all(diff: &Path) -> Vec<Self> {
+        patches::patches(&read(diff)).map(|patch| Change::read(diff, patch)).collect()
+    }
+
+    fn read(diff: &Path, patch: &str) -> Self {
         let named = |why: &str| format!("{}: {why}", diff.display());
-        let patch = Patch::from_str(&text[begin + 1..]).unwrap_or_else(|error| panic!("{}", named(&error.to_string())));
+        let patch = Patch::from_str(patch).unwrap_or_else(|error| panic!("{}", named(&error.to_string())));
         let file = PathBuf::from(patch.original().unwrap_or_else(|| panic!("{}", named("it names no file"))));
         let source = read(&file);
         let lines: Vec<_> = source.lines().collect();
@@ -117,7 +121,7 @@ impl Change {
                 }
             }
         }
-        Some(change)
+        change
     }
 
     fn alters(&self, guard: &Range<usize>) -> bool {
@@ -141,7 +145,7 @@ fn guards_name_the_mutants_that_alter_them() {
     let (mut guards, mut wrong) = (0, Vec::new());
     for algorithm in algorithms() {
         let diffs = files_below(&Path::new("models/mutants").join(algorithm.name));
-        let changes: Vec<_> = diffs.iter().filter_map(|diff| Change::read(diff)).collect();
+        let changes: Vec<_> = diffs.iter().flat_map(|diff| Change::all(diff)).collect();
         let first = first_file(&algorithm);
         let sources =
             if first.ends_with("mod.rs") { files_below(first.parent().expect("a folder")) } else { vec![first] };

@@ -9,7 +9,7 @@ use super::catching_up::{beside_a_learner, with_a_learner};
 use super::linearizable::{Judged, judged};
 use super::live::{first_leads, in_step};
 use super::reads::{one_after_the_other, propose, read};
-use super::{Answers, FIRST, Known, Replica, answered, contested, properties, proposing};
+use super::{Answers, FIRST, Known, Server, answered, contested, properties, proposing};
 use crate::live::over_fair_links;
 use synod::consensus::raft::Timer;
 use synod::event::Data;
@@ -28,7 +28,7 @@ systems! {
 }
 
 /// The learner is asked for two commands, and may crash before, between and after them.
-pub(super) fn commands_after_a_crash<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn commands_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 1, [1, 2]), FIRST);
     properties::answers(again(system))
         .sometimes("the first command is applied after the crash, and the second waits")
@@ -39,14 +39,14 @@ pub(super) fn commands_after_a_crash<R: Replica>(servers: Vec<R>) -> System<R, A
 
 /// The same, where the leader forgets what a snapshot stands for: so that is all that the learner may hear of the first
 /// command.
-pub(super) fn commands_after_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn commands_after_a_snapshot(servers: Vec<Server>) -> System<Server, Answers> {
     commands_after_a_crash(servers)
         .sometimes("a snapshot says that a command is applied")
         .history(|answers: &Answers| !answers.covered.is_empty())
 }
 
 /// In step with time, the learner is answered whatever it has asked for since.
-pub(super) fn answered_after_a_crash<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn answered_after_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(answered(servers), 1, [1, 2]).crash_recovery(Faults::at_most(1).among([1]));
     answered_eventually(in_step(over_fair_links(system).fair_recovery()))
         .sometimes("the learner has both commands after the crash")
@@ -54,20 +54,20 @@ pub(super) fn answered_after_a_crash<R: Replica>(servers: Vec<R>) -> System<R, A
 }
 
 /// The learner is asked for two reads, one after the other or after a crash, while a command is proposed to the leader.
-pub(super) fn reads_after_a_crash<R: Replica>(servers: Vec<R>) -> System<R, Judged> {
+fn reads_after_a_crash(servers: Vec<Server>) -> System<Server, Judged> {
     let system = contested(judged(servers), FIRST)
         .script(0, Script::at_any_time([propose()]))
         .script(1, one_after_the_other([read(2), read(3)]));
     let again = again(system)
         .explore_while("nothing is sent again")
         .processes(|p| p.iter().all(|(_, process)| process.fired.keys().all(|timer| *timer == Timer::Election)));
-    again.sometimes("what is read after the crash is newer").everything(|view: View<'_, R, Judged>| {
+    again.sometimes("what is read after the crash is newer").everything(|view: View<'_, Server, Judged>| {
         let answers = [2, 3].map(|number| view.history.read.get(&number).copied());
         answers == [Some(1), Some(2)] && learner(view.processes.get(Id::from(1)).state(), |_| true)
     })
 }
 
-fn again<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+fn again<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.crash_recovery(Faults::at_most(1).among([1])).firings(1)
 }
 

@@ -2,7 +2,7 @@
 //! request's number equals its command.
 
 use super::asked::{Asked, Asking, answered_once};
-use super::{Known, Replica};
+use super::{Known, Server};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::consensus::raft::Indication;
 use synod::rename::Rename;
@@ -31,8 +31,8 @@ impl Asking for Answers {
 }
 
 impl Answers {
-    fn observe<R: Replica>(&mut self, seen: &ObservationOf<R>) {
-        self.asked.observe::<R>(seen);
+    fn observe(&mut self, seen: &ObservationOf<Server>) {
+        self.asked.observe(seen);
         match seen {
             Observation::Indication { indication: Indication::Applied { number, index, output }, .. } => {
                 let before = self.at.insert(*index, (*number, *output));
@@ -48,16 +48,16 @@ impl Answers {
 }
 
 /// Builds a system from `servers` that records the responses to commands.
-pub fn answered<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+pub fn answered(servers: Vec<Server>) -> System<Server, Answers> {
     let system = System::new(servers);
-    answered_once(system.observing(Answers::default(), |answers: &mut Answers, seen| answers.observe::<R>(seen)))
+    answered_once(system.observing(Answers::default(), |answers: &mut Answers, seen| answers.observe(seen)))
 }
 
 /// Returns `true` if the responses match the servers' state.
 ///
 /// Every server that has committed up to the last reported index must have applied each reported command at the
 /// reported position, in log order. A server that reported a command as applied without a result must have applied it.
-pub fn are_true<R: Replica>(view: View<'_, R, Answers>) -> bool {
+pub fn are_true(view: View<'_, Server, Answers>) -> bool {
     let Answers { at, covered, .. } = view.history;
     let is_at = |state: &Known, (command, place): &(u64, usize)| {
         let applied = place.checked_sub(1).and_then(|before| state.machine.0.get(before));

@@ -1,7 +1,7 @@
 //! Checks that each request gets exactly one response, by comparing the requests that applications are waiting on with
 //! those that their servers hold as pending.
 
-use super::{Known, Replica};
+use super::{Known, Server};
 use std::collections::BTreeSet;
 use synod::consensus::raft::Request;
 use synod::event::Data;
@@ -27,7 +27,7 @@ pub trait Asking: Data {
 
 impl Asked {
     /// Records requests, responses and crashes. A crash discards the pending requests of that process.
-    pub fn observe<R: Replica>(&mut self, seen: &ObservationOf<R>) {
+    pub fn observe(&mut self, seen: &ObservationOf<Server>) {
         match seen {
             Observation::Request { process, request } => {
                 let (first, count) = numbers(request);
@@ -66,19 +66,19 @@ fn known_to_wait(state: &Known) -> usize {
 }
 
 /// Asserts that no request gets two responses, and that no server forgets a pending request.
-pub fn answered_once<R: Replica, H: Asking>(system: System<R, H>) -> System<R, H> {
+pub fn answered_once<H: Asking>(system: System<Server, H>) -> System<Server, H> {
     system
         .always("each request is answered once")
         .history(|history: &H| !history.asked().twice)
         .always("what is not answered waits")
-        .everything(|view: View<'_, R, H>| {
+        .everything(|view: View<'_, Server, H>| {
             let asked = view.history.asked();
             view.processes.states().all(|(id, state)| asked.by(id) == known_to_wait(state))
         })
 }
 
 /// Asserts that every request to a server that stays up eventually gets a response.
-pub fn answered_eventually<R: Replica, H: Asking>(system: System<R, H>) -> System<R, H> {
+pub fn answered_eventually<H: Asking>(system: System<Server, H>) -> System<Server, H> {
     system.leads_to(
         "what is asked is answered",
         history(|history: &H| !history.asked().waiting.is_empty()),

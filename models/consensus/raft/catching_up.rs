@@ -28,7 +28,7 @@ pub(super) fn with_a_learner() -> Vec<Server> {
 }
 
 /// The same, where the voter takes a snapshot of each entry.
-pub(super) fn compacting_each_entry() -> Vec<Server> {
+fn compacting_each_entry() -> Vec<Server> {
     let mut servers = first_leads(beside_a_learner());
     servers[0] = servers[0].clone().snapshots(1, 0);
     servers
@@ -42,7 +42,7 @@ pub(super) fn beside_a_learner() -> Vec<Server> {
 }
 
 /// A command is proposed to the leader; it crashes and recovers, or the learner does.
-pub(super) fn catching_up<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn catching_up(servers: Vec<Server>) -> System<Server, Answers> {
     lagging(proposing(answered(servers), 0, [1]).crash_recovery(1))
         .sometimes("a learner that was down applies the command")
         .processes(|p| {
@@ -52,7 +52,7 @@ pub(super) fn catching_up<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
 }
 
 /// The learner is asked for a command or for a read, and may crash.
-pub(super) fn asked_again<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn asked_again(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [Request::Propose { number: 1, command: 1 }, Request::Read { number: 2, query: 2 }];
     let system = answered(servers).script(1, Script::choosing([requests]));
     answered_eventually(lagging(system.crash_recovery(Faults::at_most(1).among([1]))))
@@ -60,7 +60,7 @@ pub(super) fn asked_again<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
 
 /// Time passes in step. Two commands are in the leader's snapshot, each of which is a part, and a third comes
 /// meanwhile.
-pub(super) fn a_snapshot_is_overtaken<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn a_snapshot_is_overtaken(servers: Vec<Server>) -> System<Server, Answers> {
     let both = Request::ProposeAll { number: 1, commands: vec![1, 2] };
     let system = answered(servers).script(0, Script::at_any_time([both, Request::Propose { number: 3, command: 3 }]));
     everyone_applies(in_step(system.omission(Faults::at_most(1).among([1]))))
@@ -74,7 +74,7 @@ pub(super) fn a_snapshot_is_overtaken<R: Replica>(servers: Vec<R>) -> System<R, 
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.machine.0.len() == 3))
 }
 
-fn lagging<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+fn lagging(system: System<Server, Answers>) -> System<Server, Answers> {
     everyone_applies(over_fair_links(system).fair_recovery())
         .sometimes("the learner goes on from a snapshot")
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.durable.snapshot.is_some()))

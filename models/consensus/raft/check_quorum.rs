@@ -1,6 +1,6 @@
 //! CheckQuorum: a leader steps down when it loses contact with a quorum.
 
-use super::{FIRST, Known, Replica, Server, THE_SAME_TWO, contested, live, properties, servers, without_earlier_terms};
+use super::{FIRST, Known, Server, THE_SAME_TWO, contested, live, properties, servers, without_earlier_terms};
 use synod::consensus::raft::{Raft, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Processes, System, processes};
@@ -35,9 +35,9 @@ pub(super) fn careful(servers: Vec<Server>) -> Vec<Server> {
 }
 
 /// Time passes in step, and two of three servers may stop.
-pub(super) fn a_majority_stops<R: Replica>(servers: Vec<R>) -> System<R> {
-    let is_alone = |p: Processes<'_, R>| p.states().count() == 1;
-    let leads = |p: Processes<'_, R>| p.states().any(|(_, state)| state.is_leader());
+fn a_majority_stops(servers: Vec<Server>) -> System<Server> {
+    let is_alone = |p: Processes<'_, Server>| p.states().count() == 1;
+    let leads = |p: Processes<'_, Server>| p.states().any(|(_, state)| state.is_leader());
     live::in_step(System::new(servers))
         .crash_stop(2)
         .leads_to(

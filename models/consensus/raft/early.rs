@@ -7,19 +7,13 @@
 use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};
 use super::{
-    Answers, Configuration, IN_TURN, Journal, MessageOf, ProcessSet, Raft, Replica, Request, Server, THE_SAME_TWO,
-    answered, contested, following, properties, proposing, servers, votes_with_a_crash, without_earlier_terms,
+    Answers, Configuration, IN_TURN, Journal, ProcessSet, Raft, Request, Server, THE_SAME_TWO, answered, contested,
+    following, properties, proposing, servers, votes_with_a_crash, without_earlier_terms,
 };
 use synod::consensus::raft::{DurableOf, Indication};
 use synod::event::Data;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Life, Script, System};
-
-/// Says which messages need no save.
-pub(super) type Declaration = fn(Option<&DurableOf<Journal>>, &MessageOf<Journal>) -> bool;
-
-/// What the library says.
-const DECLARED: Declaration = Server::may_precede_save;
 
 systems! {
     /// either of two servers leads, and may send a command before persisting it and then crash (candidates: 0 and 1, 0
@@ -32,52 +26,53 @@ systems! {
     sent_early_to_a_learner: verified(19_614, sent_early_to_a_learner(beside_a_learner()));
     /// `votes_with_a_crash`, where some messages may be sent before state is persisted, but votes may not (candidates:
     /// all)
-    votes_wait: verified(23_198, votes_wait(servers(3), DECLARED));
+    votes_wait: verified(23_198, votes_wait(servers(3)));
     /// a sole voter sends the joint and the final configuration together, and crashes (candidates: 0, 0)
-    a_change_is_sent_early: verified(54_888, a_change_is_sent_early(one_of_three(), DECLARED));
+    a_change_is_sent_early: verified(54_888, a_change_is_sent_early(one_of_three()));
     /// one of two voters is demoted to learner, and the other leads alone before the demoted server knows it
     /// (candidates: 0, 0 and 1)
-    a_voter_learns_early: verified(228_298, a_voter_learns_early(servers(2), DECLARED));
+    a_voter_learns_early: verified(228_298, a_voter_learns_early(servers(2)));
 }
 
 /// What is declared leaves early, and it does happen that nothing else is left of the step.
-fn early<R: Replica, H: Data>(system: System<R, H>, declaration: Declaration) -> System<R, H> {
+fn early<H: Data>(system: System<Server, H>) -> System<Server, H> {
     // Whoever has voted for itself, and is not the last to have entries of that term, has led it.
     let forgets = |id: Id, durable: &DurableOf<Journal>, other: &DurableOf<Journal>| {
         let (mine, others) = (durable.log.last().index, other.log.last());
         durable.ballot.vote == Some(id) && others.term == durable.ballot.term && others.index > mine
     };
-    system.sending_early(declaration).sometimes("a leader crashes, and another has what it has forgotten").processes(
-        move |p| {
+    system
+        .sending_early(Server::may_precede_save)
+        .sometimes("a leader crashes, and another has what it has forgotten")
+        .processes(move |p| {
             let down = p.iter().filter(|(_, process)| matches!(process.life, Life::Down));
             let mut down = down.filter_map(|(id, process)| Some((id, process.storage.as_ref()?)));
             down.any(|(id, durable)| p.stored().any(|(_, other)| forgets(id, durable, other)))
-        },
-    )
+        })
 }
 
 /// Either of two servers stands, in each of two terms. A command is proposed to the first, and one crashes.
-fn sent_early<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn sent_early(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 0, [1]).firings(1), THE_SAME_TWO);
-    without_earlier_terms(early(properties::answers(system).crash_recovery(1), DECLARED))
+    without_earlier_terms(early(properties::answers(system).crash_recovery(1)))
 }
 
 /// Two of three servers lead in turn. The first crashes, and does not hear of the second.
-fn sent_early_by_two<R: Replica>(servers: Vec<R>) -> System<R> {
+fn sent_early_by_two(servers: Vec<Server>) -> System<Server> {
     let system = following(contested(System::new(servers).firings(1), IN_TURN), &[&[], &[0], &[0, 1]]);
     let system = properties::succession(properties::leader_of(system, 2));
-    without_earlier_terms(early(system.crash_recovery(Faults::at_most(1).among([0])), DECLARED))
+    without_earlier_terms(early(system.crash_recovery(Faults::at_most(1).among([0]))))
 }
 
 /// A server that needs nobody to commit something crashes, and leads again.
-fn sent_early_to_a_learner<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn sent_early_to_a_learner(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 0, [1]).firings(2), &[&[0], &[0]]);
-    early(properties::answers(system).crash_recovery(Faults::at_most(1).among([0])), DECLARED)
+    early(properties::answers(system).crash_recovery(Faults::at_most(1).among([0])))
 }
 
 /// Elections alone: any of three servers stands, and one crashes.
-pub(super) fn votes_wait<R: Replica>(servers: Vec<R>, declaration: Declaration) -> System<R> {
-    votes_with_a_crash(servers).sending_early(declaration)
+fn votes_wait(servers: Vec<Server>) -> System<Server> {
+    votes_with_a_crash(servers).sending_early(Server::may_precede_save)
 }
 
 fn of(voters: &[usize], learners: &[usize]) -> Configuration {
@@ -86,27 +81,27 @@ fn of(voters: &[usize], learners: &[usize]) -> Configuration {
 }
 
 /// A voter, a learner, and one that is neither.
-pub(super) fn one_of_three() -> Vec<Server> {
+fn one_of_three() -> Vec<Server> {
     vec![Raft::new(of(&[0], &[1]), Journal::default()).batch(2).flight(2); 3]
 }
 
 /// The first server is asked for another configuration.
-fn changing<R: Replica>(servers: Vec<R>, configuration: Configuration) -> System<R, Outcomes> {
+fn changing(servers: Vec<Server>, configuration: Configuration) -> System<Server, Outcomes> {
     let is_done = |told: &Indication<usize>| matches!(told, Indication::Reconfigured { .. });
     keeping(servers, is_done).script(0, Script::at_any_time([Request::Reconfigure { number: 1, configuration }]))
 }
 
 /// A server that needs nobody to commit something lets another learn too. It commits the first half of the change in
 /// the step in which it appends both, and crashes.
-pub(super) fn a_change_is_sent_early<R: Replica>(servers: Vec<R>, declaration: Declaration) -> System<R, Outcomes> {
+fn a_change_is_sent_early(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(changing(servers, of(&[0], &[1, 2])).firings(1), &[&[0], &[0]]);
-    early(system.crash_recovery(Faults::at_most(1).among([0])), declaration)
+    early(system.crash_recovery(Faults::at_most(1).among([0])))
 }
 
 /// Of two voters the second is only to learn, and may stand before it knows that this is committed. The first can then
 /// lead alone, and crashes twice.
-pub(super) fn a_voter_learns_early<R: Replica>(servers: Vec<R>, declaration: Declaration) -> System<R, Outcomes> {
+fn a_voter_learns_early(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(changing(servers, of(&[0], &[1])).firings(2), &[&[0], &[0, 1]]);
     let system = following(system, &[&[], &[0]]);
-    early(system.crash_recovery(Faults::at_most(2).among([0])), declaration)
+    early(system.crash_recovery(Faults::at_most(2).among([0])))
 }

@@ -3,7 +3,7 @@
 use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};
 use super::reads::read;
-use super::{FIRST, HEAVY, Journal, Known, Replica, Server, contested, servers};
+use super::{FIRST, HEAVY, Journal, Known, Server, contested, servers};
 use synod::consensus::raft::{Body, Flow, Indication, Payload, Piece, PieceOf, Refusal, Request, Role, StateMachine};
 use synod::system::{Messages, Script, System};
 
@@ -16,7 +16,7 @@ const FLIGHT: usize = 1;
 /// How many proposals wait at most.
 const WINDOW: usize = 3;
 /// How much is applied before the next snapshot.
-pub(super) const AFTER: u64 = 4;
+const AFTER: u64 = 4;
 /// How much of what a snapshot stands for is kept.
 const KEEP: u64 = 3;
 
@@ -30,14 +30,14 @@ systems! {
 }
 
 /// A leader that needs nobody to commit something, and a learner.
-pub(super) fn limited() -> Vec<Server> {
+fn limited() -> Vec<Server> {
     let limited = |server: Server| server.batch(BATCH).batch_weight(WEIGHT).flight(FLIGHT).window(WINDOW);
     beside_a_learner().into_iter().map(|server| limited(server).snapshots(AFTER, KEEP)).collect()
 }
 
 /// The learner is asked for three commands at once, of which the last is too heavy for a message with both others, and
 /// for another.
-pub(super) fn limits<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn limits(servers: Vec<Server>) -> System<Server, Outcomes> {
     let requests =
         [Request::ProposeAll { number: 1, commands: vec![1, 2, HEAVY] }, Request::Propose { number: 4, command: 4 }];
     let is_read = |indication: &_| matches!(indication, Indication::Refused { reason: Refusal::Full, .. });
@@ -69,12 +69,12 @@ pub(super) fn limits<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
 }
 
 /// A leader and a learner, where one request waits at a time.
-pub(super) fn one_waits() -> Vec<Server> {
+fn one_waits() -> Vec<Server> {
     beside_a_learner().into_iter().map(|server| server.window(1)).collect()
 }
 
 /// The learner is asked for two reads.
-pub(super) fn limits_of_reads<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn limits_of_reads(servers: Vec<Server>) -> System<Server, Outcomes> {
     let is_read = |indication: &_| matches!(indication, Indication::Refused { reason: Refusal::Full, .. });
     contested(keeping(servers, is_read), FIRST)
         .script(1, Script::at_any_time([read(1), read(2)]))
@@ -86,7 +86,7 @@ pub(super) fn limits_of_reads<R: Replica>(servers: Vec<R>) -> System<R, Outcomes
 }
 
 /// What is said weighs so much, message by message and command by command.
-fn loads<'a, R: Replica>(messages: Messages<'a, R>) -> impl Iterator<Item = Vec<u64>> + use<'a, R> {
+fn loads<'a>(messages: Messages<'a, Server>) -> impl Iterator<Item = Vec<u64>> + use<'a> {
     messages.iter().filter_map(|envelope| match &envelope.message.body {
         Body::AppendEntries { entries, .. } => Some(entries.iter().map(|entry| weight(&entry.payload)).collect()),
         Body::Propose { operations, .. } => {
@@ -104,7 +104,7 @@ fn weight(payload: &Payload<u8>) -> u64 {
 }
 
 /// How many entries each message of a leader has.
-fn entries<'a, R: Replica>(messages: Messages<'a, R>) -> impl Iterator<Item = usize> + use<'a, R> {
+fn entries<'a>(messages: Messages<'a, Server>) -> impl Iterator<Item = usize> + use<'a> {
     messages.iter().filter_map(|envelope| match &envelope.message.body {
         Body::AppendEntries { entries, .. } => Some(entries.len()),
         _ => None,
@@ -141,12 +141,12 @@ fn keeps_enough(state: &Known) -> bool {
 }
 
 /// A server alone, which keeps two sessions.
-pub(super) fn two_sessions() -> Vec<Server> {
+fn two_sessions() -> Vec<Server> {
     servers(1).into_iter().map(|server| server.sessions(2)).collect()
 }
 
 /// Three clients open a session each, the last when the first has used its own. So the second has to make room.
-pub(super) fn sessions_make_room<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn sessions_make_room(servers: Vec<Server>) -> System<Server, Outcomes> {
     let once = |number, session, serial| Request::ProposeOnce { number, session, serial, command: number as u8 };
     let open = |number| Request::Open { number };
     let requests = [

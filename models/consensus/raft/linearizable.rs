@@ -1,6 +1,6 @@
 //! Checks that the history of operations on the state machine is linearizable.
 
-use super::Replica;
+use super::Server;
 use super::asked::{Asked, Asking, answered_once};
 use synod::consensus::raft::{Indication, Request};
 use synod::consistency::{Call, Judge, Linearizable, Object};
@@ -55,8 +55,8 @@ impl Asking for Judged {
 }
 
 impl Judged {
-    fn observe<R: Replica>(&mut self, seen: &ObservationOf<R>) {
-        self.asked.observe::<R>(seen);
+    fn observe(&mut self, seen: &ObservationOf<Server>) {
+        self.asked.observe(seen);
         let call = |process: &Id, number: &u64| Call { process: *process, number: *number };
         match seen {
             Observation::Request { process, request: Request::Propose { number, .. } } => {
@@ -82,9 +82,9 @@ impl Judged {
 }
 
 /// Builds a system from `servers`, and asserts that its history is linearizable.
-pub fn judged<R: Replica>(servers: Vec<R>) -> System<R, Judged> {
+pub fn judged(servers: Vec<Server>) -> System<Server, Judged> {
     let nothing = Judged { judge: Linearizable::new(Count(0)), read: Default::default(), asked: Asked::default() };
-    answered_once(System::new(servers).observing(nothing, |judged: &mut Judged, seen| judged.observe::<R>(seen)))
+    answered_once(System::new(servers).observing(nothing, |judged: &mut Judged, seen| judged.observe(seen)))
         .always("linearizable reads and writes")
         .history(|judged: &Judged| judged.judge.is_satisfied())
 }

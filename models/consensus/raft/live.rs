@@ -50,33 +50,33 @@ fn patient(server: Server, delays: Range<u32>) -> Server {
 }
 
 /// A cluster of one elects itself, and applies what it is asked for then.
-pub(super) fn one_server<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(answered(servers), 0, [1]).explore_while("one term").processes(first_terms(1));
     answered_eventually(eventually_a_leader(system))
 }
 
 /// Two servers, of which none stops.
-pub(super) fn two_eventually<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn two_eventually(servers: Vec<Server>) -> System<Server, Answers> {
     all_is_well(two_asked(servers))
 }
 
 /// Of three servers one may stop.
-pub(super) fn eventually<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn eventually(servers: Vec<Server>) -> System<Server, Answers> {
     all_is_well(two_asked(servers).crash_stop(1))
 }
 
-fn all_is_well<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+fn all_is_well(system: System<Server, Answers>) -> System<Server, Answers> {
     everyone_applies(one_leads(answered_eventually(eventually_a_leader(system))))
         .sometimes("everyone has applied both commands")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 2))
 }
 
 /// Time passes in step. Two of three servers are asked for a command each.
-fn two_asked<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn two_asked(servers: Vec<Server>) -> System<Server, Answers> {
     in_step(proposing(proposing(answered(servers), 0, [1]), 1, [2]))
 }
 
-pub(super) fn in_step<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub(super) fn in_step<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.timing(Timing::Synchronous { unit: DELAY })
 }
 
@@ -91,15 +91,15 @@ fn heartbeats_stop() -> System<Server, Answers> {
     everyone_applies(two_asked(servers())).fairness(Fair::Timers, Fairness::None)
 }
 
-fn first_terms<R: Replica>(terms: u64) -> impl Fn(Processes<'_, R>) -> bool {
+fn first_terms(terms: u64) -> impl Fn(Processes<'_, Server>) -> bool {
     move |p| p.states().all(|(_, state)| state.term() <= terms)
 }
 
-fn eventually_a_leader<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+fn eventually_a_leader(system: System<Server, Answers>) -> System<Server, Answers> {
     system.eventually("eventually there is a leader").processes(|p| p.states().any(|(_, state)| state.is_leader()))
 }
 
-fn one_leads<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+fn one_leads(system: System<Server, Answers>) -> System<Server, Answers> {
     system.eventually_always("one leads for good, and all others follow").processes(|p| {
         let leaders: Vec<_> = p.states().filter(|(_, state)| state.is_leader()).map(|(id, _)| id).collect();
         leaders.len() == 1 && p.states().all(|(_, state)| state.leader == Some(leaders[0]))
@@ -107,13 +107,13 @@ fn one_leads<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
 }
 
 /// When a leader has something in its log, everyone who is up has eventually applied all of its own, and the same.
-pub(super) fn everyone_applies<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+pub(super) fn everyone_applies(system: System<Server, Answers>) -> System<Server, Answers> {
     system.leads_to(
         "what a leader has is applied everywhere",
-        processes(|p: Processes<'_, R>| {
+        processes(|p: Processes<'_, Server>| {
             p.states().any(|(_, state)| state.is_leader() && state.durable.log.last().index > 0)
         }),
-        processes(|p: Processes<'_, R>| {
+        processes(|p: Processes<'_, Server>| {
             let has_applied_all = |state: &Known| state.durable.log.last().index == state.commit;
             let mut machines = p.states().map(|(_, state)| &state.machine);
             let first = machines.next();

@@ -5,8 +5,8 @@ use super::check_quorum::careful;
 use super::live::{DELAY, first_leads, in_step, in_turn};
 use super::outcomes::{Outcomes, keeping};
 use super::{
-    FIRST, IN_TURN, Journal, Known, Replica, Server, Standing, THREE_TURNS, contested, decided_by_others, following,
-    properties, without_earlier_terms,
+    FIRST, IN_TURN, Journal, Known, Server, Standing, THREE_TURNS, contested, decided_by_others, following, properties,
+    without_earlier_terms,
 };
 use synod::consensus::raft::{Configuration, Indication, Raft, Refusal, Request};
 use synod::quorum::ProcessSet;
@@ -62,7 +62,7 @@ pub(super) fn members(servers: usize, first: &[usize]) -> Vec<Server> {
 }
 
 /// One of the servers is asked for other voters.
-fn asking<R: Replica>(system: System<R, Outcomes>, server: usize, to: &[usize]) -> System<R, Outcomes> {
+fn asking(system: System<Server, Outcomes>, server: usize, to: &[usize]) -> System<Server, Outcomes> {
     system.script(
         server,
         Script::at_any_time([Request::Reconfigure { number: server as u64, configuration: voters(to) }]),
@@ -80,7 +80,7 @@ fn is_done(outcomes: &Outcomes) -> bool {
 }
 
 /// The first server is asked for other voters.
-fn changing<R: Replica>(servers: Vec<R>, to: &[usize], standing: Standing) -> System<R, Outcomes> {
+fn changing(servers: Vec<Server>, to: &[usize], standing: Standing) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, to).firings(1);
     let to = voters(to);
     contested(system, standing)
@@ -105,13 +105,13 @@ fn one_becomes_three() -> System<Server, Outcomes> {
 }
 
 /// A server alone and one that is to be the second, which take a snapshot of each entry.
-pub(super) fn compacting_each_entry() -> Vec<Server> {
+fn compacting_each_entry() -> Vec<Server> {
     members(2, &[0]).into_iter().map(|server| server.snapshots(1, 0)).collect()
 }
 
 /// Who joins may be sent a snapshot in place of each entry that names the members, and either recovers with what a
 /// snapshot says of them.
-pub(super) fn one_becomes_two_by_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn one_becomes_two_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     let joint = |state: &Known| {
         let snapshot = state.durable.snapshot.as_ref();
         snapshot.is_some_and(|snapshot| snapshot.header.configuration.is_joint())
@@ -122,7 +122,7 @@ pub(super) fn one_becomes_two_by_a_snapshot<R: Replica>(servers: Vec<R>) -> Syst
 }
 
 /// The leader is removed.
-pub(super) fn three_become_two<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn three_become_two(servers: Vec<Server>) -> System<Server, Outcomes> {
     steps_down(changing(servers, &[1, 2], FIRST))
 }
 
@@ -143,7 +143,7 @@ fn three_become_two_in_two_terms_with_a_crash() -> System<Server, Outcomes> {
 }
 
 /// A server that has nothing takes the place of another.
-pub(super) fn one_of_three_is_replaced<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn one_of_three_is_replaced(servers: Vec<Server>) -> System<Server, Outcomes> {
     changing(servers, &[0, 1, 3], FIRST)
 }
 
@@ -159,11 +159,11 @@ fn one_of_three_is_replaced_in_two_terms() -> System<Server, Outcomes> {
 
 /// A server takes the place of another, and both stand in the next term, each as far in the change as it has heard of
 /// it. One that has heard of nothing decides between them.
-pub(super) fn rivals_in_a_change<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn rivals_in_a_change(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, &[0, 1, 3]).firings(1);
     let system = following(contested(system, &[&[0], &[2, 3]]), &[&[], &[], &[0], &[0]]);
     let elected_by = |configuration: Configuration| {
-        move |p: Processes<'_, R>| {
+        move |p: Processes<'_, Server>| {
             let mut leaders = p.states().filter(|(_, state)| state.is_leader() && state.term() == 2);
             leaders.any(|(_, state)| state.configurations.current() == configuration)
         }
@@ -179,7 +179,7 @@ pub(super) fn rivals_in_a_change<R: Replica>(servers: Vec<R>) -> System<R, Outco
 }
 
 /// One server crashes, perhaps in the middle of the change, and recovers.
-fn recovering<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
+fn recovering(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     system
         .crash_recovery(1)
         .sometimes("a server recovers in a joint configuration")
@@ -188,20 +188,20 @@ fn recovering<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
             p.states().any(|(_, state)| state.durable.incarnation == 2 && joint(state))
         })
         .sometimes("the change is done after a recovery")
-        .everything(|view: View<'_, R, Outcomes>| {
+        .everything(|view: View<'_, Server, Outcomes>| {
             is_done(view.history) && view.processes.states().any(|(_, state)| state.durable.incarnation == 2)
         })
 }
 
-fn steps_down<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
-    system.sometimes("a leader that is removed steps down").everything(|view: View<'_, R, Outcomes>| {
+fn steps_down(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
+    system.sometimes("a leader that is removed steps down").everything(|view: View<'_, Server, Outcomes>| {
         let first = view.processes.get(Id::from(0)).state();
         is_done(view.history) && first.is_some_and(|state| !state.is_leader() && state.term() == 1)
     })
 }
 
 /// Another leader comes in between.
-fn between<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
+fn between(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     let goes_on = |state: &Known| {
         let began = state.durable.log.get(2).is_some_and(|entry| entry.term == 1);
         began && state.is_leader() && state.term() == 2 && state.configurations.at(2).is_joint()
@@ -216,7 +216,7 @@ fn between<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
 /// Of four voters two lead in turn, and each removes the other, or one of the rest: the first leads again after that.
 /// None waits until an entry of its own term is committed, and none is: each hears of one other server, and that is no
 /// majority.
-pub(super) fn changes_of_two_leaders<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn changes_of_two_leaders(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(asking(keeping(servers, is_read), 0, &[0, 2, 3]), 1, &[0, 1, 2]);
     let system = properties::safe_without_a_commit(contested(system, THREE_TURNS)).firings(2);
     let system = following(system, &[&[], &[], &[1], &[0]]);
@@ -230,11 +230,11 @@ pub(super) fn changes_of_two_leaders<R: Replica>(servers: Vec<R>) -> System<R, O
 }
 
 /// Time passes in step. The leader is to be removed, and may stop meanwhile.
-pub(super) fn a_change_ends<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn a_change_ends(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = asking(keeping(servers, is_read), 0, &[1, 2]).crash_stop(Faults::at_most(1).among([0]));
     ending(in_step(system))
         .sometimes("another than the one that was asked ends the change")
-        .everything(|view: View<'_, R, Outcomes>| {
+        .everything(|view: View<'_, Server, Outcomes>| {
             let both = view.processes.states().filter(|(_, state)| commits(state, voters(&[1, 2]))).count() == 2;
             both && !is_done(view.history)
         })
@@ -245,7 +245,7 @@ pub(super) fn a_change_ends<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> 
 /// Time passes in step. The leader is asked for a third voter, but then for the two that there are; for the middle of a
 /// change; and that the other only learns, during which it is asked for two voters again. The other is asked for that
 /// change, too.
-pub(super) fn changes_refused<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn changes_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
     let only = |id: usize| [Id::from(id)].into_iter().collect::<ProcessSet>();
     let one = Configuration::with_learners(only(0), only(1)).expect("the learner does not vote");
     let two = voters(&[0, 1]);
@@ -270,7 +270,7 @@ pub(super) fn changes_refused<R: Replica>(servers: Vec<R>) -> System<R, Outcomes
 }
 
 /// Two careful servers, whose leader gives one sign of life before it looks around.
-pub(super) fn two_of_which_one_is_removed() -> Vec<Server> {
+fn two_of_which_one_is_removed() -> Vec<Server> {
     let servers = careful(first_leads(members(2, &[0, 1])));
     servers.into_iter().map(|server| server.heartbeat_interval(6 * DELAY)).collect()
 }
@@ -278,8 +278,8 @@ pub(super) fn two_of_which_one_is_removed() -> Vec<Server> {
 /// Figure 4.6 of Ongaro's dissertation. Time passes in step. Of two servers the leader is to be removed, and steps down
 /// when it hears nothing, perhaps before the other has heard of that: then nobody but the one that is removed can win
 /// an election.
-pub(super) fn a_removed_leader_is_needed<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
-    let leads = |p: Processes<'_, R>| p.states().any(|(_, state)| state.is_leader());
+fn a_removed_leader_is_needed(servers: Vec<Server>) -> System<Server, Outcomes> {
+    let leads = |p: Processes<'_, Server>| p.states().any(|(_, state)| state.is_leader());
     let system = asking(keeping(servers, is_read), 0, &[1]).omission(Faults::at_most(2).among([0]));
     properties::safe(in_step(system))
         .leads_to("somebody leads again", processes(move |p| !leads(p)), processes(leads))
@@ -299,7 +299,7 @@ fn a_newcomer_stops() -> System<Server, Outcomes> {
     ending(in_step(system.crash_stop(Faults::at_most(1).among([1]))))
 }
 
-fn ending<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
+fn ending(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     let is_changing = |state: &Known| {
         let configurations = &state.configurations;
         state.reconfiguration.is_some() || configurations.current().is_joint() || configurations.index() > state.commit

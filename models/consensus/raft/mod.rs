@@ -37,7 +37,6 @@ mod limits;
 mod linearizable;
 mod live;
 mod membership;
-mod mutants;
 mod outcomes;
 mod properties;
 mod reads;
@@ -46,7 +45,6 @@ mod snapshots;
 pub mod spec;
 mod stable;
 pub mod storm;
-mod tampered;
 mod transfer;
 
 pub use answers::Answers;
@@ -57,10 +55,10 @@ use std::collections::BTreeMap;
 use synod::consensus::raft::{
     Body, Configuration, DurableOf, Indication, MessageOf, Raft, Request, Role, StateMachine, StateOf, Timer,
 };
-use synod::event::{Data, Module};
+use synod::event::Data;
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
-use synod::stateright::actor::{Actor, Id};
+use synod::stateright::actor::Id;
 use synod::system::{Envelope, Limit, Network, Script, System};
 
 /// The [`Journal`] command with weight 3. All other commands have weight 1.
@@ -99,19 +97,6 @@ pub type Server = Raft<Journal>;
 /// The state of a server.
 pub type Known = StateOf<Journal>;
 
-/// The library's server or a mutant of it. Both use the same state, storage and message types.
-pub trait Replica:
-    Module<Request = Request<u8>, Indication = Indication<usize>, Wire = MessageOf<Journal>>
-    + Actor<State = Known, Storage = DurableOf<Journal>, Timer = Timer>
-{
-}
-
-impl<R> Replica for R where
-    R: Module<Request = Request<u8>, Indication = Indication<usize>, Wire = MessageOf<Journal>>
-        + Actor<State = Known, Storage = DurableOf<Journal>, Timer = Timer>
-{
-}
-
 /// Who stands in which term, counted from 1; nobody does after the last.
 type Standing = &'static [&'static [usize]];
 
@@ -125,7 +110,7 @@ const EACH_ONCE: Standing = &[&[0], &[1], &[2]];
 const THREE_TURNS: Standing = &[&[0], &[1], &[0]];
 const FOUR_TURNS: Standing = &[&[0], &[1], &[0], &[1]];
 
-/// Returns Raft's catalog entry: its systems, mutants and specification.
+/// Returns Raft's catalog entry: its systems and specification.
 pub fn algorithm() -> Algorithm {
     Algorithm {
         name: "raft",
@@ -133,7 +118,7 @@ pub fn algorithm() -> Algorithm {
         summary: "Raft: leader election, log replication, membership, snapshots, reads, sessions, leadership transfer",
         spec: "Raft.tla",
         systems: systems(),
-        mutants: mutants::mutants(),
+        mutants: Vec::new(),
         conformance: spec::suite,
     }
 }
@@ -313,11 +298,11 @@ fn servers(count: usize) -> Vec<Server> {
 }
 
 /// On any network, these servers stand in these terms, and all of what Raft promises always is claimed.
-fn contested<R: Replica, H: Data>(system: System<R, H>, standing: Standing) -> System<R, H> {
+fn contested<H: Data>(system: System<Server, H>, standing: Standing) -> System<Server, H> {
     properties::safe(standing_for_election(system, standing))
 }
 
-fn standing_for_election<R: Replica, H: Data>(system: System<R, H>, standing: Standing) -> System<R, H> {
+fn standing_for_election<H: Data>(system: System<Server, H>, standing: Standing) -> System<Server, H> {
     let stands = move |id: Id, state: &Known| {
         let next = usize::try_from(state.term()).ok().and_then(|term| standing.get(term));
         next.is_some_and(|candidates| candidates.contains(&id.into()))
@@ -332,13 +317,13 @@ fn standing_for_election<R: Replica, H: Data>(system: System<R, H>, standing: St
 }
 
 /// Elections, and nothing that comes of them.
-fn alone<R: Replica>(servers: Vec<R>, standing: Standing) -> System<R> {
+fn alone(servers: Vec<Server>, standing: Standing) -> System<Server> {
     properties::safe_elections(standing_for_election(System::new(servers), standing))
         .explore_while("nobody hears of a leader")
         .processes(|p| p.states().all(|(id, state)| state.leader.is_none_or(|leader| leader == id)))
 }
 
-fn without_earlier_terms<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+fn without_earlier_terms<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.normalise("messages of earlier terms are gone", |parts| {
         let terms =
             parts.processes.iter().map(|process| process.storage.as_ref().map_or(0, |durable| durable.ballot.term));
@@ -348,11 +333,11 @@ fn without_earlier_terms<R: Replica, H: Data>(system: System<R, H>) -> System<R,
 }
 
 /// A server is asked for commands, each at any time; without a leader it refuses.
-fn proposing<R: Replica, const N: usize>(
-    system: System<R, Answers>,
+fn proposing<const N: usize>(
+    system: System<Server, Answers>,
     server: usize,
     commands: [u8; N],
-) -> System<R, Answers> {
+) -> System<Server, Answers> {
     let propose = |command: u8| Request::Propose { number: command.into(), command };
     system.script(server, Script::at_any_time(commands.map(propose)))
 }
@@ -367,31 +352,31 @@ fn proposing<R: Replica, const N: usize>(
 ///   the election: 4.
 const ONE_SERVER: u64 = 5 + 6 + (5 + 5 + 4);
 
-fn one_server<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     properties::answers(contested(proposing(answered(servers), 0, [1]).crash_recovery(1), &[&[0], &[0]]))
 }
 
-fn first_term<R: Replica>(servers: Vec<R>) -> System<R> {
+fn first_term(servers: Vec<Server>) -> System<Server> {
     properties::rivals(contested(System::new(servers), ANYONE))
 }
 
-fn votes_with_a_crash<R: Replica>(servers: Vec<R>) -> System<R> {
+fn votes_with_a_crash(servers: Vec<Server>) -> System<Server> {
     properties::recoveries(properties::rivals(alone(servers, ANYONE).crash_recovery(1)))
 }
 
-fn split_votes<R: Replica>(servers: Vec<R>, standing: Standing) -> System<R> {
+fn split_votes(servers: Vec<Server>, standing: Standing) -> System<Server> {
     properties::leader_of(properties::rivals(alone(servers, standing)), standing.len() as u64)
 }
 
-fn three_terms_with_a_crash<R: Replica>(servers: Vec<R>) -> System<R> {
+fn three_terms_with_a_crash(servers: Vec<Server>) -> System<Server> {
     properties::recoveries(properties::leader_of(alone(servers, THREE_TURNS).crash_recovery(1), 3))
 }
 
-fn leaders<R: Replica>(servers: Vec<R>, standing: Standing) -> System<R> {
+fn leaders(servers: Vec<Server>, standing: Standing) -> System<Server> {
     properties::leader_of(properties::succession(contested(System::new(servers), standing)), standing.len() as u64)
 }
 
-fn leaders_with_a_crash<R: Replica>(servers: Vec<R>) -> System<R> {
+fn leaders_with_a_crash(servers: Vec<Server>) -> System<Server> {
     properties::recoveries(leaders(servers, IN_TURN).crash_recovery(1))
 }
 
@@ -401,13 +386,13 @@ fn one_at_a_time() -> Vec<Server> {
 }
 
 /// Two servers lead in turn, and both depend on the third.
-fn figure_8<R: Replica>(servers: Vec<R>) -> System<R> {
+fn figure_8(servers: Vec<Server>) -> System<Server> {
     let system = following(contested(System::new(servers), FOUR_TURNS), &[&[], &[], &[0, 1]]);
     without_earlier_terms(properties::figure_8(properties::leader_of(system, 4)))
 }
 
 /// Each server hears as leaders of these alone, besides itself.
-fn following<R: Replica, H: Data>(system: System<R, H>, leaders: &'static [&'static [usize]]) -> System<R, H> {
+fn following<H: Data>(system: System<Server, H>, leaders: &'static [&'static [usize]]) -> System<Server, H> {
     let may_follow = |id: Id, leader: Id| id == leader || leaders[usize::from(id)].contains(&leader.into());
     system
         .explore_while("who follows whom is given")
@@ -415,7 +400,7 @@ fn following<R: Replica, H: Data>(system: System<R, H>, leaders: &'static [&'sta
 }
 
 /// The others decide which of the first two servers leads: these do not say of one another that they would vote for it.
-fn decided_by_others<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+fn decided_by_others<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.explore_while("others decide between the first two").messages(|messages| {
         let would_vote =
             |envelope: &Envelope<MessageOf<Journal>>| matches!(envelope.message.body, Body::PreVoteGranted);
@@ -423,48 +408,44 @@ fn decided_by_others<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> 
     })
 }
 
-fn replication<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn replication(servers: Vec<Server>) -> System<Server, Answers> {
     properties::answers(contested(proposing(answered(servers), 0, [1]), FIRST))
 }
 
-fn replication_with_a_crash<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn replication_with_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     properties::recoveries(replication(servers).crash_recovery(1))
 }
 
-fn forwarding<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn forwarding(servers: Vec<Server>) -> System<Server, Answers> {
     properties::forwarding(properties::answers(contested(proposing(answered(servers), 1, [1]), FIRST)))
 }
 
-fn in_order<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn in_order(servers: Vec<Server>) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 1, [1, 2]).firings(1), FIRST);
     properties::in_order(properties::forwarding(properties::answers(system)))
 }
 
-fn together<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn together(servers: Vec<Server>) -> System<Server, Answers> {
     let both = Script::at_any_time([Request::ProposeAll { number: 1, commands: vec![1, 2] }]);
     let system = contested(answered(servers).script(1, both).firings(1), FIRST);
     properties::in_order(properties::forwarding(properties::answers(system)))
 }
 
-fn two_commands<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn two_commands(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(proposing(answered(servers), 0, [1]), 1, [2]).firings(1);
     properties::both_orders(properties::forwarding(properties::answers(contested(system, FIRST))))
 }
 
-fn succession<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn succession(servers: Vec<Server>) -> System<Server, Answers> {
     succeeding(servers, [1], IN_TURN)
 }
 
-fn succeeding<R: Replica, const N: usize>(
-    servers: Vec<R>,
-    commands: [u8; N],
-    standing: Standing,
-) -> System<R, Answers> {
+fn succeeding<const N: usize>(servers: Vec<Server>, commands: [u8; N], standing: Standing) -> System<Server, Answers> {
     let system = contested(proposing(answered(servers), 0, commands).firings(1), standing);
     properties::leader_of(properties::succession(properties::answers(system)), standing.len() as u64)
 }
 
-fn succession_in_three_terms<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn succession_in_three_terms(servers: Vec<Server>) -> System<Server, Answers> {
     without_earlier_terms(succeeding(servers, [1], EACH_ONCE))
 }
 
@@ -474,11 +455,11 @@ fn succession_in_three_terms_with_a_crash() -> System<Server, Answers> {
     following(properties::recoveries(system), &[&[2], &[0], &[1]])
 }
 
-fn succession_of_two_commands<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn succession_of_two_commands(servers: Vec<Server>) -> System<Server, Answers> {
     without_earlier_terms(properties::two_applied(succeeding(servers, [1, 2], IN_TURN)))
 }
 
-fn succession_with_a_crash<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn succession_with_a_crash(servers: Vec<Server>) -> System<Server, Answers> {
     without_earlier_terms(properties::recoveries(succession(servers).crash_recovery(1)))
 }
 

@@ -1,6 +1,6 @@
 //! The history of responses to requests other than plain commands, such as sessions and membership changes.
 
-use super::Replica;
+use super::Server;
 use super::asked::{Asked, Asking, answered_once};
 use std::collections::BTreeMap;
 use synod::consensus::raft::Indication;
@@ -30,9 +30,9 @@ impl Outcomes {
 }
 
 /// Builds a system from `servers` that records the responses selected by `are_read`.
-pub fn keeping<R: Replica>(servers: Vec<R>, are_read: fn(&Indication<usize>) -> bool) -> System<R, Outcomes> {
+pub fn keeping(servers: Vec<Server>, are_read: fn(&Indication<usize>) -> bool) -> System<Server, Outcomes> {
     answered_once(System::new(servers).observing(Outcomes::default(), move |outcomes: &mut Outcomes, seen| {
-        outcomes.asked.observe::<R>(seen);
+        outcomes.asked.observe(seen);
         if let Observation::Indication { indication, .. } = seen
             && are_read(indication)
         {

@@ -4,7 +4,7 @@
 //! as "no server votes twice in a term", can therefore be checked on a single state.
 
 use super::answers::{self, Answers};
-use super::{Journal, Known, Replica};
+use super::{Journal, Known, Server};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::consensus::raft::{Body, Clients, Configuration, DurableOf, Log, Payload, Role, Sessions};
 use synod::event::Data;
@@ -13,12 +13,12 @@ use synod::stateright::actor::Id;
 use synod::system::{Processes, System, View, processes};
 
 /// Adds all of Raft's safety properties.
-pub fn safe<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
     safe_at_all_servers(safe_elections(system))
 }
 
 /// Adds the safety properties of elections and of the messages that leaders send.
-pub fn safe_elections<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn safe_elections<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .always("election safety")
         .everything(|view| leaders(view).values().all(|leaders| leaders.len() == 1))
@@ -29,30 +29,30 @@ pub fn safe_elections<R: Replica, H: Data>(system: System<R, H>) -> System<R, H>
 }
 
 /// Adds the safety properties of log entries that can be checked from server state alone, without messages.
-pub fn safe_at_all_servers<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn safe_at_all_servers<H: Data>(system: System<Server, H>) -> System<Server, H> {
     let system = system
         .always("log matching")
-        .given(processes(|p: Processes<'_, R>| p.stored().any(|(_, durable)| durable.log.last().index > 0)))
+        .given(processes(|p: Processes<'_, Server>| p.stored().any(|(_, durable)| durable.log.last().index > 0)))
         .processes(logs_match);
     of_what_is_committed().into_iter().fold(system, |system, (name, holds)| {
         let does_something = |state: &Known| state.commit > 0 || !state.machine.0.is_empty();
-        let something_is_done = move |p: Processes<'_, R>| p.states().any(|(_, state)| does_something(state));
+        let something_is_done = move |p: Processes<'_, Server>| p.states().any(|(_, state)| does_something(state));
         system.always(name).given(processes(something_is_done)).processes(holds)
     })
 }
 
 /// Adds the properties of committed entries to a system in which correct servers commit nothing, so that only mutants
 /// can violate them.
-pub fn safe_without_a_commit<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn safe_without_a_commit<H: Data>(system: System<Server, H>) -> System<Server, H> {
     of_what_is_committed()
         .into_iter()
         .fold(system, |system, (name, holds)| system.without_property(name).always(name).processes(holds))
 }
 
 /// A claim about processes, and its name.
-type Named<R> = (&'static str, fn(Processes<'_, R>) -> bool);
+type Named = (&'static str, fn(Processes<'_, Server>) -> bool);
 
-fn of_what_is_committed<R: Replica>() -> [Named<R>; 3] {
+fn of_what_is_committed() -> [Named; 3] {
     [
         ("committed entries are on a majority", committed_is_on_a_majority),
         ("leader completeness", leaders_are_complete),
@@ -61,7 +61,7 @@ fn of_what_is_committed<R: Replica>() -> [Named<R>; 3] {
 }
 
 /// Who leads each term, or has led it and said so.
-fn leaders<R: Replica, H>(view: View<'_, R, H>) -> BTreeMap<u64, BTreeSet<Id>> {
+fn leaders<H>(view: View<'_, Server, H>) -> BTreeMap<u64, BTreeSet<Id>> {
     let leading = view.processes.states().filter(|(_, state)| state.is_leader());
     let leading = leading.map(|(id, state)| (state.term(), id));
     let appends = view.messages.iter().filter(|envelope| matches!(envelope.message.body, Body::AppendEntries { .. }));
@@ -72,7 +72,7 @@ fn leaders<R: Replica, H>(view: View<'_, R, H>) -> BTreeMap<u64, BTreeSet<Id>> {
 }
 
 /// For whom each server has voted in each term: what it has stored and told others, and as a candidate for itself.
-fn votes<R: Replica, H>(view: View<'_, R, H>) -> BTreeMap<(Id, u64), BTreeSet<Id>> {
+fn votes<H>(view: View<'_, Server, H>) -> BTreeMap<(Id, u64), BTreeSet<Id>> {
     let stored =
         view.processes.stored().filter_map(|(id, durable)| Some((id, durable.ballot.term, durable.ballot.vote?)));
     let told = view.messages.iter().filter_map(|envelope| match envelope.message.body {
@@ -86,7 +86,7 @@ fn votes<R: Replica, H>(view: View<'_, R, H>) -> BTreeMap<(Id, u64), BTreeSet<Id
 }
 
 /// What a leader has sent in its term is still in its log, where it was, unless a snapshot stands for it.
-fn leaders_append_only<R: Replica, H>(view: View<'_, R, H>) -> bool {
+fn leaders_append_only<H>(view: View<'_, Server, H>) -> bool {
     view.messages.iter().all(|envelope| {
         let Body::AppendEntries { previous, entries, .. } = &envelope.message.body else { return true };
         let sender = view.processes.get(envelope.from).state();
@@ -101,7 +101,7 @@ fn leaders_append_only<R: Replica, H>(view: View<'_, R, H>) -> bool {
 }
 
 /// Two logs that have an entry of the same term at the same index agree up to there.
-fn logs_match<R: Replica>(processes: Processes<'_, R>) -> bool {
+fn logs_match(processes: Processes<'_, Server>) -> bool {
     let logs: Vec<_> = processes.stored().map(|(_, durable)| &durable.log).collect();
     logs.iter().all(|one| logs.iter().all(|other| one.agrees_up_to(other) >= last_same_term(one, other)))
 }
@@ -122,7 +122,7 @@ fn both_have<T: PartialEq>(one: &Log<T>, other: &Log<T>, index: u64) -> bool {
 /// What somebody knows to be committed a quorum has stored, of the configuration that is in force there. If that is a
 /// joint one, the new voters are enough as soon as it is committed itself: whoever is elected from then on needs a
 /// majority of them.
-fn committed_is_on_a_majority<R: Replica>(processes: Processes<'_, R>) -> bool {
+fn committed_is_on_a_majority(processes: Processes<'_, Server>) -> bool {
     processes.states().all(|(_, knowing)| {
         let having = |index| -> ProcessSet {
             let has_it = |durable: &DurableOf<Journal>| both_have(&durable.log, &knowing.durable.log, index);
@@ -149,7 +149,7 @@ fn in_force_since(durable: &DurableOf<Journal>, configuration: Configuration) ->
 }
 
 /// What somebody knows to be committed is in the log of whoever leads that term or a later one.
-fn leaders_are_complete<R: Replica>(processes: Processes<'_, R>) -> bool {
+fn leaders_are_complete(processes: Processes<'_, Server>) -> bool {
     let leaders = || processes.states().filter(|(_, state)| state.is_leader());
     processes.states().all(|(_, knowing)| {
         let mut later = leaders().filter(|(_, leader)| leader.term() >= knowing.term());
@@ -159,7 +159,7 @@ fn leaders_are_complete<R: Replica>(processes: Processes<'_, R>) -> bool {
 
 /// Two servers have applied the same entries, as far as both have: the commands of one begin with those of the other,
 /// and equally many entries have left the same.
-fn machines_agree<R: Replica>(processes: Processes<'_, R>) -> bool {
+fn machines_agree(processes: Processes<'_, Server>) -> bool {
     processes.states().all(|(_, one)| {
         let mut further = processes.states().filter(|(_, other)| other.commit >= one.commit);
         further.all(|(_, other)| {
@@ -176,19 +176,19 @@ fn left_by_entries(state: &Known) -> (&Journal, &Clients<usize>, &Sessions, Conf
 }
 
 /// Asserts that some run elects a leader.
-pub fn elects<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn elects<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.sometimes("a leader").processes(|p| p.states().any(|(_, state)| state.is_leader()))
 }
 
 /// Asserts that some run elects a leader in `term`, the system's last term.
-pub fn leader_of<R: Replica, H: Data>(system: System<R, H>, term: u64) -> System<R, H> {
+pub fn leader_of<H: Data>(system: System<Server, H>, term: u64) -> System<Server, H> {
     system
         .sometimes("a leader of the last term")
         .processes(move |p| p.states().any(|(_, state)| state.is_leader() && state.term() == term))
 }
 
 /// Asserts that some run has two simultaneous candidates in the same term.
-pub fn rivals<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn rivals<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.sometimes("two candidates of a term").processes(|p| {
         let candidates = p.states().filter(|(_, state)| matches!(state.role, Role::Candidate { .. }));
         let terms: Vec<_> = candidates.map(|(_, state)| state.term()).collect();
@@ -198,7 +198,7 @@ pub fn rivals<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
 
 /// Asserts that some run has a leader that is unaware of its successor, that logs can conflict, and that a successor
 /// can commit its predecessor's entry.
-pub fn succession<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn succession<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .sometimes("leaders of two terms at the same time")
         .processes(|p| p.states().filter(|(_, state)| state.is_leader()).count() == 2)
@@ -222,7 +222,7 @@ pub fn succession<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
 
 /// Asserts that Figure 8 of the paper is reachable: a leader knows that a majority has an entry from an earlier term,
 /// and a later leader lacks that entry.
-pub fn figure_8<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
+pub fn figure_8<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .sometimes("an entry of an earlier term is on a majority, and not committed")
         .processes(|p| {
@@ -240,15 +240,15 @@ pub fn figure_8<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
 }
 
 /// Asserts that some run has a leader after a server that had voted crashes and recovers.
-pub fn recoveries<R: Replica, H: Data>(system: System<R, H>) -> System<R, H> {
-    system.sometimes("a leader after the recovery of one that had voted").everything(|view: View<'_, R, H>| {
+pub fn recoveries<H: Data>(system: System<Server, H>) -> System<Server, H> {
+    system.sometimes("a leader after the recovery of one that had voted").everything(|view: View<'_, Server, H>| {
         let recovered = |(_, state): (Id, &Known)| state.durable.incarnation > 1 && state.durable.ballot.vote.is_some();
         view.processes.states().any(recovered) && view.processes.states().any(|(_, state)| state.is_leader())
     })
 }
 
 /// Asserts that responses to commands are correct, and that no two commands are reported at the same log index.
-pub fn answers<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+pub fn answers(system: System<Server, Answers>) -> System<Server, Answers> {
     system
         .always("no command is applied twice")
         .processes(|p| p.states().all(|(_, state)| !repeats_itself(&state.machine)))
@@ -268,13 +268,13 @@ pub fn repeats_itself(Journal(commands): &Journal) -> bool {
 }
 
 /// Asserts that some run applies a command.
-pub fn applies<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+pub fn applies(system: System<Server, Answers>) -> System<Server, Answers> {
     system.sometimes("a command is applied").processes(|p| p.states().any(|(_, state)| !state.machine.0.is_empty()))
 }
 
 /// Asserts that in some run a follower forwards a proposal and receives its response.
-pub fn forwarding<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
-    system.sometimes("a follower's proposal is answered").everything(|view: View<'_, R, Answers>| {
+pub fn forwarding(system: System<Server, Answers>) -> System<Server, Answers> {
+    system.sometimes("a follower's proposal is answered").everything(|view: View<'_, Server, Answers>| {
         let waits_no_longer =
             |(_, state): (Id, &Known)| !state.is_leader() && state.leader.is_some() && state.proposals.is_empty();
         !view.history.at.is_empty()
@@ -284,9 +284,9 @@ pub fn forwarding<R: Replica>(system: System<R, Answers>) -> System<R, Answers> 
 
 /// Asserts that the commands of process 1 are applied in the order proposed. Both stay pending there until it receives
 /// their responses.
-pub fn in_order<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+pub fn in_order(system: System<Server, Answers>) -> System<Server, Answers> {
     /// Two commands that wait, one right after the other; the second is applied somewhere, and the first too or not.
-    fn any_applied<R: Replica>(p: Processes<'_, R>, is_so: impl Fn(bool) -> bool) -> bool {
+    fn any_applied(p: Processes<'_, Server>, is_so: impl Fn(bool) -> bool) -> bool {
         let proposer = p.get(Id::from(1)).state();
         let waiting = proposer.into_iter().flat_map(|state| state.proposals.from(0));
         let waiting: Vec<u8> = waiting.filter_map(|(_, operation)| operation.command().copied()).collect();
@@ -297,22 +297,23 @@ pub fn in_order<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
     }
     system
         .always("in the order of the proposals")
-        .given(processes(|p: Processes<'_, R>| any_applied(p, |_| true)))
+        .given(processes(|p: Processes<'_, Server>| any_applied(p, |_| true)))
         .processes(|p| !any_applied(p, |has_the_first| !has_the_first))
         .sometimes("two commands are applied")
         .processes(|p| p.states().any(|(_, state)| state.machine.0.len() == 2))
 }
 
 /// Asserts that in some run a later leader, which did not receive the proposals, applies two commands.
-pub fn two_applied<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
+pub fn two_applied(system: System<Server, Answers>) -> System<Server, Answers> {
     system
         .sometimes("a later leader applies two commands")
         .processes(|p| p.states().any(|(_, state)| state.is_leader() && state.term() > 1 && state.machine.0.len() == 2))
 }
 
 /// Asserts that two commands can be applied in either order.
-pub fn both_orders<R: Replica>(system: System<R, Answers>) -> System<R, Answers> {
-    let applied = |order: [u8; 2]| move |p: Processes<'_, R>| p.states().any(|(_, state)| state.machine.0 == order);
+pub fn both_orders(system: System<Server, Answers>) -> System<Server, Answers> {
+    let applied =
+        |order: [u8; 2]| move |p: Processes<'_, Server>| p.states().any(|(_, state)| state.machine.0 == order);
     system
         .sometimes("the first command before the second")
         .processes(applied([1, 2]))

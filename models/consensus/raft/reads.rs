@@ -1,7 +1,7 @@
 //! ReadIndex: linearizable reads that append no log entry.
 
 use super::linearizable::{Judged, judged};
-use super::{FIRST, IN_TURN, Replica, Server, contested, decided_by_others, following, servers};
+use super::{FIRST, IN_TURN, Server, contested, decided_by_others, following, servers};
 use synod::consensus::raft::{Indication, Request};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, View};
@@ -55,7 +55,7 @@ fn reads_of_a_follower() -> System<Server, Judged> {
     both_answers(system)
 }
 
-fn both_answers<R: Replica>(system: System<R, Judged>) -> System<R, Judged> {
+fn both_answers(system: System<Server, Judged>) -> System<Server, Judged> {
     system
         .sometimes("a read before the command")
         .history(|judged: &Judged| judged.read.get(&2) == Some(&1))
@@ -65,7 +65,7 @@ fn both_answers<R: Replica>(system: System<R, Judged>) -> System<R, Judged> {
 
 /// A leader is asked for two reads, one after the other, while another, of which it hears nothing, may have committed a
 /// command.
-pub(super) fn reads_of_a_deposed_leader<R: Replica>(servers: Vec<R>) -> System<R, Judged> {
+fn reads_of_a_deposed_leader(servers: Vec<Server>) -> System<Server, Judged> {
     decided_by_others(following(contested(judged(servers), IN_TURN), &[&[], &[0], &[1]]))
         .explore_while("the first server hears nothing of the second term")
         .processes(|p| p.get(Id::from(0)).state().is_none_or(|state| state.term() <= 1))
@@ -73,7 +73,7 @@ pub(super) fn reads_of_a_deposed_leader<R: Replica>(servers: Vec<R>) -> System<R
         .script(1, Script::at_any_time([propose()]))
         .firings(1)
         .sometimes("a read is answered, the next one waits")
-        .everything(|view: View<'_, R, Judged>| {
+        .everything(|view: View<'_, Server, Judged>| {
             let deposed = view.processes.get(Id::from(0)).state();
             view.history.read.len() == 1 && deposed.is_some_and(|state| !state.reads.is_empty())
         })
@@ -87,7 +87,7 @@ pub(super) fn reads_of_a_deposed_leader<R: Replica>(servers: Vec<R>) -> System<R
 }
 
 /// A leader is asked for a read before it knows what the one before it has committed, which has crashed.
-pub(super) fn reads_of_the_next_leader<R: Replica>(servers: Vec<R>) -> System<R, Judged> {
+fn reads_of_the_next_leader(servers: Vec<Server>) -> System<Server, Judged> {
     let system = contested(judged(servers), IN_TURN)
         .script(0, Script::at_any_time([propose()]))
         .script(1, Script::at_any_time([read(2)]))

@@ -2,7 +2,7 @@
 
 use super::catching_up::with_a_learner;
 use super::outcomes::{Outcomes, keeping};
-use super::{FIRST, Known, Replica, Server, contested, properties, servers};
+use super::{FIRST, Known, Server, contested, properties, servers};
 use synod::consensus::raft::{Indication, Operation, Payload, Proposal, Refusal, Request};
 use synod::stateright::actor::Id;
 use synod::system::{Script, System, View};
@@ -38,7 +38,7 @@ fn in_turn<const N: usize>(requests: [Request<u8>; N]) -> Script<Request<u8>, In
 }
 
 /// A follower is asked to open a session and for a command there, the leader for the same command.
-fn asked_of_two<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn asked_of_two(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(keeping(servers, is_read), FIRST)
         .script(1, in_turn([Request::Open { number: OPEN }, once(ONCE)]))
         .script(0, Script::at_any_time([once(AGAIN)]));
@@ -46,9 +46,9 @@ fn asked_of_two<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
 }
 
 /// The leader forgets what a snapshot stands for, and so that is all that the other may hear of the command.
-pub(super) fn sessions_by_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn sessions_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     asked_of_two(servers).firings(1).sometimes("a snapshot says what came of a command that waits").everything(
-        |view: View<'_, R, Outcomes>| {
+        |view: View<'_, Server, Outcomes>| {
             let learner = view.processes.get(Id::from(1)).state();
             let by_a_snapshot = learner.is_some_and(|state| state.durable.log.base().index > SESSION);
             by_a_snapshot && view.history.told.contains_key(&ONCE)
@@ -57,7 +57,7 @@ pub(super) fn sessions_by_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, O
 }
 
 /// The same, where all that was applied stands in the log.
-pub(super) fn sessions<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn sessions(servers: Vec<Server>) -> System<Server, Outcomes> {
     asked_of_two(servers)
         .firings(2)
         .sometimes("a command stands twice in a log, and both are applied")
@@ -80,22 +80,24 @@ fn sessions_with_a_crash() -> System<Server, Outcomes> {
 }
 
 /// A server alone, which takes a snapshot when it has applied the client's command.
-pub(super) fn compacting() -> Vec<Server> {
+fn compacting() -> Vec<Server> {
     servers(1).into_iter().map(|server| server.snapshots(3, 0)).collect()
 }
 
 /// The client asks again, perhaps after the server has recovered with a snapshot.
-pub(super) fn sessions_in_a_snapshot<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn sessions_in_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = contested(keeping(servers, is_read), &[&[0], &[0]])
         .script(0, in_turn([Request::Open { number: OPEN }, once(ONCE), once(AGAIN)]))
         .crash_recovery(1);
-    applied_once(system).sometimes("a snapshot says what the answer was").everything(|view: View<'_, R, Outcomes>| {
-        let recovered = |state: &Known| state.durable.incarnation == 2 && state.durable.snapshot.is_some();
-        applied(view.history).count() == 2 && view.processes.states().any(|(_, state)| recovered(state))
-    })
+    applied_once(system).sometimes("a snapshot says what the answer was").everything(
+        |view: View<'_, Server, Outcomes>| {
+            let recovered = |state: &Known| state.durable.incarnation == 2 && state.durable.snapshot.is_some();
+            applied(view.history).count() == 2 && view.processes.states().any(|(_, state)| recovered(state))
+        },
+    )
 }
 
-fn applied_once<R: Replica>(system: System<R, Outcomes>) -> System<R, Outcomes> {
+fn applied_once(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
     system
         .always("a command of a session is applied once")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() <= 1))

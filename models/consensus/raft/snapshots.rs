@@ -1,7 +1,7 @@
 //! Snapshots: the leader takes them and discards every entry that they cover. Followers take none, so any snapshot on a
 //! follower came from the leader.
 
-use super::{Answers, FIRST, Known, Replica, Server, answered, contested, properties, proposing, servers};
+use super::{Answers, FIRST, Known, Server, answered, contested, properties, proposing, servers};
 use synod::consensus::raft::snapshot::Arrival;
 use synod::stateright::actor::Id;
 use synod::system::System;
@@ -20,14 +20,14 @@ systems! {
 }
 
 /// Three servers, the first of which takes a snapshot when it has applied so many entries.
-pub(super) fn compacting(after: u64) -> Vec<Server> {
+fn compacting(after: u64) -> Vec<Server> {
     let mut servers = servers(3);
     servers[0] = servers[0].clone().snapshots(after, 0);
     servers
 }
 
 /// These commands are proposed to the leader.
-fn snapshots<R: Replica, const N: usize>(servers: Vec<R>, commands: [u8; N]) -> System<R, Answers> {
+fn snapshots<const N: usize>(servers: Vec<Server>, commands: [u8; N]) -> System<Server, Answers> {
     let system = properties::answers(contested(proposing(answered(servers), 0, commands), FIRST)).firings(2);
     system
         .always("snapshots stand for what is applied")
@@ -70,7 +70,7 @@ fn snapshots_in_parts() -> System<Server, Answers> {
 }
 
 /// A snapshot is taken of each entry, so that an earlier one may arrive after a later one.
-pub(super) fn snapshots_one_after_another<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn snapshots_one_after_another(servers: Vec<Server>) -> System<Server, Answers> {
     snapshots(servers, [1])
         .sometimes("a follower goes on from the second snapshot")
         .processes(|p| p.states().any(|(id, state)| is_follower(id) && state.durable.log.base().index == 2))

@@ -11,14 +11,11 @@
 //! and membership changes.
 
 mod between;
-#[cfg(test)]
-mod tests;
 mod words;
 
-use super::tampered::tampered;
 use super::*;
 use crate::conformance::value::*;
-use crate::conformance::{Conformance, RefusedMutant, Suite};
+use crate::conformance::{Conformance, Suite};
 use synod::system::{AnySystem, Processes, SmallMap};
 use tla_eval::Value;
 
@@ -28,56 +25,38 @@ pub fn suite() -> Suite {
         instances: vec![
             replication_of_two(servers(2)).taking(4_943).besides("what a leader knows of the way to a follower"),
             elections_of_two(servers(2)).taking(4_602).besides("what a leader knows of the way to a follower"),
-            a_learner_is_sent_a_snapshot(as_they_are)
-                .taking(1_900)
-                .besides("what a leader knows of the way to a follower"),
-            the_leader_is_replaced(as_they_are).taking(1_112).besides("what a leader knows of the way to a follower"),
+            a_learner_is_sent_a_snapshot().taking(1_900).besides("what a leader knows of the way to a follower"),
+            the_leader_is_replaced().taking(1_112).besides("what a leader knows of the way to a follower"),
         ],
         walks: 800,
         sampled: vec![replication_of_three(), snapshots_of_three(), one_of_three_is_replaced()],
-        mutants: vec![
-            RefusedMutant {
-                name: "vote_not_saved",
-                refused: ("deliver", "Stand"),
-                instance: elections_of_two(tampered(servers(2), mutants::VOTE_NOT_SAVED)),
-            },
-            RefusedMutant {
-                name: "commits_alone",
-                refused: ("deliver", "Lead"),
-                instance: replication_of_two(tampered(servers(2), mutants::COMMITS_ALONE)),
-            },
-        ],
+        mutants: Vec::new(),
     }
 }
 
-fn elections_of_two<R: Replica>(servers: Vec<R>) -> Conformance {
+fn elections_of_two(servers: Vec<Server>) -> Conformance {
     in_the_words_of("MCRaftElections", voters(0..2), patient(System::new(servers).crash_recovery(1), &[2, 1]))
 }
 
-fn replication_of_two<R: Replica>(servers: Vec<R>) -> Conformance {
+fn replication_of_two(servers: Vec<Server>) -> Conformance {
     let system = System::new(servers).script(0, propose(1)).crash_recovery(1);
     in_the_words_of("MCRaft", voters(0..2), patient(system, &[1, 1]))
 }
 
-fn a_learner_is_sent_a_snapshot<R: Replica>(made_of: fn(Vec<Server>) -> Vec<R>) -> Conformance {
+fn a_learner_is_sent_a_snapshot() -> Conformance {
     let initial = Configuration::with_learners(ProcessSet::all(2), [Id::from(2)].into_iter().collect());
     let initial = initial.expect("the third does not vote");
     let system = |servers| {
-        let system = System::new(made_of(servers)).script(0, propose(1)).crash_recovery(1);
+        let system = System::new(servers).script(0, propose(1)).crash_recovery(1);
         patient(system, &[1, 0, 0])
     };
     compacting("MCRaftSnapshots", initial, [0], system)
 }
 
-fn the_leader_is_replaced<R: Replica>(made_of: fn(Vec<Server>) -> Vec<R>) -> Conformance {
-    let servers = made_of(beginning_with(voters(0..2), 3));
+fn the_leader_is_replaced() -> Conformance {
+    let servers = beginning_with(voters(0..2), 3);
     let system = System::new(servers).script(0, exchange(voters(1..3))).crash_recovery(1);
     in_the_words_of("MCRaftMembership", voters(0..2), patient(system, &[1, 0, 0]))
-}
-
-/// Nothing is wrong with these servers.
-fn as_they_are(servers: Vec<Server>) -> Vec<Server> {
-    servers
 }
 
 fn replication_of_three() -> Conformance {
@@ -127,18 +106,18 @@ fn lost_patience(fired: &SmallMap<Timer, u8>) -> u8 {
 }
 
 /// On any network, each server loses patience so often; other timers fire as often as that of the least patient.
-fn patient<R: Replica>(system: System<R>, patience: &'static [u8]) -> System<R> {
+fn patient(system: System<Server>, patience: &'static [u8]) -> System<Server> {
     system
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .firings(patience.iter().copied().max().unwrap_or(0))
         .explore_while("how often who loses patience is given")
-        .processes(move |p: Processes<'_, R>| {
+        .processes(move |p: Processes<'_, Server>| {
             p.iter().all(|(id, p)| lost_patience(&p.fired) <= patience[usize::from(id)])
         })
 }
 
 /// Servers that begin with this configuration.
-fn in_the_words_of<R: Replica>(config: &'static str, initial: Configuration, system: System<R>) -> Conformance {
+fn in_the_words_of(config: &'static str, initial: Configuration, system: System<Server>) -> Conformance {
     Conformance::new("Raft", config, system, move |view| words::state(initial, view))
         .constant("Piecemeal", Value::Bool(true))
         .between(|transition| between::states(transition, None))
@@ -146,11 +125,11 @@ fn in_the_words_of<R: Replica>(config: &'static str, initial: Configuration, sys
 
 /// Three servers, some of which take a snapshot whenever they have applied something, and keep nothing for which it
 /// stands.
-fn compacting<R: Replica>(
+fn compacting(
     config: &'static str,
     initial: Configuration,
     who: impl IntoIterator<Item = usize>,
-    system: impl Fn(Vec<Server>) -> System<R>,
+    system: impl Fn(Vec<Server>) -> System<Server>,
 ) -> Conformance {
     let mut servers = beginning_with(initial, 3);
     let remembering = AnySystem::from(system(servers.clone()));
@@ -161,7 +140,7 @@ fn compacting<R: Replica>(
 
 /// Returns a conformance check for `servers`, all voters, that receive `requests`. Each election timer may fire up to
 /// `u8::MAX` times.
-pub fn replicating<R: Replica>(servers: Vec<R>, requests: &[Vec<Request<u8>>], crashes: u8) -> Conformance {
+pub fn replicating(servers: Vec<Server>, requests: &[Vec<Request<u8>>], crashes: u8) -> Conformance {
     let voters = voters(0..servers.len());
     let patience = vec![u8::MAX; servers.len()];
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);

@@ -4,7 +4,7 @@
 use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};
 use super::reads::read;
-use super::{Answers, Known, Replica, answered, proposing, servers};
+use super::{Answers, Known, Server, answered, proposing, servers};
 use synod::consensus::raft::Request;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, history};
@@ -23,7 +23,7 @@ systems! {
 }
 
 /// The third server may miss whatever it is sent, and what it sends may get lost, as often as it likes.
-pub(super) fn one_is_cut_off<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn one_is_cut_off(servers: Vec<Server>) -> System<Server, Answers> {
     let deaf = Faults::unlimited().among([2]);
     in_step(proposing(answered(servers), 1, [1]).omission(deaf))
         .always("nobody deposes a leader whom a majority hears")
@@ -36,7 +36,7 @@ pub(super) fn one_is_cut_off<R: Replica>(servers: Vec<R>) -> System<R, Answers> 
 
 /// Both servers are asked for two reads, the second perhaps for a command in place of one. It misses one message, or
 /// sends one in vain.
-pub(super) fn one_message_is_lost<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn one_message_is_lost(servers: Vec<Server>) -> System<Server, Answers> {
     let command = Request::Propose { number: 1, command: 1 };
     let system = answered(servers)
         .script(0, Script::at_any_time([read(2), read(3)]))
@@ -48,7 +48,7 @@ pub(super) fn one_message_is_lost<R: Replica>(servers: Vec<R>) -> System<R, Answ
 }
 
 /// Another is asked for a command or for a read, and the leader may stop.
-pub(super) fn asked_before_an_election<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn asked_before_an_election(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [read(2), Request::Propose { number: 1, command: 1 }];
     let system = answered(servers).script(1, Script::choosing([requests]));
     let begins_to_lead = |state: &Known| state.is_leader() && state.term() > 1;
@@ -60,7 +60,7 @@ pub(super) fn asked_before_an_election<R: Replica>(servers: Vec<R>) -> System<R,
 }
 
 /// The leader is to hand over to one that may stop, and is asked for a command.
-pub(super) fn handed_over_or_not<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn handed_over_or_not(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [Request::Transfer { number: 9, to: Id::from(1) }, Request::Propose { number: 1, command: 1 }];
     let system = answered(servers).script(0, Script::at_any_time(requests));
     answered_eventually(in_step(system.crash_stop(Faults::at_most(1).among([1]))))

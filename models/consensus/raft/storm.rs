@@ -8,7 +8,7 @@
 
 use super::membership::members;
 use super::properties::{self, repeats_itself};
-use super::{Journal, Known, Replica, Server};
+use super::{Journal, Known, Server};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
@@ -51,7 +51,7 @@ pub struct Told {
 }
 
 impl Told {
-    fn observe<R: Replica>(&mut self, seen: &ObservationOf<R>) {
+    fn observe(&mut self, seen: &ObservationOf<Server>) {
         match seen {
             Observation::Request { process, request } => {
                 let waits = self.waiting.insert((*process, request.number()), self.applied);
@@ -142,11 +142,6 @@ fn any_configuration(random: &mut Random) -> Configuration {
         .expect("there are voters, who do not learn")
 }
 
-/// Returns the simulation.
-pub fn storm() -> Simulation<Server, Told> {
-    around(servers())
-}
-
 fn servers() -> Vec<Server> {
     let servers = members(SERVERS, &[0, 1, 2]).into_iter().map(|server| server.flight(2).window(64).snapshots(5, 2));
     // Those that look for a quorum notice that they are alone; the others lead on, and must not believe it.
@@ -162,12 +157,13 @@ fn conditions() -> Conditions {
     Conditions { crash: 0.002, downtime, think, partitions: Some(partitions), ..Conditions::default() }
 }
 
-fn around<R: Replica>(servers: Vec<R>) -> Simulation<R, Told> {
-    let system = System::new(servers)
+/// Returns the simulation.
+pub fn storm() -> Simulation<Server, Told> {
+    let system = System::new(servers())
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .crash_recovery(Faults::unlimited())
         .sending_early(Server::may_precede_save)
-        .observing(Told::default(), |told: &mut Told, seen| told.observe::<R>(seen));
+        .observing(Told::default(), |told: &mut Told, seen| told.observe(seen));
     let system = properties::safe_at_all_servers(system)
         .always("what applications are told is linearizable, and in their order")
         .history(|told: &Told| told.wrong.is_none())
@@ -179,8 +175,9 @@ fn around<R: Replica>(servers: Vec<R>) -> Simulation<R, Told> {
 }
 
 /// That it is a storm, and that servers live in it.
-fn happening<R: Replica>(system: System<R, Told>) -> System<R, Told> {
-    let somebody = |is_so: fn(&Known) -> bool| move |p: Processes<'_, R>| p.states().any(|(_, state)| is_so(state));
+fn happening(system: System<Server, Told>) -> System<Server, Told> {
+    let somebody =
+        |is_so: fn(&Known) -> bool| move |p: Processes<'_, Server>| p.states().any(|(_, state)| is_so(state));
     system
         .sometimes("a hundred requests are answered")
         .history(|told: &Told| told.answers >= 100)
@@ -205,19 +202,4 @@ fn happening<R: Replica>(system: System<R, Told>) -> System<R, Told> {
             let alike = |machine: &Journal| machines.iter().filter(|other| **other == machine).count();
             machines.iter().any(|machine| machine.0.len() >= 50 && alike(machine) >= 3)
         })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::mutants::found_in_storms;
-    use super::super::tampered::tampered;
-    use super::*;
-
-    #[test]
-    fn known_errors_fall() {
-        for (name, tamper) in found_in_storms() {
-            let fallen = around(tampered(servers(), tamper)).search(1, 100_000).err();
-            assert!(fallen.is_some(), "{name} stands");
-        }
-    }
 }

@@ -3,9 +3,7 @@
 use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};
 use super::outcomes::{Outcomes, keeping};
-use super::{
-    Answers, FIRST, Journal, Replica, Server, answered, contested, properties, servers, without_earlier_terms,
-};
+use super::{Answers, FIRST, Journal, Server, answered, contested, properties, servers, without_earlier_terms};
 use synod::consensus::raft::{Body, Configuration, Indication, Raft, Refusal, Request};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
@@ -22,7 +20,7 @@ systems! {
 }
 
 /// The only server that stands by itself hands over to another.
-fn transferring<R: Replica>(servers: Vec<R>, requests: &[Request<u8>]) -> System<R, Answers> {
+fn transferring(servers: Vec<Server>, requests: &[Request<u8>]) -> System<Server, Answers> {
     let requests = [Request::Transfer { number: 9, to: Id::from(1) }].into_iter().chain(requests.iter().cloned());
     let system = answered(servers).script(0, Script::at_any_time(requests));
     contested(system, FIRST)
@@ -37,7 +35,7 @@ fn transferring<R: Replica>(servers: Vec<R>, requests: &[Request<u8>]) -> System
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.is_leader()))
 }
 
-pub(super) fn transfer<R: Replica>(servers: Vec<R>) -> System<R, Answers> {
+fn transfer(servers: Vec<Server>) -> System<Server, Answers> {
     transferring(servers, &[])
 }
 
@@ -52,7 +50,7 @@ fn transfer_with_a_command() -> System<Server, Answers> {
 }
 
 /// Two voters, of which the first leads, and a learner.
-pub(super) fn two_and_a_learner() -> Vec<Server> {
+fn two_and_a_learner() -> Vec<Server> {
     let configuration = Configuration::with_learners(ProcessSet::all(2), [Id::from(2)].into_iter().collect());
     let configuration = configuration.expect("the learner does not vote");
     in_turn(vec![Raft::new(configuration, Journal::default()).batch(2).flight(1); 3])
@@ -60,7 +58,7 @@ pub(super) fn two_and_a_learner() -> Vec<Server> {
 
 /// Time passes in step. The leader is to hand over to the learner, to itself, and twice to the other voter, who is
 /// asked to lead too.
-pub(super) fn transfers_refused<R: Replica>(servers: Vec<R>) -> System<R, Outcomes> {
+fn transfers_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
     let transfer = |(number, to): (u64, usize)| Request::Transfer { number, to: Id::from(to) };
     let refused = |reason| {
         move |told: Option<&Indication<usize>>| match told {

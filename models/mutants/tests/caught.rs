@@ -1,9 +1,12 @@
 //! Tests that the model checker catches every mutant as pinned, and that the specifications reject those marked so.
 
 use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
+use std::sync::Barrier;
+use std::thread;
 use synod::check::Options;
-use synod_models::{Explorable, Mutant};
-use synod_mutants::{algorithms, suite};
+use synod_models::{Algorithm, Explorable, Mutant};
+use synod_mutants::{algorithms, suite, with_mutant, wrong};
 
 #[test]
 fn every_mutant_is_caught() {
@@ -56,5 +59,48 @@ fn names_are_unique_and_mutants_alter_systems_that_exist() {
         for mutant in &algorithm.mutants {
             assert!(systems.contains(mutant.alters), "{} alters no system of {}", mutant.name, algorithm.name);
         }
+    }
+}
+
+/// The mutants of one algorithm share their code, and each search has worker threads of its own.
+#[test]
+fn mutants_of_one_algorithm_are_searched_concurrently() {
+    let all = algorithms();
+    let mutants = &Algorithm::find(&all, "uniform").expect("the algorithm exists").mutants;
+    let mutants: Vec<_> = mutants.iter().filter(|mutant| mutant.steps <= 7).collect();
+    assert!(mutants.len() >= 4, "too few mutants have short counterexamples");
+    let start = Barrier::new(mutants.len());
+    thread::scope(|scope| {
+        for mutant in mutants {
+            let (start, system) = (&start, mutant.system().expect("the mutant is built"));
+            scope.spawn(move || {
+                start.wait();
+                let options = mutant.tracing(&Options { threads: NonZeroUsize::new(3), ..Options::default() });
+                for system in [system.clone(), system.without_reduction()] {
+                    let report = system.try_check(&options).expect("it can be checked");
+                    assert!(report.violates(mutant.property, mutant.steps), "{}: {report}", mutant.name);
+                }
+            });
+        }
+    });
+}
+
+#[test]
+fn the_randomized_simulation_of_raft_catches_mutants() {
+    for name in [
+        "answers_before_it_commits",
+        "commits_alone",
+        "commits_the_middle",
+        "entries_not_saved",
+        "previous_not_compared",
+        "reads_alone",
+        "reads_before_its_term",
+        "serials_not_compared",
+        "snapshot_without_sessions",
+        "takes_proposals_again",
+        "votes_for_any_log",
+    ] {
+        let is_caught = with_mutant("raft", name, || wrong::raft::switched::storm().search(1, 100_000).is_err());
+        assert_eq!(is_caught, Some(true), "{name}");
     }
 }

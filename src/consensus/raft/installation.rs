@@ -107,6 +107,7 @@ impl<M: StateMachine> Server<'_, M> {
         }
         self.follow(from);
         let last = part.header.last.index;
+        // Without this: mutant installs_any_snapshot.
         if last <= self.state.commit {
             self.state.arrival = Arrival::default();
             // Entries that are committed here are in the leader's log.
@@ -127,6 +128,7 @@ impl<M: StateMachine> Server<'_, M> {
         let configuration = snapshot.header.configuration;
         self.state.durable.log.begin_after(snapshot.header.last);
         self.state.durable.snapshot = Some(Arc::new(snapshot));
+        // Without this: mutant snapshot_not_saved.
         self.save();
         self.state.configurations = self.raft.configurations(&self.state.durable);
         self.end_change(configuration);
@@ -137,6 +139,7 @@ impl<M: StateMachine> Server<'_, M> {
     /// Tells the application about those of its proposals that a snapshot stands for: they are applied. Their outcome
     /// is known if they belong to a session.
     fn tell_covered(&mut self) {
+        // Without this: mutant covered_by_an_earlier_command.
         let last = self.state.applied.last(self.id).filter(|turn| turn.incarnation == self.state.durable.incarnation);
         let waited = self.state.proposals.len();
         while let Some(waiting) = last.and_then(|turn| self.state.proposals.take_up_to(turn.serial)) {

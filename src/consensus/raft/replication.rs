@@ -27,6 +27,7 @@ pub fn committed<T>(
         return commit;
     }
     let reached = configuration.reached_by_quorum(index_of);
+    // Without this: mutant commits_by_counting.
     if reached > commit && log.term_at(reached) == Some(term) { reached } else { commit }
 }
 
@@ -36,6 +37,7 @@ impl<M: StateMachine> Server<'_, M> {
         self.state.durable.log.append(entries);
         self.save();
         self.replicate_to_all();
+        // Without this: mutant waits_for_an_answer.
         self.advance_commit();
     }
 
@@ -155,6 +157,7 @@ impl<M: StateMachine> Server<'_, M> {
                         "entry {first} is committed, and the leader of {} has another",
                         self.state.term()
                     );
+                    // Without this: mutant entries_not_saved.
                     self.save();
                     self.adopt_configurations(first, named);
                 }
@@ -171,6 +174,7 @@ impl<M: StateMachine> Server<'_, M> {
         let (before, commit) = (progress.matched, self.state.commit);
         load.release(matched);
         if progress.acknowledged(matched) {
+            // Without this: mutant holds_on_to_its_snapshot.
             if self.state.transfers.get(&from).is_some_and(|transfer| transfer.snapshot.header.last.index <= matched) {
                 self.state.transfers.remove(&from);
             }

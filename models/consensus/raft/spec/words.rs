@@ -13,7 +13,7 @@ use tla_eval::State as Spec;
 
 /// Maps the state of servers that start in configuration `initial`. Durable variables are read from storage, so state
 /// that is not persisted does not count.
-pub fn state<R: Replica>(initial: Configuration, view: View<'_, R, ()>) -> Spec {
+pub fn state(initial: Configuration, view: View<'_, Server, ()>) -> Spec {
     let nothing = DurableOf::<Journal>::default();
     let durable = |of: &dyn Fn(&DurableOf<Journal>) -> Value| {
         by_process(view.processes.iter().map(|(_, process)| of(process.storage.as_ref().unwrap_or(&nothing))))
@@ -21,7 +21,7 @@ pub fn state<R: Replica>(initial: Configuration, view: View<'_, R, ()>) -> Spec 
     let volatile = |of: &dyn Fn(&Known) -> Value, without: Value| {
         by_process(view.processes.iter().map(|(_, process)| process.state().map_or(without.clone(), of)))
     };
-    let commit = |process: &Process<R>| match process.state() {
+    let commit = |process: &Process<Server>| match process.state() {
         Some(state) => state.commit,
         None => process.storage.as_ref().map_or(0, |durable| covered(durable).index),
     };

@@ -1,0 +1,146 @@
+//! Reads an algorithm and its systems, and writes copies of them that compile in this package.
+
+use crate::Result;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Source files, by their paths in the project.
+pub type Files = BTreeMap<PathBuf, String>;
+
+/// Replaces the refinement mapping in a copy whose types may no longer fit it.
+const NO_SPECIFICATION: &str =
+    "pub fn suite() -> synod_models::conformance::Suite { unreachable!() }\npub fn broadcasting() {}\n";
+
+/// An algorithm's source, and its systems.
+pub struct Original<'a> {
+    pub algorithm: &'a str,
+    family: String,
+    pub files: Files,
+}
+
+impl<'a> Original<'a> {
+    pub fn find(root: &Path, algorithm: &'a str) -> Result<Self> {
+        for family in sorted(&root.join("src"))?.iter().filter(|path| path.is_dir()) {
+            let family = name(family)?.to_string();
+            let module = |package: &str| read_module(root, &Path::new(package).join(&family).join(algorithm));
+            let (mut files, systems) = (module("src")?, module("models")?);
+            if !files.is_empty() && !systems.is_empty() {
+                files.extend(systems);
+                return Ok(Original { algorithm, family, files });
+            }
+        }
+        Err(format!("no family has the algorithm {algorithm} in both src/ and models/").into())
+    }
+
+    /// Returns the path of a file's copy: "algorithm/mod.rs", "systems/spec/words.rs".
+    fn place(file: &Path) -> PathBuf {
+        let part = Path::new(if file.starts_with("src") { "algorithm" } else { "systems" });
+        let below: PathBuf = file.components().skip(3).collect();
+        if below.as_os_str().is_empty() { part.join("mod.rs") } else { part.join(below) }
+    }
+
+    fn has(&self, place: &str) -> bool {
+        self.files.keys().any(|file| Self::place(file) == Path::new(place))
+    }
+
+    /// Returns the path, within the systems, of the function that returns the system `system`.
+    pub fn system(&self, system: &str) -> Result<String> {
+        let entry = format!("\n    {system}: ");
+        let declares = |text: &str| text.split_once("\nsystems! {").is_some_and(|(_, rest)| rest.contains(&entry));
+        let (file, _) =
+            self.files.iter().find(|(_, text)| declares(text)).ok_or(format!("there is no system {system}"))?;
+        Ok(match name(&Self::place(file))? {
+            "mod" => format!("Systems::{system}"),
+            module => format!("{module}::Systems::{system}"),
+        })
+    }
+
+    /// Returns the path, within the systems, of the function that returns the conformance suite.
+    pub fn suite(&self) -> &'static str {
+        if self.has("systems/spec.rs") { "spec::suite" } else { "suite" }
+    }
+
+    /// Writes the copy `name` into `out`, with `changed` in place of the original files, and returns its module.
+    /// Anything that is public is compiled, so only a public copy exports its algorithm and refinement mapping.
+    pub fn copy(&self, name: &str, changed: &Files, has_spec: bool, is_public: bool, out: &Path) -> Result<String> {
+        let out = out.join(name);
+        for (file, text) in &self.files {
+            let (place, text) = (Self::place(file), changed.get(file).unwrap_or(text));
+            let text = match place.strip_prefix("systems") {
+                Ok(below) if below == Path::new("spec.rs") && !has_spec => NO_SPECIFICATION.to_string(),
+                Ok(below) => self.redirect(text, name, below),
+                Err(_) => text.replace("crate::", "::synod::"),
+            };
+            let copy = out.join(place);
+            fs::create_dir_all(copy.parent().ok_or("a copy has no directory")?)?;
+            fs::write(copy, without_tests(&text))?;
+        }
+        Ok(format!(
+            "pub mod {name} {{\n#[path = {:?}] mod algorithm;\n#[path = {:?}] pub(crate) mod systems;\n{}{}}}\n",
+            out.join("algorithm/mod.rs"),
+            out.join("systems/mod.rs"),
+            if is_public { "pub use {algorithm::*, systems::spec};\n" } else { "" },
+            if self.has("systems/storm.rs") { "pub use systems::storm::storm;\n" } else { "" },
+        ))
+    }
+
+    /// Rewrites the file `below` of the systems to compile outside their package, and to use the copy `name`.
+    fn redirect(&self, source: &str, name: &str, below: &Path) -> String {
+        let Original { algorithm, family, .. } = self;
+        let depth = below.components().count() + usize::from(!below.ends_with("mod.rs"));
+        // Until the end, a mark stands for the copy's module.
+        source
+            .replace(&format!("synod::{family}::{algorithm}::"), "\u{1}algorithm::")
+            .replace(&format!("crate::{family}::{algorithm}::"), "\u{1}systems::")
+            .replace("crate::", "::synod_models::")
+            .replace("\nsystems! {", "\n::synod_models::systems! {")
+            .replace("\nmod ", "\npub(crate) mod ")
+            .replace("\npub fn suite(", "\npub(crate) fn suite(")
+            .replace(&"super::".repeat(depth), &format!("::synod_models::{family}::"))
+            .replace('\u{1}', &format!("crate::wrong::{algorithm}::{name}::"))
+    }
+}
+
+/// Reads the file `module.rs`, or all files below the directory `module` if it has a `mod.rs`.
+fn read_module(root: &Path, module: &Path) -> Result<Files> {
+    let is_directory = root.join(module).join("mod.rs").exists();
+    let top = root.join(if is_directory { module.to_path_buf() } else { module.with_extension("rs") });
+    let mut files = Files::new();
+    if !top.exists() {
+        return Ok(files);
+    }
+    println!("cargo::rerun-if-changed={}", top.display());
+    let mut paths = vec![top];
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(sorted(&path)?);
+        } else if has_extension(&path, "rs") {
+            files.insert(path.strip_prefix(root)?.to_path_buf(), fs::read_to_string(&path)?);
+        }
+    }
+    Ok(files)
+}
+
+/// Disables unit tests and removes module documentation, whose examples use the original algorithm.
+fn without_tests(source: &str) -> String {
+    let source = source.replace("#[cfg(test)]", "#[cfg(any())]");
+    let lines = source.lines().filter(|line| !line.trim_start().starts_with("//!"));
+    lines.fold(String::new(), |text, line| text + line + "\n")
+}
+
+pub fn has_extension(path: &Path, wanted: &str) -> bool {
+    path.extension().is_some_and(|extension| extension == wanted)
+}
+
+pub fn sorted(folder: &Path) -> Result<Vec<PathBuf>> {
+    let entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    let mut paths = entries.collect::<Result<Vec<_>>>()?;
+    paths.sort();
+    Ok(paths)
+}
+
+pub fn name(path: &Path) -> Result<&str> {
+    let stem = path.file_stem().and_then(|stem| stem.to_str());
+    stem.ok_or_else(|| format!("{} has no readable name", path.display()).into())
+}
