@@ -48,9 +48,7 @@ impl Mutant {
             Wrong::Unmade(why) => Err(why),
         }
     }
-}
 
-impl Mutant {
     /// Returns `options`, set to report the counterexample of the mutant's property.
     pub fn tracing(&self, options: &Options) -> Options {
         Options { trace: Some(self.property.to_string()), ..options.clone() }

@@ -10,14 +10,9 @@ use tla_eval::{State, Value};
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite {
-        instances: vec![
-            three_messages(vec![BestEffort::new(3); 3]).taking(3_647).besides("the network delivers messages again"),
-        ],
-        walks: 200,
-        sampled: vec![four_processes()],
-        mutants: Vec::new(),
-    }
+    let explored =
+        three_messages(vec![BestEffort::new(3); 3]).taking(3_647).besides("the network delivers messages again");
+    Suite { walks: 200, ..Suite::in_full_view(explored, four_processes()) }
 }
 
 /// Returns a conformance check in which two of three processes broadcast three messages, and any two may crash.

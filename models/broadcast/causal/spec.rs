@@ -19,12 +19,8 @@ use tla_eval::{State, Value};
 pub fn suite() -> Suite {
     // The spec allows 20 steps more. A message may release two that do not depend on one another; of a process that
     // dies then, the application may have seen either alone. The actors deliver that of the smaller sender first.
-    Suite {
-        instances: vec![three_messages().taking(12_950)],
-        walks: 300,
-        sampled: vec![four_processes()],
-        mutants: Vec::new(),
-    }
+    let explored = three_messages().taking(12_950);
+    Suite { walks: 300, ..Suite::in_full_view(explored, four_processes()) }
 }
 
 /// Returns a conformance check in which three processes run the layer over eager broadcast.

@@ -11,12 +11,8 @@ use tla_eval::State;
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite {
-        instances: vec![three_messages(vec![Eager::new(3); 3]).taking(7_328)],
-        walks: 400,
-        sampled: vec![four_processes()],
-        mutants: Vec::new(),
-    }
+    let explored = three_messages(vec![Eager::new(3); 3]).taking(7_328);
+    Suite { walks: 400, ..Suite::in_full_view(explored, four_processes()) }
 }
 
 /// Returns a conformance check in which two of three processes broadcast three messages, and any two may crash.

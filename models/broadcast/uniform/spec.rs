@@ -11,12 +11,9 @@ use tla_eval::{State, Value};
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite {
-        instances: vec![three_processes(vec![Uniform::new(Majority::new(3)); 3]).taking(11_352)],
-        walks: 200,
-        sampled: vec![broadcasting(vec![Uniform::new(Majority::new(4)); 4], 1, &[&[1, 3], &[2], &[], &[4]])],
-        mutants: Vec::new(),
-    }
+    let explored = three_processes(vec![Uniform::new(Majority::new(3)); 3]).taking(11_352);
+    let sampled = broadcasting(vec![Uniform::new(Majority::new(4)); 4], 1, &[&[1, 3], &[2], &[], &[4]]);
+    Suite { walks: 200, ..Suite::in_full_view(explored, sampled) }
 }
 
 /// Returns a conformance check in which two of three processes broadcast, and any one may crash.

@@ -14,12 +14,8 @@ use tla_eval::{State, Value};
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite {
-        instances: vec![one_crash(three()).taking(14_374).besides("questions, and messages that are repeated")],
-        walks: 400,
-        sampled: vec![four_processes()],
-        mutants: Vec::new(),
-    }
+    let explored = one_crash(three()).taking(14_374).besides("questions, and messages that are repeated");
+    Suite { walks: 400, ..Suite::in_full_view(explored, four_processes()) }
 }
 
 /// A coordinator and two participants, of which one may crash once.

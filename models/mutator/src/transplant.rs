@@ -12,14 +12,13 @@ pub fn algorithm(text: &str, target: &Target) -> String {
     target.redirect(text, "crate").replace("crate::", "::synod::")
 }
 
-/// Rewrites the source of its systems to use the mutated algorithm, and omits their tests, mutants and specification.
+/// Rewrites the source of its systems to use the mutated algorithm, and omits their tests and specification.
 pub fn systems(text: &str, target: &Target) -> String {
     let text = text.replace("#[cfg(test)]", "#[cfg(any())]");
     let text = target.redirect(&text, "synod");
     let Some(begin) = text.find("pub fn algorithm()") else { return text };
     let end = text[begin..].find("\n}\n").map_or(text.len(), |length| begin + length);
     let line = |line: &str| match line.trim_start().split([':', ',']).next() {
-        Some("mutants") => "mutants: Vec::new(),".to_string(),
         Some("conformance") => "conformance: || unreachable!(),".to_string(),
         _ => line.to_string(),
     };
@@ -60,12 +59,12 @@ mod tests {
     fn systems_keep_all_but_what_is_not_checked() {
         let text = "use synod::link::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
         name: \"flood\",
-        systems: Systems::all(),\n        mutants: mutants::all(),\n        conformance,\n    }\n}\n\
+        systems: Systems::all(),\n        conformance,\n    }\n}\n\
         fn other() {\n    conformance,\n}\n";
         let expected =
             "use erring::altered::flood::Flood;\npub fn algorithm() -> Algorithm {\n    Algorithm {\n        \
         name: \"flood\",
-        systems: Systems::all(),\nmutants: Vec::new(),\nconformance: || unreachable!(),\n    }\n}\n\
+        systems: Systems::all(),\nconformance: || unreachable!(),\n    }\n}\n\
         fn other() {\n    conformance,\n}\n";
         assert_eq!(super::systems(text, &super::Target::new("link", "flood", "src/link/flood")), expected);
     }

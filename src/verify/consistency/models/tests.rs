@@ -97,13 +97,8 @@ fn what_the_literature_allows_is_allowed_and_nothing_else() {
 
 /// A history of a few operations, which depends on the seed. Each value is written once to a variable.
 fn random(seed: u64) -> Vec<Recorded<Memory>> {
-    let mut state = (seed + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-    let mut below = |limit: u64| {
-        state ^= state << 13;
-        state ^= state >> 7;
-        state ^= state << 17;
-        (state >> 32) % limit
-    };
+    let mut random = crate::random::Random::new(seed);
+    let mut below = |limit: u64| random.next_number() % limit;
     let (mut busy_until, count) = ([0; 3], 3 + below(3));
     (0..count)
         .map(|number| {
