@@ -2,7 +2,7 @@
 
 #![doc(alias("delta"))]
 
-use crate::stack::{Saved, Stored};
+use crate::stack::{Either, Saved, Stored};
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use serde::de::{DeserializeOwned, Error};
@@ -234,6 +234,27 @@ impl<A: Patch, B: Patch> Patch for (A, B) {
     fn apply(&mut self, (first, second): Self::Change) {
         self.0.apply(first);
         self.1.apply(second);
+    }
+}
+
+/// The storage of a [`Role`](crate::stack::Role).
+impl<A: Patch, B: Patch> Patch for Either<A, B> {
+    type Change = Either<A::Change, B::Change>;
+
+    fn change_since(&self, before: &Self) -> Option<Self::Change> {
+        match (self, before) {
+            (Either::First(now), Either::First(before)) => now.change_since(before).map(Either::First),
+            (Either::Second(now), Either::Second(before)) => now.change_since(before).map(Either::Second),
+            _ => None,
+        }
+    }
+
+    fn apply(&mut self, change: Self::Change) {
+        match (self, change) {
+            (Either::First(saved), Either::First(change)) => saved.apply(change),
+            (Either::Second(saved), Either::Second(change)) => saved.apply(change),
+            _ => {}
+        }
     }
 }
 

@@ -20,6 +20,7 @@
 //! | one instance per key | `Many::<Key, _>::new(actor)` |
 //! | one instance per key, with garbage collection | `Many::new(actor).forgetting()` |
 //! | a layer on two modules | `Stack::new(layer, Both::new(first, second))` |
+//! | processes that run different actors | `[Role::First(server), Role::Second(client)]` |
 //! | a wrapper for any actor | a layer that calls the actor through [`inner`], as [`OverLinks`] does |
 //! | a layer over lossy links | `Stack::new(layer, linked(module, PerfectLinks::new()))` |
 //!
@@ -104,6 +105,7 @@ mod many;
 mod misuse;
 mod outputs;
 mod parts;
+mod role;
 mod stacked;
 
 pub use both::{Both, BothState, Either};
@@ -112,4 +114,5 @@ pub use linked::{Linked, OverLinks, linked};
 pub use many::{Forgetting, Instance, Keyed, Many, State as ManyState, Stored, ToInstances};
 pub use outputs::Outputs;
 pub use parts::{Part, Saved, State};
+pub use role::Role;
 pub use stacked::{EVENTS_MAX, Stack};
