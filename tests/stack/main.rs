@@ -10,6 +10,7 @@ mod linked;
 mod many;
 mod misuse;
 mod parts;
+mod roles;
 mod stamping;
 mod steps;
 mod toy_layer;

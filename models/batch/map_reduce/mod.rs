@@ -1,0 +1,173 @@
+//! The systems of [`synod::batch::map_reduce`]. Process 0 is the coordinator, and the others are workers.
+
+use crate::Algorithm;
+use hosts::{CoordinatorHost, Fault, File, Input, Program, Wire, WorkerHost};
+use properties::{History, ending, safe, succeeding};
+use std::num::NonZeroU32;
+use std::time::Duration;
+use synod::batch::map_reduce::coordinator::{Coordinator, Indication};
+use synod::batch::map_reduce::{Job, Worker};
+use synod::stack::{Either, Role};
+use synod::stateright::actor::Id;
+use synod::system::{Faults, Limit, Network, Script, System};
+
+pub mod hosts;
+pub mod properties;
+pub mod spec;
+
+/// Returns the registry entry for MapReduce.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "map_reduce",
+        family: "batch",
+        summary: "MapReduce: a coordinator assigns tasks to workers, and assigns them again after failures",
+        spec: "MapReduce.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// two workers, two splits and two partitions, without faults
+    healthy: verified(182, live(Setup::new(2, 2).system()));
+    /// a job without input
+    no_input: verified(79, live(Setup::new(0, 2).system()));
+    /// any task may be slow enough for a backup
+    backups: verified(1_623, live(Setup { backups: true, ..Setup::new(2, 1) }.system()));
+    /// worker 1 never finishes a task, and backups complete the job
+    straggler: verified(343, live(Setup { backups: true, hanging: true, ..Setup::new(2, 2) }.system()));
+    /// either worker crashes, also after its map and before the shuffle
+    worker_crashes: verified(4_702, live(crashing(Setup::new(2, 2).system())));
+    /// either worker is suspected falsely
+    false_suspicion: verified(3_264, live(Setup { suspicions: 1, ..Setup::new(2, 2) }.system()));
+    /// the only worker is suspected falsely, and its heartbeat brings it back
+    suspected_worker_returns: verified(3_905, live(Setup { suspicions: 1, ..Setup::alone(1, 1) }.system()));
+    /// a reduce cannot fetch from a live worker
+    fetch_fails: verified(625, live(faulty(Fault::Unreachable(Id::from(2)), Setup::new(2, 2).system())));
+    /// one attempt fails, and the next succeeds
+    attempt_fails: verified(1_674, live(faulty(Fault::Error, Setup::alone(1, 1).system())));
+    /// map fails in every attempt, and the coordinator restarts
+    map_panics: verified(7_266,
+        failing(restarting(0, Setup { program: Program::Panic, ..Setup::alone(1, 1) }.system())));
+    /// messages are lost, duplicated and reordered
+    lossy: verified(2_102, live(Setup::alone(1, 2).system().network(fair_loss().duplication(1))));
+    /// the worker restarts
+    worker_restarts: verified(4_691, live(restarting(1, Setup::alone(1, 1).system())));
+    /// the coordinator restarts, and with it the job
+    coordinator_restarts: verified(7_820, live(restarting(0, Setup::alone(1, 1).system())));
+    /// a backup of the first job may finish during the second
+    two_jobs: verified(13_802, ending(succeeding(2, Setup { jobs: 2, backups: true, ..Setup::new(1, 1) }.system())));
+    /// the coordinator restarts with two workers; safety only
+    restart_with_two_workers: verified(9_340,
+        succeeding(1, Setup::new(1, 2).system()).network(any_network()).crash_recovery(Faults::at_most(1).among([0])));
+    /// backups, a false suspicion and a crash in one run; safety only
+    combined: verified(42_541,
+        crashing(succeeding(1, Setup { backups: true, suspicions: 1, ..Setup::new(1, 1) }.system()))).slow();
+    /// backups and a crash, with two splits and two partitions
+    backups_and_crash: verified(54_033, live(crashing(Setup { backups: true, ..Setup::new(2, 2) }.system()))).slow();
+    /// map is nondeterministic: expects that two reduces read different executions of it
+    nondeterministic_map: violated(1_127, "the output equals that of a sequential run", 16,
+        Setup { program: Program::Nondeterministic, suspicions: 1, ..Setup::new(1, 2) }.system());
+    /// worker 1 never finishes a task, and there are no backups: expects that the job never ends
+    no_backups: violated(31, "every job ends", 4, ending(Setup { hanging: true, ..Setup::new(1, 1) }.system()));
+    /// the coordinator crashes and stays down: expects that the job never ends
+    coordinator_stops: violated(98, "every job ends", 2,
+        ending(Setup::new(1, 1).system().crash_stop(Faults::at_most(1).among([0]))));
+}
+
+/// A process: the coordinator or a worker.
+pub type Process = Role<CoordinatorHost, WorkerHost>;
+
+/// The type of all systems.
+pub type MapReduce = System<Process, History>;
+
+/// The parameters of a system.
+#[derive(Clone, Copy, Debug)]
+pub struct Setup {
+    workers: usize,
+    jobs: u8,
+    splits: u8,
+    partitions: u32,
+    program: Program,
+    backups: bool,
+    heartbeats: bool,
+    /// Whether worker 1 never finishes a task.
+    hanging: bool,
+    /// The number of false suspicions.
+    suspicions: usize,
+}
+
+impl Setup {
+    /// Returns one job for two workers. Their heartbeat timers do not expire, which keeps the system small.
+    pub fn new(splits: u8, partitions: u32) -> Self {
+        let (program, backups, heartbeats, hanging) = (Program::Count, false, false, false);
+        Setup { workers: 2, jobs: 1, splits, partitions, program, backups, heartbeats, hanging, suspicions: 0 }
+    }
+
+    /// Returns one job for one worker that sends heartbeats.
+    pub fn alone(splits: u8, partitions: u32) -> Self {
+        Setup { workers: 1, heartbeats: true, ..Setup::new(splits, partitions) }
+    }
+
+    /// Returns a job whose splits have distinct powers of 3 as counts, so that a sum shows how often each was added.
+    fn job(self, job: u8) -> Job<Program, File> {
+        let split = |split: u8| {
+            let count = 3_u8.pow(u32::from(job * self.splits + split));
+            File { counts: [count, 2 * count], writer: None }
+        };
+        Job { program: self.program, splits: (0..self.splits).map(split).collect(), partitions: self.partitions }
+    }
+
+    /// Returns the system, with the safety properties.
+    pub fn system(self) -> MapReduce {
+        let period = Duration::from_millis(20);
+        let coordinator = Coordinator::new(5 * period, period).max_attempts(NonZeroU32::new(2).expect("it is not 0"));
+        let worker = |id| {
+            let worker = Worker::new(Id::from(0), period);
+            Role::Second(WorkerHost { worker, heartbeats: self.heartbeats, hangs: self.hanging && id == 1 })
+        };
+        let mut processes = vec![Role::First(CoordinatorHost { coordinator, backups: self.backups })];
+        processes.extend((1..=self.workers).map(worker));
+        let submissions = (0..self.jobs).map(|job| vec![Either::First(Input::Submit(self.job(job)))]);
+        let suspicion = Vec::from_iter((1..=self.workers).map(|id| Either::First(Input::Suspect(Id::from(id)))));
+        let mut script = Script::choosing(submissions.chain(vec![suspicion; self.suspicions]));
+        if self.jobs > 1 {
+            script = script.waiting_for(|_, indication| *indication == Either::First(Indication::Ready));
+        }
+        safe(processes).network(Network::unordered().copies(1)).script(0, script)
+    }
+}
+
+fn fair_loss() -> Network {
+    Network::unordered().fair_loss().copies(1)
+}
+
+/// Returns a network on which every message that was sent may arrive at any later time, or never.
+fn any_network() -> Network {
+    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
+}
+
+fn live(system: MapReduce) -> MapReduce {
+    ending(succeeding(1, system))
+}
+
+fn failing(system: MapReduce) -> MapReduce {
+    ending(system)
+        .always("the job does not succeed")
+        .history(|history| history.succeeded != Some(true))
+        .sometimes("the job fails")
+        .history(|history| history.succeeded == Some(false))
+}
+
+fn crashing(system: MapReduce) -> MapReduce {
+    system.crash_stop(Faults::at_most(1).among([1, 2])).crash_notifications(Wire::Crashed)
+}
+
+fn restarting(process: usize, system: MapReduce) -> MapReduce {
+    system.network(fair_loss()).crash_recovery(Faults::at_most(1).among([process])).fair_recovery()
+}
+
+fn faulty(fault: Fault, system: MapReduce) -> MapReduce {
+    system.script(1, Script::at_any_time([Either::Second(fault)]))
+}

@@ -1,0 +1,3 @@
+//! Harnesses for batch processing.
+
+mod map_reduce;
