@@ -1,0 +1,72 @@
+//! The errors of jobs.
+
+use crate::batch::map_reduce::coordinator::{Failure, Refusal};
+use crate::runtime::node;
+use std::path::PathBuf;
+use std::time::Duration;
+use std::{fmt, io};
+
+/// The reason why a job has no output, or why a worker has stopped.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Error {
+    /// A task has failed in all of its attempts.
+    Failed(Failure),
+    /// The job has too many splits, or an invalid number of partitions. It has not started.
+    Refused(Refusal),
+    /// The split size is 0. The job has not started.
+    EmptySplits,
+    /// The output directory has the complete output of an earlier job. The job has not started.
+    OutputComplete(PathBuf),
+    /// The output directory has other files. The job has not started.
+    OutputNotEmpty(PathBuf),
+    /// The heartbeat interval, which comes first, is 0 or not below the timeout.
+    Heartbeat(Duration, Duration),
+    /// The node with this ID has the other role.
+    WrongRole(usize),
+    /// A file cannot be read or written. The message names it.
+    Io(io::Error),
+    /// The node has stopped, or has rejected a request.
+    Node(node::Error),
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Error::Failed(failure) => failure.fmt(f),
+            Error::Refused(refusal) => refusal.fmt(f),
+            Error::EmptySplits => write!(f, "split_bytes (0) must be at least 1"),
+            Error::OutputComplete(path) => {
+                write!(f, "output {} has the result of an earlier job: remove it or choose another", path.display())
+            }
+            Error::OutputNotEmpty(path) => {
+                write!(f, "output {} must be an empty directory: empty it or choose another", path.display())
+            }
+            Error::Heartbeat(heartbeat, timeout) => {
+                write!(
+                    f,
+                    "heartbeat ({heartbeat:?}) must be above 0 and below timeout ({timeout:?}): use a fifth of it"
+                )
+            }
+            Error::WrongRole(id) => {
+                write!(f, "node {id} has the other role: use a Client on node 0, and an Executor on the other nodes")
+            }
+            Error::Io(error) => error.fmt(f),
+            Error::Node(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for Error {}
+
+impl From<io::Error> for Error {
+    fn from(error: io::Error) -> Self {
+        Error::Io(error)
+    }
+}
+
+impl From<node::Error> for Error {
+    fn from(error: node::Error) -> Self {
+        Error::Node(error)
+    }
+}
