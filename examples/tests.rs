@@ -84,6 +84,14 @@ fn a_machine_on_disk_is_larger_than_its_memory() {
     assert!(ended.stdout.ends_with(b"the third has caught up\n"), "{}", String::from_utf8_lossy(&ended.stderr));
 }
 
+#[cfg(unix)]
+#[test]
+fn words_are_counted_although_workers_fail() {
+    let ended = Command::new(env!("CARGO_BIN_EXE_word_count")).arg("1").output().expect("it starts");
+    let errors = String::from_utf8_lossy(&ended.stderr);
+    assert!(ended.stdout.ends_with(b"the counts equal those of sort | uniq -c\n"), "{errors}");
+}
+
 #[test]
 fn threads_end_as_the_textbook_says() {
     let ends = [

@@ -8,6 +8,7 @@
 mod systems;
 
 mod algorithm;
+pub mod batch;
 pub mod broadcast;
 mod case;
 pub mod commit;
@@ -52,6 +53,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         replication::algorithms(),
         crdt::algorithms(),
         snapshot::algorithms(),
+        batch::algorithms(),
     ];
     families.into_iter().flatten().collect()
 }

@@ -71,6 +71,7 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("text", "text (sequence) CRDT", "text-crdt sequence-crdt"),
     ("transformation", "operational transformation (OT)", "ot operational-transformation"),
     ("chandy_lamport", "Chandy-Lamport distributed snapshot", "distributed-snapshot"),
+    ("map_reduce", "MapReduce", "mapreduce"),
 ];
 
 impl Algorithm {

@@ -43,6 +43,7 @@
 
 pub mod choices;
 
+mod batch;
 mod broadcast;
 mod commit;
 mod consensus;

@@ -46,6 +46,7 @@
 //! | [`replication`] | state machine, primary-backup and chain replication |
 //! | [`crdt`] | CRDTs and operational transformation |
 //! | [`snapshot`] | consistent global snapshots |
+//! | [`batch`] | MapReduce |
 //! | [`time`] | logical, vector and hybrid clocks; clocks with an error bound |
 //!
 //! Some textbook topics are part of [`register::abd`] and [`consensus::paxos`]:
@@ -76,7 +77,7 @@
 //! | [`event`] | the actor interface: requests, indications and wire messages |
 //! | [`step`] | one step of one process |
 //! | [`crash_stop`] | the declaration that an algorithm must not be restarted |
-//! | [`stack`] | composition: a layer on a module, an actor over lossy links, one instance per key |
+//! | [`stack`] | composition: a layer on a module, an actor over lossy links, one instance per key, roles |
 //! | [`quorum`] | quorum systems |
 //! | [`sharding`] | consistent hashing |
 //! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
@@ -116,6 +117,7 @@ extern crate self as synod;
 
 pub use stateright;
 
+pub mod batch;
 pub mod broadcast;
 pub mod commit;
 pub mod consensus;
@@ -142,6 +144,7 @@ mod util;
 mod verify;
 
 pub use actor::{by_hand, crash_stop, event, stack, step};
+pub use batch::map_reduce;
 pub use util::{
     bytes, copies, in_order, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
 };

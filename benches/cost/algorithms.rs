@@ -1,7 +1,7 @@
 //! The algorithms as applications compose them, each with its workload.
 
 use crate::workloads::{Broadcasts, Commits, InTurn, Keys, Requests, TimedWrites, Transfers};
-use crate::{Cost, Load, PROCESSES as N, Value, changes, run, whole};
+use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, whole};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
@@ -59,7 +59,7 @@ impl Algorithm {
 
 /// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
 pub fn all() -> Vec<Algorithm> {
-    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers]
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches]
         .iter()
         .flat_map(|family| family())
         .collect()
@@ -293,6 +293,10 @@ fn mutexes() -> Vec<Algorithm> {
         }),
     ];
     all.map(Algorithm::one_at_a_time).into()
+}
+
+fn batches() -> Vec<Algorithm> {
+    vec![Algorithm::new("map_reduce", |load| run(batch::process, batch::Jobs::default(), changes, load))]
 }
 
 fn registers() -> Vec<Algorithm> {

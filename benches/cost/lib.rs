@@ -5,6 +5,7 @@
 //! and timers, and an allocator that counts.
 
 pub mod algorithms;
+mod batch;
 mod cluster;
 mod value;
 pub mod workloads;

@@ -57,6 +57,8 @@ pub enum Problem {
     Crdt(Crdt),
     /// Consistent snapshots of [`Counting`](crate::application::Counting).
     Snapshot,
+    /// Batch jobs, with the coordinator at process [`SERVER`].
+    Batch,
 }
 
 /// The order in which messages are delivered.

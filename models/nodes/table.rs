@@ -27,6 +27,7 @@ use synod::link::{
     call::Calls, handshake::Handshake, hmac::SharedKeys, once::Once, perfect::PerfectLinks, plain::PlainLinks,
     sealed::Sealed, stubborn::StubbornLinks,
 };
+use synod::map_reduce::{Coordinator, Worker};
 use synod::mutex::{
     central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue, ricart_agrawala::RicartAgrawala,
     token::Token,
@@ -41,7 +42,7 @@ use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBa
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
-use synod::stack::{Both, Many, Stack, linked};
+use synod::stack::{Both, Many, Role, Stack, linked};
 use synod::transaction::locking::{Locking, Sharded};
 use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
 
@@ -232,11 +233,20 @@ pub fn deployments() -> Vec<Deployment> {
 
         chandy_lamport: Problem::Snapshot, Transport, Faults { stops: Tolerance::None, stopped: 0, ..STOPS } =>
             Stack::new(ChandyLamport::new(n, Counting(n)), PerfectLinks::new().in_order());
+
+        map_reduce: Problem::Batch, Transport, RECOVERS => map_reduce(id);
     }
 }
 
 fn impatient_paxos<V: Data>(n: usize) -> Stack<Impatient<V>, Paxos<V, Majority>> {
     Stack::new(Impatient::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
+}
+
+fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {
+    match id {
+        SERVER => Role::First(Coordinator::new(3 * DELAY, 2 * DELAY)),
+        _ => Role::Second(Worker::new(Id::from(SERVER), DELAY / 2)),
+    }
 }
 
 fn voters(n: usize) -> Configuration {

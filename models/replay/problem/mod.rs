@@ -14,10 +14,12 @@
 //! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
 //! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
+//! | batch jobs | `Batch.tla` | |
 //!
 //! The specifications with a limit search all orders or all subsets. Records of `commit_wait` and `chandy_lamport` are
 //! not checked; the verdict gives the reason.
 
+pub mod batch;
 pub mod commit;
 pub mod consensus;
 pub mod crdt;
@@ -115,7 +117,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
     }
     let knows_restarts = matches!(
         problem,
-        Problem::StateMachine(_) | Problem::Memory(..) | Problem::Commit | Problem::Transaction { .. }
+        Problem::StateMachine(_) | Problem::Memory(..) | Problem::Commit | Problem::Transaction { .. } | Problem::Batch
     );
     let restart = (0..history.len()).find(|at| !knows_restarts && is_crash(history, *at, true));
     let events = match problem {
@@ -146,6 +148,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Election { orderly } => election::map(n, orderly, &typed(history)),
         Problem::Mutex => mutex::map(n, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
+        Problem::Batch => batch::map(&typed(history)),
         Problem::Snapshot => {
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }

@@ -9,6 +9,7 @@ macro_rules! require {
     };
 }
 
+mod batch;
 mod commit;
 mod consensus;
 mod crdt;
@@ -71,10 +72,11 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Mutex => Box::<mutex::Visits>::default(),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
+        Problem::Batch => Box::<batch::Jobs>::default(),
     }
 }
 
-pub const ORACLES: [(&str, fn()); 15] = [
+pub const ORACLES: [(&str, fn()); 16] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("broadcast", delivery::rejects_broadcasts),
@@ -90,6 +92,7 @@ pub const ORACLES: [(&str, fn()); 15] = [
     ("mutex", mutex::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
+    ("batch", batch::rejects),
 ];
 
 fn violated(property: &str, Entry { at, node, event }: &Entry<impl Debug, impl Debug>) -> String {
