@@ -1,8 +1,8 @@
 //! Word count by MapReduce, beside `tr | sort | uniq -c` and a single-threaded hash map, on the same generated text.
 //!
 //! `cargo bench -p synod-benches --bench map_reduce -- [MEGABYTES]` uses 1,000 MB by default, and a tenth of that for
-//! the scaling figure. MapReduce has its default settings, a coordinator and three workers, on TCP and disks in this
-//! process. All three read a file and write their counts to files, which must be equal.
+//! the scaling figure. MapReduce runs a coordinator and three workers in this process, on TCP and disks, with default
+//! settings except that there are no backup tasks. All three read a file and write their counts, which must be equal.
 
 #[allow(dead_code)]
 #[path = "../examples/word_count.rs"]
@@ -13,7 +13,7 @@ use std::fs::{self, File};
 use std::io::{BufRead, BufReader, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use synod::runtime::map_reduce::{Client, Executor, Job, Options};
 use synod::runtime::transport::tcp::Tcp;
 use word_count::{Count, Fallible, generate, read, sorted_lines, start, words};
@@ -65,6 +65,9 @@ fn coreutils(text: &Path, output: PathBuf) -> Fallible<Vec<PathBuf>> {
 }
 
 async fn cluster(directory: &Path) -> Fallible<Client> {
+    // On a busy machine every task looks like a straggler, and backups would make the work depend on the load.
+    let mut options = Options::default();
+    options.backup_after = Duration::from_secs(3_600);
     let mut ports = Vec::new();
     for _ in 0..4 {
         ports.push(Tcp::bind("127.0.0.1:0").await?);
@@ -72,11 +75,11 @@ async fn cluster(directory: &Path) -> Fallible<Client> {
     let addresses = Vec::from_iter(ports.iter().map(|port| port.address().to_string())).join(" ");
     let coordinator = ports.remove(0);
     for (id, port) in (1..).zip(ports) {
-        let node = start(Options::default(), id, port, &addresses, directory).await?;
+        let node = start(options, id, port, &addresses, directory).await?;
         let count = Count(|line, out| words(line).for_each(|word| out.emit(word, 1)));
         tokio::spawn(Executor::new(directory.join(format!("worker-{id}"))).program("words", count).run(node));
     }
-    Ok(Client::new(start(Options::default(), 0, coordinator, &addresses, directory).await?)?)
+    Ok(Client::new(start(options, 0, coordinator, &addresses, directory).await?)?)
 }
 
 fn main() -> Fallible {
