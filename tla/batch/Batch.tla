@@ -37,7 +37,10 @@ End ==
   /\ status' = IF Open = {} THEN "succeeded" ELSE "failed"
   /\ UNCHANGED <<job, partitions, committed>>
 
-Next == Start \/ Commit \/ End
+Next ==
+  \/ Start
+  \/ Commit
+  \/ End
 
 Spec == Init /\ [][Next]_vars
 
