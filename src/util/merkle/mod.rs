@@ -32,8 +32,8 @@
 //! **Source**: Rudder, *Distributed Systems* (BU CS351, 2025), Definition 12.5.
 //!
 //! **Cost** for n keys with evenly spread positions: an update and a description take O(log n) time, and a clone O(1).
-//! Each differing key takes about log₁₆ n descriptions. A description holds no keys and takes at most about 350 bytes,
-//! unless more than 16 keys have the same position.
+//! Each differing key takes about log16(n) descriptions. A description holds no keys and takes at most about 350
+//! bytes, unless more than 16 keys have the same position.
 //!
 //! **Deviations.** A node has 16 children, not two, which saves round trips. Its digest is the sum of the digests below
 //! it, not a cryptographic hash, so that every span has a digest. It does not protect against entries chosen to
