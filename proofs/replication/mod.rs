@@ -1,0 +1,3 @@
+//! Harnesses for replication.
+
+mod dynamo;

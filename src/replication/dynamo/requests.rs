@@ -1,0 +1,238 @@
+//! Reads and writes at their contact node: quorums, failover, fallbacks and read repair.
+
+use super::{Clock, Context, Error, Indication, Message, Outline, Step, Tag, Timer, Versions};
+use crate::crdt::Dot;
+use crate::event::{Data, Emit};
+use crate::merkle::digest;
+use crate::size;
+use stateright::actor::Id;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+/// The open requests of a node.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Requests<K, V> {
+    started: u64,
+    pub active: BTreeMap<Tag, Operation<K, V>>,
+    active_bytes: u64,
+    waiting: VecDeque<Operation<K, V>>,
+}
+
+impl<K, V> Default for Requests<K, V> {
+    fn default() -> Self {
+        Requests { started: 0, active: BTreeMap::new(), active_bytes: 0, waiting: VecDeque::new() }
+    }
+}
+
+/// A request. It outlives its response, until the remaining replicas have responded or are suspected.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Operation<K, V> {
+    /// The application's number, until the response.
+    number: Option<u64>,
+    key: K,
+    bytes: u64,
+    phase: Phase<V>,
+    replicas: Vec<Id>,
+    /// Each node that was asked, with the replica for which it stands: itself, unless it is a fallback.
+    asked: BTreeMap<Id, Id>,
+    /// The replicas that have responded, themselves or through a fallback.
+    responded: BTreeSet<Id>,
+    timeouts: usize,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Phase<V> {
+    /// A value and its context wait for a dot from a coordinator.
+    Coordinating(V, Clock),
+    Writing(Arc<Versions<V>>),
+    /// The merge of all responses, and the response of each replica.
+    Reading(Versions<V>, BTreeMap<Id, Outline>),
+}
+
+impl<K: Data, V: Data> Step<'_, K, V> {
+    /// Returns the clock of a context for `key`.
+    pub(super) fn clock_of(&self, key: &K, context: Context) -> Result<Clock, Error> {
+        context.validate(self.scope(key), self.node.processes)
+    }
+
+    fn scope(&self, key: &K) -> u64 {
+        digest(&(self.node.cluster, key))
+    }
+
+    pub(super) fn enqueue(&mut self, number: u64, key: K, phase: Phase<V>) -> Result<(), Error> {
+        let requests = &mut self.state.requests;
+        let bytes = size::of(&key) + if let Phase::Coordinating(value, _) = &phase { size::of(value) } else { 0 };
+        if bytes > self.node.value_bytes {
+            return Err(Error::TooLarge { bytes, limit: self.node.value_bytes });
+        }
+        if requests.active.len() + requests.waiting.len() >= self.node.max_requests {
+            return Err(Error::Overloaded(self.node.max_requests));
+        }
+        let (replicas, asked, responded) = Default::default();
+        let number = Some(number);
+        requests.waiting.push_back(Operation { number, key, bytes, phase, replicas, asked, responded, timeouts: 0 });
+        Ok(())
+    }
+
+    /// Starts waiting requests while the window has room.
+    pub(super) fn admit(&mut self) {
+        while self.state.requests.active.len() < self.node.window
+            && self.state.requests.active_bytes <= self.node.window_bytes
+            && let Some(mut operation) = self.state.requests.waiting.pop_front()
+        {
+            self.state.requests.started += 1;
+            self.state.requests.active_bytes += operation.bytes;
+            let tag = (self.state.storage.incarnation, self.state.requests.started);
+            operation.replicas = self.replicas(digest(&operation.key));
+            self.ask(tag, &mut operation);
+            self.state.requests.active.insert(tag, operation);
+        }
+    }
+
+    /// Sends the message of the current phase for the replicas that have not responded, and sets the timeout.
+    fn ask(&mut self, tag: Tag, operation: &mut Operation<K, V>) {
+        let mut targets = self.targets(operation);
+        if let Phase::Coordinating(..) = operation.phase {
+            // Replicas coordinate if they can, because each coordinator adds an entry to the key's clock.
+            let rank = |&(node, replica): &(Id, Id)| {
+                let is_suspected = self.state.suspected.contains(&node);
+                (is_suspected, operation.asked.contains_key(&node), node != replica, node != self.id)
+            };
+            targets = Vec::from_iter(targets.into_iter().min_by_key(rank));
+        }
+        for (node, replica) in targets {
+            let key = operation.key.clone();
+            let message = match &operation.phase {
+                Phase::Coordinating(value, context) => {
+                    Message::Coordinate(tag, replica, key, value.clone(), context.clone())
+                }
+                Phase::Writing(write) => Message::Store(tag, replica, key, write.clone()),
+                Phase::Reading(..) => Message::Fetch(tag, key),
+            };
+            operation.asked.insert(node, replica);
+            self.out.wire(node, message);
+        }
+        self.set_timer(Timer::Request(tag));
+    }
+
+    /// Returns the node to ask for each replica that has not responded. Under sloppy quorums, the next healthy node of
+    /// the preference list stands in for a suspected replica.
+    fn targets(&self, operation: &Operation<K, V>) -> Vec<(Id, Id)> {
+        let is_healthy = |node: &Id| !self.state.suspected.contains(node);
+        let mut targets: Vec<(Id, Id)> = Vec::new();
+        for &replica in operation.replicas.iter().filter(|replica| !operation.responded.contains(replica)) {
+            // A fallback stands for one replica only, so that a quorum consists of different nodes.
+            let is_free = |node: &Id| {
+                !operation.replicas.contains(node)
+                    && operation.asked.get(node).is_none_or(|other| *other == replica)
+                    && targets.iter().all(|(taken, _)| taken != node)
+            };
+            let fallback = || self.preference_list(digest(&operation.key)).filter(is_healthy).find(is_free);
+            // Without this: mutant strict_quorums_use_fallbacks.
+            let node = if self.node.is_sloppy && !is_healthy(&replica) { fallback() } else { None };
+            targets.push((node.unwrap_or(replica), replica));
+        }
+        targets
+    }
+
+    pub(super) fn on_coordinated(&mut self, from: Id, tag: Tag, dot: Dot) {
+        self.update(tag, |step, operation| {
+            // After a failover, the slower coordinator has stored the value under a dot of its own.
+            let Phase::Coordinating(value, context) = &operation.phase else { return };
+            operation.phase = Phase::Writing(Arc::new(Versions::put(context.clone(), dot, value.clone())));
+            operation.responded.extend(operation.asked.get(&from));
+            step.ask(tag, operation);
+        });
+    }
+
+    pub(super) fn on_refused(&mut self, tag: Tag) {
+        self.update(tag, |step, operation| {
+            if let Phase::Coordinating(..) = operation.phase {
+                step.fail(operation, Error::TooManySiblings(step.node.max_siblings));
+            }
+        });
+    }
+
+    pub(super) fn on_stored(&mut self, from: Id, tag: Tag) {
+        self.update(tag, |_, operation| operation.responded.extend(operation.asked.get(&from)));
+    }
+
+    pub(super) fn on_fetched(&mut self, from: Id, tag: Tag, versions: &Versions<V>) {
+        self.update(tag, |_, operation| {
+            let Phase::Reading(merged, responses) = &mut operation.phase else { return };
+            merged.merge(versions);
+            responses.insert(from, versions.outline());
+            operation.responded.extend(operation.asked.get(&from));
+        });
+    }
+
+    pub(super) fn on_request_timeout(&mut self, tag: Tag) {
+        self.update(tag, |step, operation| {
+            step.state.suspected.extend(operation.silent_nodes());
+            operation.timeouts += 1;
+            if operation.timeouts < step.node.attempts {
+                step.ask(tag, operation);
+            } else {
+                let (responses, quorum) = (operation.responded.len(), step.quorum(operation));
+                step.fail(operation, Error::Unavailable { responses, quorum });
+            }
+        });
+    }
+
+    fn fail(&mut self, operation: &mut Operation<K, V>, error: Error) {
+        operation.asked.clear();
+        if let Some(number) = operation.number.take() {
+            self.out.indicate(self.id, Indication::Failed(number, error));
+        }
+    }
+
+    fn quorum(&self, operation: &Operation<K, V>) -> usize {
+        if let Phase::Reading(..) = operation.phase { self.node.read_quorum } else { self.node.write_quorum }
+    }
+
+    /// Changes an active request. Then responds if it has its quorum, and ends it if it awaits nothing more.
+    fn update(&mut self, tag: Tag, change: impl FnOnce(&mut Self, &mut Operation<K, V>)) {
+        let Some(mut operation) = self.state.requests.active.remove(&tag) else { return };
+        change(self, &mut operation);
+        // Without this: mutant responds_before_the_quorum.
+        if operation.responded.len() >= self.quorum(&operation) {
+            self.respond(&mut operation);
+        }
+        if operation.number.is_some() || operation.silent_nodes().any(|node| !self.state.suspected.contains(&node)) {
+            self.state.requests.active.insert(tag, operation);
+        } else {
+            self.state.requests.active_bytes -= operation.bytes;
+            self.out.cancel_timer(Timer::Request(tag));
+            self.repair(operation);
+        }
+    }
+
+    fn respond(&mut self, operation: &mut Operation<K, V>) {
+        let Some(number) = operation.number.take() else { return };
+        let Phase::Reading(merged, _) = &operation.phase else {
+            return self.out.indicate(self.id, Indication::Done(number));
+        };
+        let values = BTreeSet::from_iter(merged.siblings().iter().map(|(_, value)| value));
+        let context = Context { scope: self.scope(&operation.key), clock: merged.clock().clone() };
+        self.out.indicate(self.id, Indication::Values(number, values.into_iter().cloned().collect(), context));
+    }
+
+    /// Sends the result of a read to the replicas that have responded with less.
+    fn repair(&mut self, operation: Operation<K, V>) {
+        let Phase::Reading(merged, responses) = operation.phase else { return };
+        let merged = Arc::new(merged);
+        for (node, outline) in responses {
+            // Without this: mutant no_read_repair.
+            if operation.replicas.contains(&node) && !outline.covers(&merged) {
+                self.out.wire(node, Message::Repair(operation.key.clone(), merged.clone()));
+            }
+        }
+    }
+}
+
+impl<K, V> Operation<K, V> {
+    /// Returns the nodes that were asked for a replica that has not responded.
+    fn silent_nodes(&self) -> impl Iterator<Item = Id> {
+        self.asked.iter().filter(|(_, replica)| !self.responded.contains(replica)).map(|(node, _)| *node)
+    }
+}
