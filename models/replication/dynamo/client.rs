@@ -1,0 +1,185 @@
+//! A node with its client, which passes the context of each read to its next write.
+
+use stateright::actor::{Actor, Command, Id, Out};
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use synod::event::{Emit, Event};
+use synod::replication::dynamo::{self as store, Context, Dynamo, Indication, Message, Request, Timer, Versions};
+use synod::time::vector::VectorClock;
+
+/// A shopping cart that may have one item. It names the write that made it: `a` to `d` for the first key, and `e` to
+/// `h` for the second.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Cart {
+    /// The name of the write.
+    pub write: char,
+    /// Whether the cart has the item.
+    pub has_item: bool,
+}
+
+/// Returns the key of a write.
+pub fn key_of(write: char) -> u8 {
+    u8::from(write >= 'e')
+}
+
+/// An operation of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Operation {
+    /// Reads a key.
+    Get(u8),
+    /// Writes the union of the carts that were read.
+    Put(char),
+    /// Writes a cart with the item.
+    AddItem(char),
+    /// Writes a cart without the item.
+    RemoveItem(char),
+    /// Deletes the first key.
+    Delete,
+    /// Adds a node.
+    Join(usize),
+    /// Removes a node.
+    Leave(usize),
+}
+
+/// What a node has done in the past. Only the specification reads it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Log {
+    /// The puts that the node has coordinated, and the deletes of its client.
+    pub writes: BTreeSet<Versions<Cart>>,
+    /// The merge of all its data.
+    pub stored: Versions<Cart>,
+    /// The merge of all its hints.
+    pub hinted: Versions<Cart>,
+    /// Its membership and its data whenever it has confirmed a release.
+    pub confirmed: BTreeSet<(VectorClock, Versions<Cart>)>,
+}
+
+/// The storage of a node, and its log.
+pub type Saved = (store::Storage<u8, Cart>, Log);
+
+/// The state of a [`Node`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct State {
+    node: store::State<u8, Cart>,
+    saved: Saved,
+    /// The context of the last read, and whether any of its carts has the item.
+    read: (Context, bool),
+}
+
+/// A node and its client.
+#[derive(Clone)]
+pub struct Node {
+    /// The node.
+    pub dynamo: Dynamo<u8, Cart>,
+    /// Whether to keep a [`Log`].
+    pub keeps_log: bool,
+}
+
+impl Actor for Node {
+    type Msg = Event<Operation, Indication<Cart>, Message<u8, Cart>>;
+    type State = State;
+    type Storage = Saved;
+    type Timer = Timer;
+    type Random = ();
+
+    fn on_start(&self, id: Id, saved: &Option<Saved>, out: &mut Out<Self>) -> State {
+        let mut commands = Out::new();
+        let node = self.dynamo.on_start(id, &saved.clone().map(|(storage, _)| storage), &mut commands);
+        let mut state = State { node, saved: saved.clone().unwrap_or_default(), read: Default::default() };
+        self.run(id, &mut state, None, out, |_, out| *out = commands);
+        state
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        let event = match event {
+            Event::Request(operation) => Event::Request(request(operation, std::mem::take(&mut state.read))),
+            Event::Wire(message) => Event::Wire(message),
+            Event::Indication(_) => return,
+        };
+        self.run(id, state, Some(event.clone()), out, |node, out| self.dynamo.on_msg(id, node, from, event, out));
+    }
+
+    fn on_timeout(&self, id: Id, state: &mut Cow<State>, timer: &Timer, out: &mut Out<Self>) {
+        self.run(id, state.to_mut(), None, out, |node, out| self.dynamo.on_timeout(id, node, timer, out));
+    }
+
+    fn name(&self) -> String {
+        self.dynamo.name()
+    }
+}
+
+fn request(operation: Operation, (context, has_item): (Context, bool)) -> Request<u8, Cart> {
+    let (number, value) = match operation {
+        Operation::Get(key) => return Request::Get { number: 0, key },
+        Operation::Delete => return Request::Delete { number: 0, key: 0, context },
+        Operation::Join(node) => return Request::Join { number: 0, node: node.into() },
+        Operation::Leave(node) => return Request::Leave { number: 0, node: node.into() },
+        Operation::Put(write) => (0, Cart { write, has_item }),
+        Operation::AddItem(write) => (0, Cart { write, has_item: true }),
+        Operation::RemoveItem(write) => (0, Cart { write, has_item: false }),
+    };
+    Request::Put { number, key: key_of(value.write), value, context }
+}
+
+type Input = <Dynamo<u8, Cart> as Actor>::Msg;
+
+impl Node {
+    /// Runs a handler of the node, and passes on its commands.
+    fn run(
+        &self,
+        id: Id,
+        state: &mut State,
+        input: Option<Input>,
+        out: &mut Out<Self>,
+        handler: impl FnOnce(&mut Cow<store::State<u8, Cart>>, &mut Out<Dynamo<u8, Cart>>),
+    ) {
+        let (mut node, mut commands, before) = (Cow::Borrowed(&state.node), Out::new(), state.saved.clone());
+        handler(&mut node, &mut commands);
+        state.node = node.into_owned();
+        let mut sent = Vec::new();
+        for command in commands {
+            match command {
+                Command::Save(storage) => state.saved.0 = storage,
+                Command::SetTimer(timer, duration) => out.set_timer(timer, duration),
+                Command::CancelTimer(timer) => out.cancel_timer(timer),
+                Command::Send(to, Event::Wire(message)) => {
+                    sent.push(message.clone());
+                    out.wire(to, message);
+                }
+                Command::Send(_, Event::Indication(indication)) => {
+                    if let Indication::Values(_, carts, context) = &indication {
+                        state.read = (context.clone(), carts.iter().any(|cart| cart.has_item));
+                    }
+                    out.indicate(id, indication);
+                }
+                Command::Send(_, Event::Request(_)) | Command::ChooseRandom(..) => {
+                    unreachable!("Dynamo issues neither")
+                }
+            }
+        }
+        if self.keeps_log {
+            log(&mut state.saved, input, &sent);
+        }
+        if state.saved != before {
+            out.save(state.saved.clone());
+        }
+    }
+}
+
+fn log((storage, log): &mut Saved, input: Option<Input>, sent: &[Message<u8, Cart>]) {
+    storage.data.values().for_each(|versions| log.stored.merge(versions));
+    storage.hints.values().for_each(|versions| log.hinted.merge(versions));
+    match (input, sent) {
+        (Some(Event::Request(Request::Delete { context, .. })), _) if !context.clock().runs().is_empty() => {
+            log.writes.insert(Versions::delete(context.clock().clone()));
+        }
+        (Some(Event::Wire(Message::Coordinate(_, _, _, cart, context))), [Message::Coordinated(_, dot)]) => {
+            log.writes.insert(Versions::put(context, *dot, cart));
+        }
+        (_, [Message::Released(_)]) => {
+            log.confirmed.insert((storage.membership.clone(), Versions::clone(&storage.data[&0])));
+        }
+        _ => {}
+    }
+}

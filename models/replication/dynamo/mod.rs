@@ -1,0 +1,218 @@
+//! The systems of [`synod::replication::dynamo`].
+//!
+//! The preference list of every key is the members in the order of their IDs. Each system enables only the background
+//! mechanisms that it is about, because their periodic messages multiply the states.
+
+pub mod client;
+pub mod properties;
+pub mod spec;
+
+use crate::Algorithm;
+use client::Operation::{self, AddItem, Delete, Get, Join, Leave, Put, RemoveItem};
+use client::{Cart, Node};
+use properties::{Cluster, History, Properties, observe};
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::time::Duration;
+use synod::replication::dynamo::Dynamo;
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
+
+/// Returns the registry entry for Dynamo.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "dynamo",
+        family: "replication",
+        summary: "leaderless key-value store: sloppy quorums, siblings, hinted handoff, Merkle anti-entropy",
+        spec: "Dynamo.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// strict quorums, N = 3, R = W = 2; one client writes and another reads; a message is lost and one duplicated
+    strict: verified(
+        43_453,
+        cluster(&[&[Put('a')], &[], &[Get(0)]], nodes(3, 0..3, (3, 2, 2), 1).strict())
+            .network(Network::unordered().loss(1).duplication(1))
+            .fresh(),
+    );
+    /// strict quorums; a client writes twice and another reads; either node restarts
+    restarts: verified(
+        11_819,
+        cluster(&[&[Put('a'), Put('b')], &[Get(0)]], nodes(2, 0..2, (2, 1, 2), 1).strict())
+            .network(Network::unordered().loss(Limit::Unlimited))
+            .crash_recovery(1)
+            .fresh(),
+    );
+    /// two clients write through one coordinator, and one replaces what it reads; no timeout expires
+    siblings: verified(
+        2_787,
+        cluster(&[&[Put('a'), Get(0), Put('c')], &[], &[Put('b'), Get(0)]], nodes(3, 0..2, (2, 1, 2), 1))
+            .firings(0)
+            .fresh()
+            .without_obsolete_values()
+            .with_siblings()
+            .converging_on(&[0, 1]),
+    );
+    /// a client reads and deletes while another writes; no timeout expires
+    deletes: verified(
+        1_522,
+        cluster(&[&[Put('a'), Get(0), Delete, Get(0)], &[Put('b')]], nodes(2, 0..2, (2, 2, 1), 1))
+            .firings(0)
+            .fresh()
+            .without_obsolete_values()
+            .converging_on(&[0, 1]),
+    );
+    /// strict quorums; the contact node is no replica, and may suspect either replica wrongly
+    failover: verified(
+        14_418,
+        cluster(&[&[], &[], &[Put('a'), Get(0)]], nodes(3, 0..3, (2, 2, 1), 2).strict()).fresh(),
+    );
+    /// sloppy quorums, N = W = 2; any one of three nodes crashes, and the write succeeds and survives
+    fallback: verified(
+        277,
+        timely(cluster(&[&[Put('a')], &[], &[Put('b')]], nodes(3, 0..3, (2, 1, 2), 3))).crash_stop(1).available(),
+    );
+    /// the only replica is cut off; a fallback coordinates two writes and hands them off; a message is lost
+    handoff: verified(
+        21_961,
+        timely(cluster(&[&[], &[Put('a'), Put('b')]], nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD)))
+            .network(Network::unordered().partition([0], [1]).loss(1).copies(1))
+            .available()
+            .converging_on(&[0]),
+    );
+    /// the only replica may crash and is removed; the new replica takes over the hint
+    replaced: verified(
+        1_438,
+        timely(changing(&[&[], &[Put('a'), Leave(0)]], 0..2, 2))
+            .crash_stop(Faults::at_most(1).among([0]))
+            .without_property("no acknowledged write is lost")
+            .converging_on(&[1]),
+    );
+    /// a write to one of two replicas is lost, and a later read repairs it
+    read_repair: verified(
+        49,
+        timely(cluster(&[&[Put('a'), Get(0), Get(0)], &[]], nodes(2, 0..2, (2, 2, 1), 1)))
+            .network(Network::fifo().loss(1))
+            .converging_on(&[0, 1]),
+    );
+    /// both replicas accept writes, to two keys; a message is lost, and only anti-entropy repairs it
+    anti_entropy: verified(
+        34_462,
+        timely(cluster(&[&[Put('a'), Put('e')], &[Put('b')]], nodes(2, 0..2, (2, 1, 1), 1).anti_entropy(PERIOD)))
+            .network(Network::unordered().loss(1).copies(1))
+            .converging_on(&[0, 1]),
+    ).slow();
+    /// one replica pulls from the other, without bounds on delays, on fair-loss links that duplicate
+    fair_loss: verified(
+        76_051,
+        mixed(&[&[Put('a')], &[]], |id| nodes(2, 0..2, (2, 1, 1), 1).anti_entropy(PERIOD.filter(|_| id == 1)))
+            .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
+            .converging_on(&[0, 1]),
+    ).slow();
+    /// a node joins and takes over two keys that are being written
+    joins: verified(5_161, timely(changing(&[&[Join(0)], &[Put('a'), Put('e')]], 1..2, 1)).converging_on(&[0]));
+    /// a node joins and leaves again, so a key moves there and back
+    leaves: verified(
+        20_806,
+        timely(changing(&[&[Join(0), Leave(0)], &[Put('a'), Put('b')]], 1..2, 1)).converging_on(&[1]),
+    ).slow();
+    /// a node joins, and a delayed write reaches the former replica during the transfer; each timer fires once
+    late_write: verified(18_076, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1)).slow();
+    /// a node joins and leaves, and each node takes the other for the replica; each timer fires twice
+    crossing: verified(
+        30_298,
+        mixed(&[&[Put('a'), Join(0), Leave(0)], &[]], |id| {
+            nodes(2, 1..2, (1, 1, 1), 1).gossip(PERIOD.filter(|_| id == 0)).anti_entropy(PERIOD)
+        })
+        .network(Network::fifo())
+        .firings(2),
+    ).slow();
+    /// sloppy quorums, R + W > N: expects that a read misses a write that went to a fallback
+    stale_read: violated(
+        18,
+        "a read sees every completed write",
+        3,
+        cluster(&[&[Get(0)], &[Put('a')]], nodes(2, 0..2, (1, 1, 1), 2)).fresh(),
+    );
+    /// W = 1: expects that a write is lost with the only node that holds its hint
+    lost_hint: violated(
+        34,
+        "no acknowledged write is lost",
+        4,
+        timely(cluster(&[&[], &[Put('a')]], nodes(2, 0..2, (1, 1, 1), 2)))
+            .network(Network::unordered().partition([0], [1]))
+            .crash_stop(Faults::at_most(1).among([1])),
+    );
+    /// clients merge carts by union: expects that a concurrent write brings back a removed item
+    cart: violated(
+        111,
+        "a removed item stays removed",
+        9,
+        cluster(&[&[AddItem('a'), Get(0), RemoveItem('b'), Get(0)], &[Get(0), Put('c')]], nodes(2, 0..1, (1, 1, 1), 1))
+            .firings(0)
+            .without_removed_items(),
+    );
+    /// a put is duplicated: expects that its value returns after it was replaced
+    repeated_put: violated(
+        138,
+        "a replaced value stays replaced",
+        6,
+        cluster(&[&[Get(0), Put('b'), Get(0)], &[Put('a')]], nodes(2, 0..1, (1, 1, 1), 1))
+            .network(Network::unordered().duplication(1))
+            .firings(0)
+            .without_obsolete_values(),
+    );
+    /// strict quorums: expects that a node that has just joined serves a read before it has the key
+    stale_newcomer: violated(
+        7,
+        "a read sees every completed write",
+        3,
+        cluster(&[&[Join(0), Get(0)], &[Put('a')]], nodes(2, 1..2, (1, 1, 1), 1).strict()).fresh(),
+    );
+}
+
+const UNIT: Duration = Duration::from_millis(100);
+const PERIOD: Option<Duration> = Some(UNIT);
+
+/// Returns a node without gossip and anti-entropy, whose batches have one key.
+fn nodes(processes: usize, founders: Range<usize>, nrw: (usize, usize, usize), attempts: usize) -> Dynamo<u8, Cart> {
+    Dynamo::new(processes, founders, nrw)
+        .expect("the quorums are possible")
+        .tokens(|node| vec![u64::MAX - (processes - node) as u64 + 1])
+        .timeout(UNIT, NonZeroUsize::new(attempts).expect("there is an attempt"))
+        .gossip(None)
+        .anti_entropy(None)
+        .batch_bytes(0)
+}
+
+/// Returns a node for each script.
+fn cluster(scripts: &[&[Operation]], dynamo: Dynamo<u8, Cart>) -> Cluster {
+    mixed(scripts, |_| dynamo.clone())
+}
+
+/// Like [`cluster`], with other settings for each node.
+fn mixed(scripts: &[&[Operation]], dynamo: impl Fn(usize) -> Dynamo<u8, Cart>) -> Cluster {
+    scripted(scripts, |id| Node { dynamo: dynamo(id), keeps_log: false }).durable()
+}
+
+fn scripted(scripts: &[&[Operation]], node: impl Fn(usize) -> Node) -> Cluster {
+    let system = System::new((0..scripts.len()).map(node)).observing(History::default(), observe);
+    let add = |system: Cluster, (id, script): (usize, &&[Operation])| {
+        system.script(id, Script::in_turn(script.to_vec(), |_, _| true))
+    };
+    scripts.iter().enumerate().fold(system, add)
+}
+
+/// Lets timers expire only when no message can be delivered.
+fn timely(system: Cluster) -> Cluster {
+    system.timing(Timing::Synchronous { unit: UNIT })
+}
+
+/// Returns two nodes with one replica for each key, and with gossip and anti-entropy.
+fn changing(scripts: &[&[Operation]], founders: Range<usize>, attempts: usize) -> Cluster {
+    cluster(scripts, nodes(2, founders, (1, 1, 1), attempts).gossip(PERIOD).anti_entropy(PERIOD))
+        .network(Network::unordered().copies(1))
+}
