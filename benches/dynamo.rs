@@ -1,0 +1,189 @@
+//! Dynamo's anti-entropy traffic, its clock size, and its puts per second beside the Raft store.
+//!
+//! `cargo bench -p synod-benches --bench dynamo -- [KEYS [PUTS]]`. The defaults are 1,000,000 and 200,000; under
+//! `cargo test` they are 2,000.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::time::{Duration, Instant};
+use synod::by_hand::Cluster;
+use synod::bytes::Bytes;
+use synod::consensus::raft;
+use synod::patch::Patch;
+use synod::replication::dynamo::{Context, Dynamo, Indication, Message, Request, Timer};
+use synod::runtime::store::{Disk, Owner, disk::Changes};
+use synod::runtime::transport::{size_on_wire, tcp::Tcp};
+use synod::runtime::{Handle, Node, Runnable};
+use synod::service::key_value::{Condition, Key, KeyspaceServer, keyspace::Action, keyspace_server};
+use tokio::task::JoinSet;
+
+const NODES: usize = 5;
+/// The number of puts in flight.
+const CLIENTS: u64 = 1_000;
+
+fn dynamo(nodes: usize) -> Dynamo<Key, Bytes> {
+    Dynamo::new(nodes, 0..nodes, (3, 2, 2)).expect("the quorums are possible")
+}
+
+fn key(number: u64) -> Key {
+    format!("{:016x}", synod::merkle::digest(&number)).into()
+}
+
+fn put(number: u64, context: Context, value: &Bytes) -> Request<Key, Bytes> {
+    Request::Put { number, key: key(number), value: value.clone(), context }
+}
+
+/// Runs anti-entropy between all pairs of nodes, and returns the bytes of its messages.
+fn anti_entropy(cluster: &mut Cluster<Dynamo<Key, Bytes>>) -> u64 {
+    let mut bytes = 0;
+    for node in (1..NODES).flat_map(|_| 0..NODES) {
+        cluster.timeout(node, Timer::AntiEntropy);
+        while let Some((_, _, message)) = cluster.in_flight.front() {
+            bytes += size_on_wire(message);
+            cluster.deliver(0);
+        }
+    }
+    bytes
+}
+
+fn traffic(keys: u64) {
+    let (mut cluster, value) = (Cluster::new(vec![dynamo(NODES); NODES]), Bytes::from([0; 100]));
+    for number in 0..keys {
+        cluster.request(0, put(number, Context::default(), &value));
+        cluster.settle();
+        cluster.told[0].clear();
+    }
+    let idle = anti_entropy(&mut cluster);
+    // Each of ten more writes reaches only its coordinator.
+    for number in 0..10 {
+        cluster.request(0, put(number, Context::default(), &value));
+        cluster.in_flight.retain(|(_, _, message)| matches!(message, Message::Coordinate(..)));
+        cluster.deliver(0);
+        cluster.in_flight.clear();
+    }
+    let repair = anti_entropy(&mut cluster);
+    let copies = cluster.processes.iter().flat_map(|node| node.storage.iter().flat_map(|saved| saved.data.values()));
+    assert_eq!(copies.filter(|versions| versions.siblings().len() == 2).count(), 30, "all replicas are repaired");
+    assert!(repair < 1_000_000);
+    println!(
+        "anti-entropy among all pairs of {NODES} nodes, {keys} keys: {idle} bytes, and {repair} if 10 keys differ"
+    );
+}
+
+fn clock_size(clients: u64) {
+    let (mut cluster, value) = (Cluster::new(vec![dynamo(NODES); NODES]), Bytes::from([0; 100]));
+    for client in 1..=clients {
+        let node = client as usize % NODES;
+        cluster.request(node, Request::Get { number: 0, key: key(0) });
+        cluster.settle();
+        let Some(Indication::Values(_, _, context)) = cluster.told[node].pop() else { panic!("the read fails") };
+        if [10, clients].contains(&client) {
+            let (entries, bytes) = (context.clock().runs().len(), size_on_wire(context.clock()));
+            assert!(entries <= 3);
+            println!("the clock of a key that {client} clients update: {entries} entries, {bytes} bytes");
+        }
+        cluster.request(node, put(0, context, &value));
+        cluster.settle();
+    }
+}
+
+/// Starts nodes on TCP and disks.
+async fn start<A: Runnable<Storage: Patch>>(
+    actors: Vec<A>,
+    directory: &Path,
+    may_precede_save: fn(Option<&A::Storage>, &A::Wire) -> bool,
+) -> Vec<Handle<A::Request, A::Indication>> {
+    let (mut ports, mut nodes) = (Vec::new(), Vec::new());
+    for _ in &actors {
+        ports.push(Tcp::bind("127.0.0.1:0").await.expect("a free port"));
+    }
+    let addresses = Vec::from_iter(ports.iter().map(|port| port.address().to_string()));
+    for (id, (actor, port)) in actors.into_iter().zip(ports).enumerate() {
+        let owner = Owner { cluster: "bench".into(), node: id.into(), algorithm: "bench".into() };
+        let store = Disk::<_, Changes>::create(directory.join(id.to_string()), &owner).expect("a new store");
+        let node = Node::builder(actor).id(id).addresses(addresses.clone()).transport(port).store(store);
+        nodes.push(node.sending_early(may_precede_save).start().await.expect("the node starts"));
+    }
+    nodes
+}
+
+/// Makes the puts with `CLIENTS` in flight, and returns their number per second.
+async fn rate<F: Future<Output = ()> + Send>(puts: u64, put: impl Fn(u64) -> F + Clone + Send + 'static) -> f64 {
+    let (began, mut clients) = (Instant::now(), JoinSet::new());
+    for client in 0..CLIENTS {
+        let put = put.clone();
+        clients.spawn(async move {
+            for number in (client..puts).step_by(CLIENTS as usize) {
+                put(number).await;
+            }
+        });
+    }
+    clients.join_all().await;
+    puts as f64 / began.elapsed().as_secs_f64()
+}
+
+/// Clients spread their puts over the nodes.
+async fn dynamo_rate(nodes: usize, puts: u64, directory: &Path) -> f64 {
+    let (nodes, value) = (start(vec![dynamo(nodes); nodes], directory, |_, _| false).await, Bytes::from([0; 100]));
+    let all = nodes.clone();
+    let rate = rate(puts, move |number| {
+        let (node, request) = (all[number as usize % all.len()].clone(), put(number, Context::default(), &value));
+        async move {
+            let response = node.call_numbered(request, number, |response| Some(response.number())).await;
+            assert_eq!(response.expect("the node runs"), Indication::Done(number));
+        }
+    });
+    stop(rate.await, nodes).await
+}
+
+/// The actor, the storage and the early messages are those of `synod-kv`. Clients send their puts to the leader.
+async fn raft_rate(nodes: usize, puts: u64, directory: &Path) -> f64 {
+    let nodes = start(vec![keyspace_server(nodes); nodes], directory, KeyspaceServer::may_precede_save).await;
+    let value = Bytes::from([0; 100]);
+    let propose = move |number| {
+        let command = Action::Put { key: key(number), value: value.clone(), condition: Condition::Always };
+        raft::Request::Propose { number, command }
+    };
+    let all = nodes.clone();
+    let leader = Arc::new(AtomicUsize::new(0));
+    let put = move |number| {
+        let (all, leader, request) = (all.clone(), leader.clone(), propose(number));
+        async move {
+            loop {
+                let id = leader.load(Relaxed);
+                match all[id].call_numbered(request.clone(), number, |it| Some(it.number())).await.expect("it runs") {
+                    raft::Indication::Applied { .. } => return,
+                    response if response.is_too_early() => tokio::time::sleep(Duration::from_millis(1)).await,
+                    _ => _ = leader.compare_exchange(id, (id + 1) % all.len(), Relaxed, Relaxed),
+                }
+            }
+        }
+    };
+    put(puts).await;
+    stop(rate(puts, put).await, nodes).await
+}
+
+async fn stop<R: Send + 'static, I: Send + 'static>(rate: f64, nodes: Vec<Handle<R, I>>) -> f64 {
+    for node in nodes {
+        node.shutdown().await.expect("the node stops");
+    }
+    rate
+}
+
+fn main() {
+    let is_benchmark = std::env::args().any(|argument| argument == "--bench");
+    let mut sizes = std::env::args().skip(1).filter_map(|argument| argument.parse().ok());
+    let [keys, puts] = [1_000_000, 200_000].map(|full| sizes.next().unwrap_or(if is_benchmark { full } else { 2_000 }));
+    traffic(keys);
+    clock_size(keys / 100);
+    // The directory is beside the program, so that it is on a disk and not in memory.
+    let program = std::env::current_exe().expect("the program has a path");
+    let directory = || tempfile::tempdir_in(program.parent().expect("it is in a directory")).expect("a new directory");
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+    for nodes in [3, NODES] {
+        let dynamo = runtime.block_on(dynamo_rate(nodes, puts, directory().path()));
+        let raft = runtime.block_on(raft_rate(nodes, puts, directory().path()));
+        println!("puts per second on {nodes} nodes: Dynamo {dynamo:.0}, Raft {raft:.0}, ratio {:.2}", dynamo / raft);
+    }
+}
