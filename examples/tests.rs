@@ -85,6 +85,19 @@ fn a_machine_on_disk_is_larger_than_its_memory() {
 }
 
 #[test]
+fn a_cart_survives_a_partition_and_a_sixth_server_takes_a_sixth() {
+    let output = run(env!("CARGO_BIN_EXE_cart"));
+    assert!(
+        output.contains("the cart has siblings: ") && output.ends_with("all 1100 keys have their values\n"),
+        "{output}"
+    );
+    assert!(
+        output.contains("killed: ") && (14..=19).any(|share| output.contains(&format!("took {share}%"))),
+        "{output}"
+    );
+}
+
+#[test]
 fn threads_end_as_the_textbook_says() {
     let ends = [
         "two increments: [1] or [2]",

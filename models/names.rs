@@ -65,6 +65,7 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("active", "state machine replication (SMR)", "smr state-machine-replication active-replication"),
     ("primary_backup", "primary-backup replication", "passive-replication"),
     ("chain", "chain replication", "chain-replication"),
+    ("dynamo", "Dynamo", "leaderless sloppy-quorum hinted-handoff"),
     ("last_writer", "last-writer-wins (LWW) map", "lww lww-map last-writer-wins"),
     ("multi_value", "multi-value register (MVR) map", "mvr mv-register"),
     ("merged", "state-based CRDT replication", "state-based cvrdt anti-entropy"),

@@ -52,6 +52,7 @@ mod merkle;
 mod quorum;
 mod raid;
 mod register;
+mod replication;
 mod retries;
 mod sharding;
 mod shared_memory;

@@ -43,7 +43,7 @@
 //! | [`detector`] | failure detectors |
 //! | [`election`] | leader election |
 //! | [`mutex`] | mutual exclusion |
-//! | [`replication`] | state machine, primary-backup and chain replication |
+//! | [`replication`] | state machine, primary-backup and chain replication; Dynamo |
 //! | [`crdt`] | CRDTs and operational transformation |
 //! | [`snapshot`] | consistent global snapshots |
 //! | [`time`] | logical, vector and hybrid clocks; clocks with an error bound |

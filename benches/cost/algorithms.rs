@@ -22,6 +22,7 @@ use synod::quorum::{Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::{announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders};
 use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed};
+use synod::replication::dynamo::{self, Dynamo};
 use synod::replication::view::{self, View};
 use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup};
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy::SingleCopy};
@@ -147,6 +148,18 @@ fn replication() -> Vec<Algorithm> {
         Algorithm::new("chain", |load| {
             let layer = || Chain::new(N, view(load), Sum(0)).expect("the view is valid");
             run(|_| Stack::new(layer(), fifo_links()), COMMANDS, whole, admitted(load))
+        }),
+        Algorithm::new("dynamo", |load| {
+            const PUTS: Requests<dynamo::Request<u64, Value>, dynamo::Indication<Value>> = Requests {
+                request: |number| dynamo::Request::Put {
+                    number,
+                    key: number,
+                    value: Value(number),
+                    context: Default::default(),
+                },
+                finishes: |_, response| u64::from(matches!(response, dynamo::Indication::Done(_))),
+            };
+            run(|_| Dynamo::new(N, 0..N, (3, 2, 2)).expect("the quorums are possible"), PUTS, changes, load)
         }),
         Algorithm::new("active", |load| {
             let layer = || Active::new((), |(), command: &Value| command.clone());

@@ -53,6 +53,11 @@ pub enum Problem {
     },
     /// Mutual exclusion.
     Mutex,
+    /// A key-value store whose concurrent writes become siblings.
+    Siblings {
+        /// Whether a read sees every completed write.
+        fresh: bool,
+    },
     /// Replicated data that converges.
     Crdt(Crdt),
     /// Consistent snapshots of [`Counting`](crate::application::Counting).

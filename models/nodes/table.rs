@@ -37,7 +37,7 @@ use synod::register::{
     announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
     many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
 };
-use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup, view::View};
+use synod::replication::{active::Active, chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, view::View};
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
@@ -216,6 +216,8 @@ pub fn deployments() -> Vec<Deployment> {
             Chain::new(n, View::new(0, 0..n), Ledger::default()).expect("the view has all processes"),
             PerfectLinks::new().in_order(),
         );
+        dynamo: Problem::Siblings { fresh: false }, Transport, Faults { stopped: 1, ..RECOVERS } => dynamo(n);
+        dynamo: Problem::Siblings { fresh: true }, Transport, Faults { stopped: 1, ..RECOVERS } => dynamo(n).strict();
 
         last_writer: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
@@ -245,6 +247,10 @@ fn voters(n: usize) -> Configuration {
 
 fn cells<K, V>(n: usize) -> Many<K, Abd<V, Majority>> {
     Many::new(Abd::many_writers(Majority::new(n)))
+}
+
+fn dynamo(n: usize) -> Dynamo<P, P> {
+    Dynamo::new(n, 0..n, (3, 2, 2)).expect("there are three nodes").gossip(Some(DELAY)).anti_entropy(Some(DELAY))
 }
 
 fn two_phase() -> TwoPhase {

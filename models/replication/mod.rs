@@ -2,11 +2,12 @@
 
 pub mod active;
 pub mod chain;
+pub mod dynamo;
 pub mod primary_backup;
 pub mod restarts;
 pub mod views;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![active::algorithm(), primary_backup::algorithm(), chain::algorithm()]
+    vec![active::algorithm(), primary_backup::algorithm(), chain::algorithm(), dynamo::algorithm()]
 }

@@ -2,7 +2,8 @@
 //! crash.
 //!
 //! [`active`] (state machine replication) delivers the commands to each replica by a broadcast. In [`primary_backup`]
-//! and [`chain`], one member of a [`view`] orders them.
+//! and [`chain`], one member of a [`view`] orders them. [`dynamo`] orders nothing: it keeps concurrent writes as
+//! siblings, and so stays available during partitions.
 //!
 //! Replicas stay equal if they apply the same commands in the same order. A state machine that tolerates reordered or
 //! missing commands needs less. The table shows whether the replicas converge over each kind of broadcast:
@@ -18,6 +19,7 @@
 
 pub mod active;
 pub mod chain;
+pub mod dynamo;
 pub mod primary_backup;
 pub mod raid;
 pub mod view;

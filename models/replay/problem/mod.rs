@@ -13,6 +13,7 @@
 //! | commit | `Commit.tla`, for each transaction | |
 //! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
 //! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
+//! | stores with siblings | `Siblings.tla` | at a restart |
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
 //!
 //! The specifications with a limit search all orders or all subsets. Records of `commit_wait` and `chandy_lamport` are
@@ -29,6 +30,7 @@ pub mod handshake;
 pub mod machine;
 pub mod memory;
 pub mod mutex;
+pub mod siblings;
 pub mod transaction;
 
 use std::any::Any;
@@ -145,6 +147,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Detector { perfect } => detector::map(n, perfect, &typed(history)),
         Problem::Election { orderly } => election::map(n, orderly, &typed(history)),
         Problem::Mutex => mutex::map(n, &typed(history)),
+        Problem::Siblings { fresh } => siblings::map(fresh, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
         Problem::Snapshot => {
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));

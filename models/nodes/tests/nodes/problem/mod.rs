@@ -20,6 +20,7 @@ mod handshake;
 mod machine;
 mod memory;
 mod mutex;
+mod siblings;
 mod snapshot;
 mod transaction;
 
@@ -69,12 +70,13 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
         Problem::Election { orderly } => Box::new(election::Leaders { orderly, named: Default::default() }),
         Problem::Mutex => Box::<mutex::Visits>::default(),
+        Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
     }
 }
 
-pub const ORACLES: [(&str, fn()); 15] = [
+pub const ORACLES: [(&str, fn()); 16] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("broadcast", delivery::rejects_broadcasts),
@@ -88,6 +90,7 @@ pub const ORACLES: [(&str, fn()); 15] = [
     ("detector", detector::rejects),
     ("election", election::rejects),
     ("mutex", mutex::rejects),
+    ("siblings", siblings::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
 ];
