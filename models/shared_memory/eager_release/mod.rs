@@ -1,0 +1,81 @@
+//! The systems of [`synod::shared_memory::eager_release`].
+
+pub mod spec;
+
+use crate::Algorithm;
+use crate::shared_memory::release::{Programs, Run, runs, system};
+use synod::shared_memory::eager_release::{EagerRelease, State};
+use synod::shared_memory::release::Config;
+use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
+use synod::system::System;
+
+/// Returns the registry entry for eager release consistency.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "eager_release",
+        family: "shared_memory",
+        summary: "distributed shared memory with locks: a release sends its diffs to all processes",
+        spec: "Release.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+type Eager = EagerRelease<usize>;
+
+systems! {
+    /// three processes read and write one word under one lock
+    one_lock: verified(824, runs::one_lock(Eager::new));
+    /// two processes write different words of one page at the same time, under different locks
+    false_sharing: verified(278, runs::false_sharing(Eager::new));
+    /// three processes share two words, and a message carries only one
+    small_messages: verified(3_005, runs::small_messages(Eager::new));
+    /// the source's example 8.1: a pointer passes through two locks, and its target reads 7
+    example: verified(2_232, runs::example(Eager::new));
+    /// two processes write one word under different locks
+    racing: verified(384, runs::racing(Eager::new));
+    /// requests are queued, and invalid ones are refused
+    pipelined: verified(319, runs::pipelined(Eager::new));
+    /// a single process needs no acknowledgement
+    alone: verified(5, runs::alone(Eager::new));
+    /// a process that never acquires the lock has a write as soon as the writer's release completes
+    pushes: verified(61, pushes());
+    /// any one of three processes may crash: completed operations are release consistent
+    stops: verified(3_012, runs::stops(Eager::new));
+    /// a process reads without the lock: expects a stale value
+    stale_read: violated(11, "reads are fresh", 3, runs::stale_read(Eager::new));
+    /// two processes write and read without locks: expects that each misses the other's write
+    store_buffering: violated(11, "sequential consistency", 4, runs::store_buffering(Eager::new));
+    /// two processes write one word under different locks: expects that their copies differ forever
+    diverges: violated(76, "copies converge", 10, diverges());
+    /// a write races with one of the same value, so its diff is empty: expects that the next holder misses it
+    silent_write: violated(669, "release consistency", 11, system(Eager::new(Config::new(3)), SAME_VALUE));
+    /// two processes acquire two locks in opposite orders: expects a deadlock
+    deadlock: violated(56, "termination", 6, runs::deadlock(Eager::new));
+    /// a process that uses no lock crashes: expects that a release never completes
+    bystander_stops: violated(122, "termination", 8, runs::one_stops(Eager::new, 2));
+}
+
+const SAME_VALUE: Programs = &[
+    &[Acquire(0), Write(0, 1), Release(0)],
+    &[Acquire(1), Write(0, 1), Release(1)],
+    &[Acquire(1), Read(0), Release(1)],
+];
+
+fn word(state: &State<usize>) -> Option<usize> {
+    state.process.pages.read(0).copied()
+}
+
+fn pushes() -> System<Eager, Run> {
+    system(Eager::new(Config::new(3)), runs::BYSTANDER).always("released writes are everywhere").everything(|view| {
+        view.history.remaining[0] > 0 || view.processes.states().all(|(_, state)| word(state) == Some(1))
+    })
+}
+
+fn diverges() -> System<Eager, Run> {
+    let programs: Programs = &[&[Acquire(0), Write(0, 1), Release(0)], &[Acquire(1), Write(0, 2), Release(1)]];
+    system(Eager::new(Config::new(2)), programs)
+        .finally("copies converge")
+        .processes(|all| all.states().all(|(_, one)| all.states().all(|(_, other)| word(one) == word(other))))
+}
