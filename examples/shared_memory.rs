@@ -1,0 +1,113 @@
+//! Three processes share a memory over TCP, with lazy and then with eager release consistency.
+//!
+//! Each process counts in its own word under its own lock, and adds to a total under a common lock. All four words are
+//! on one page.
+
+use std::error::Error;
+use std::io::{BufRead, BufReader, Write, stdin};
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use synod::link::perfect::PerfectLinks;
+use synod::runtime::store::{Disk, Owner};
+use synod::runtime::{Handle, Node, transport::tcp::Tcp};
+use synod::shared_memory::release::{Config, Operation, Request, Response};
+use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease};
+use synod::stack::linked;
+
+type Fallible<T = ()> = Result<T, Box<dyn Error>>;
+type Memory = Handle<Request<u64>, Response<u64>>;
+
+const PROCESSES: usize = 3;
+/// The address of the total, and its lock. The word and the lock of a process have the number of the process.
+const TOTAL: u64 = PROCESSES as u64;
+
+/// Executes an operation. A process has one open request at a time, so all can have the same number.
+async fn run(memory: &Memory, operation: Operation<u64>) -> Fallible<u64> {
+    Ok(memory.call(Request { number: 0, operation }, Request::is_answered_by).await?.result?.unwrap_or(0))
+}
+
+/// Adds to a word under its lock, and returns the sum.
+async fn add(memory: &Memory, word: u64, amount: u64) -> Fallible<u64> {
+    run(memory, Operation::Acquire(word)).await?;
+    let sum = run(memory, Operation::Read(word)).await? + amount;
+    run(memory, Operation::Write(word, sum)).await?;
+    run(memory, Operation::Release(word)).await?;
+    Ok(sum)
+}
+
+/// Runs one process. It prints its address, reads all addresses, and then answers each command with one line.
+#[tokio::main(flavor = "current_thread")]
+async fn serve(algorithm: &str, id: usize, directory: &Path) -> Fallible {
+    let port = Tcp::bind("127.0.0.1:0").await?;
+    println!("{}", port.address());
+    let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
+    let addresses = read_line().await?.ok_or("no addresses")?;
+    let (addresses, config) = (addresses.split(' '), Config::new(PROCESSES));
+    // The memory is not persisted. The store lets a node recognize a restart, which it must refuse.
+    let owner = Owner { cluster: "counters".into(), node: id.into(), algorithm: algorithm.into() };
+    let memory = if algorithm == "lazy" {
+        let node = Node::builder(linked(LazyRelease::new(config), PerfectLinks::new())).id(id).addresses(addresses);
+        node.transport(port).store(Disk::<_>::create(directory, &owner)?).start().await?
+    } else {
+        let node = Node::builder(linked(EagerRelease::new(config), PerfectLinks::new())).id(id).addresses(addresses);
+        node.transport(port).store(Disk::<_>::create(directory, &owner)?).start().await?
+    };
+    while let Some(command) = read_line().await? {
+        let mut words = Vec::new();
+        if command == "count" {
+            for _ in 0..100 {
+                add(&memory, id as u64, 1).await?;
+                add(&memory, TOTAL, 1).await?;
+            }
+        } else {
+            for word in 0..=TOTAL {
+                words.push(add(&memory, word, 0).await?);
+            }
+        }
+        println!("{words:?}");
+    }
+    Ok(())
+}
+
+/// A child process, which is killed on drop.
+struct Process(Child);
+
+impl Process {
+    fn send(&mut self, line: &str) -> Fallible {
+        Ok(writeln!(self.0.stdin.as_mut().ok_or("no input")?, "{line}")?)
+    }
+
+    /// A process prints one line for each that it reads, so the buffer holds nothing beyond this one.
+    fn receive(&mut self) -> Fallible<String> {
+        let output = BufReader::new(self.0.stdout.as_mut().ok_or("no output")?);
+        Ok(output.lines().next().ok_or("the process has ended")??)
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
+fn main() -> Fallible {
+    if let [_, algorithm, id, directory] = &Vec::from_iter(std::env::args())[..] {
+        return serve(algorithm, id.parse()?, Path::new(directory));
+    }
+    for algorithm in ["lazy", "eager"] {
+        let (directory, mut processes) = (tempfile::tempdir()?, Vec::new());
+        for id in (0..PROCESSES).map(|id| id.to_string()) {
+            let mut command = Command::new(std::env::current_exe()?);
+            command.args([algorithm, &id]).arg(directory.path().join(&id));
+            processes.push(Process(command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?));
+        }
+        let addresses = processes.iter_mut().map(Process::receive).collect::<Fallible<Vec<_>>>()?;
+        for line in [&addresses.join(" "), "count"] {
+            processes.iter_mut().try_for_each(|process| process.send(line))?;
+        }
+        processes.iter_mut().try_for_each(|process| process.receive().map(drop))?;
+        processes[0].send("read")?;
+        println!("{algorithm}: {}", processes[0].receive()?);
+    }
+    Ok(())
+}
