@@ -85,6 +85,11 @@ fn a_machine_on_disk_is_larger_than_its_memory() {
 }
 
 #[test]
+fn processes_that_share_a_page_lose_no_update() {
+    assert_eq!(run(env!("CARGO_BIN_EXE_shared_memory")), "lazy: [100, 100, 100, 300]\neager: [100, 100, 100, 300]\n");
+}
+
+#[test]
 fn threads_end_as_the_textbook_says() {
     let ends = [
         "two increments: [1] or [2]",

@@ -43,6 +43,8 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("single_copy", "single-copy (central server) object", "central-server"),
     ("atomic_snapshot", "atomic snapshot object", "snapshot-object"),
     ("ownership", "distributed shared memory (DSM)", "dsm distributed-shared-memory"),
+    ("eager_release", "eager release consistency", "erc"),
+    ("lazy_release", "lazy release consistency (LRC)", "lrc treadmarks"),
     ("two_phase", "two-phase commit (2PC)", "2pc two-phase-commit"),
     ("three_phase", "three-phase commit (3PC)", "3pc three-phase-commit"),
     ("first_vote", "atomic commit over total order broadcast", "total-order-commit"),

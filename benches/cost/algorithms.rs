@@ -1,6 +1,6 @@
 //! The algorithms as applications compose them, each with its workload.
 
-use crate::workloads::{Broadcasts, Commits, InTurn, Keys, Requests, TimedWrites, Transfers};
+use crate::workloads::{Broadcasts, Commits, CriticalSections, InTurn, Keys, Requests, TimedWrites, Transfers};
 use crate::{Cost, Load, PROCESSES as N, Value, changes, run, whole};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -25,6 +25,7 @@ use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::Rea
 use synod::replication::view::{self, View};
 use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup};
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy::SingleCopy};
+use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release};
 use synod::signature::Ideal;
 use synod::stack::{Both, Linked, Many, Stack, linked};
 use synod::time::clock::Clock;
@@ -343,6 +344,13 @@ fn registers() -> Vec<Algorithm> {
         Algorithm::new("abd", |load| run(|_| cells(), Keys::default(), changes, load)),
         Algorithm::new("single_copy", |load| {
             run(|_| over_links(SingleCopy::cells(0.into())), Keys::default(), whole, load)
+        }),
+        Algorithm::new("eager_release", |load| {
+            run(|_| over_links(EagerRelease::new(release::Config::new(N))), CriticalSections, whole, load)
+        })
+        .needing_all(),
+        Algorithm::new("lazy_release", |load| {
+            run(|_| over_links(LazyRelease::new(release::Config::new(N))), CriticalSections, whole, load)
         }),
     ];
     keyed.into_iter().chain(single.map(Algorithm::one_at_a_time)).collect()

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::commit::{self, Vote};
 use synod::quorum::ProcessSet;
+use synod::shared_memory::release::{self, Operation};
 use synod::stack::{Either, Keyed};
 use synod::time::clock::Reading;
 use synod::transaction::commit_wait::Note;
@@ -245,6 +246,28 @@ impl Workload<Access, Keyed<u64, register::Indication<Value>>> for InTurn {
 
     fn concurrency(&self, up: usize) -> u64 {
         up as u64
+    }
+}
+
+/// An operation writes one of a few words under a lock that all processes use.
+pub struct CriticalSections;
+
+impl Workload<release::Request<Value>, release::Response<Value>> for CriticalSections {
+    fn start(&mut self, number: u64, clients: &mut Clients<release::Request<Value>>) {
+        let section = [Operation::Acquire(0), Operation::Write(number % 10, Value(number)), Operation::Release(0)];
+        for (step, operation) in (0..).zip(section) {
+            clients.request(clients.process_of(number), release::Request { number: step, operation });
+        }
+    }
+
+    fn indicated(
+        &mut self,
+        _id: usize,
+        response: release::Response<Value>,
+        clients: &mut Clients<release::Request<Value>>,
+    ) {
+        assert!(response.result.is_ok(), "an operation was refused");
+        clients.finish_if(response.number == 2);
     }
 }
 

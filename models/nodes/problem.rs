@@ -34,6 +34,8 @@ pub enum Problem {
     Generals,
     /// A register, or a shared memory of several.
     Memory(Cells, Consistency),
+    /// A memory with locks, with the interface of [`synod::shared_memory::release`].
+    ReleaseConsistency,
     /// Atomic commitment.
     Commit,
     /// Strictly serializable transactions.

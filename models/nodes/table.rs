@@ -39,6 +39,7 @@ use synod::register::{
 };
 use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup, view::View};
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
+use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release::Config};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
 use synod::stack::{Both, Many, Stack, linked};
@@ -152,6 +153,10 @@ pub fn deployments() -> Vec<Deployment> {
         single_copy: atomic, Perfect, STOPS => single_copy::Register::<P>::register(Id::from(SERVER));
         atomic_snapshot: Memory(Scanned, Atomic), Perfect, STOPS => Stack::new(AtomicSnapshot::<P>::new(n), cells(n));
         ownership: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
+        eager_release: Problem::ReleaseConsistency, Perfect, BLOCKS => EagerRelease::<P>::new(Config::new(n));
+        lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS => LazyRelease::<P>::new(Config::new(n));
+        lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS =>
+            LazyRelease::<P>::new(Config::new(n).message_bytes(0)).collect_after(100);
 
         two_phase: Commit, Transport, WAITS => two_phase();
         two_phase: Commit, Transport, WAITS => two_phase().scalable();

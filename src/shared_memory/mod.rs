@@ -4,6 +4,8 @@
 //! | --- | --- | --- | --- |
 //! | [`single_copy`] | any object | links | while the owner is up |
 //! | [`ownership`] | a page of variables that migrates on access | links | while no process crashes |
+//! | [`eager_release`] | words and locks, with [`release`] consistency | links | while no process crashes |
+//! | [`lazy_release`] | words and locks, with [`release`] consistency | links | while a lock's processes are up |
 //! | [`atomic_snapshot`] | one value per writer, all read atomically | registers | despite crashes (wait-free) |
 //!
 //! A shared-memory algorithm is a layer on *cells*: keyed registers that take an [`Access`] and respond with an
@@ -19,8 +21,12 @@ use crate::stack::Keyed;
 use std::fmt::Debug;
 
 pub mod atomic_snapshot;
+pub mod eager_release;
+pub mod lazy_release;
+pub mod multiple_writer;
 pub mod ownership;
 pub mod paging;
+pub mod release;
 pub mod single_copy;
 
 /// Request: reads or writes the cell identified by a key of type `K`.

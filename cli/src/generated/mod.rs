@@ -68,8 +68,12 @@ pub fn run(
 }
 
 /// Shared code: its directory below `src/`, its name, and the algorithm whose systems check it.
-const SHARED: [(&str, &str, &str); 3] =
-    [("util", "quorum", "paxos"), ("actor", "stack", "fifo"), ("consensus", "replicated_log", "raft")];
+const SHARED: [(&str, &str, &str); 4] = [
+    ("util", "quorum", "paxos"),
+    ("actor", "stack", "fifo"),
+    ("consensus", "replicated_log", "raft"),
+    ("shared_memory", "multiple_writer", "lazy_release"),
+];
 
 /// A module to mutate: an algorithm, or shared code that the algorithm uses.
 #[derive(Clone, Copy)]

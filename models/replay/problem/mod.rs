@@ -10,6 +10,7 @@
 //! | consensus | `Consensus.tla` | at a restart |
 //! | generals | `Generals.tla` | at a restart |
 //! | registers, shared memory, state machines | `Histories.tla` | after 14 operations, or 6 concurrent ones |
+//! | release consistency | `ReleaseConsistency.tla` | at a restart |
 //! | commit | `Commit.tla`, for each transaction | |
 //! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
 //! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
@@ -29,6 +30,7 @@ pub mod handshake;
 pub mod machine;
 pub mod memory;
 pub mod mutex;
+pub mod release;
 pub mod transaction;
 
 use std::any::Any;
@@ -135,6 +137,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::StateMachine(machine) => machine::map(&machine::history(machine, history)),
         Problem::Generals => generals::map(n, &typed(history))?,
         Problem::Memory(cells, consistency) => memory::map(consistency, &memory::history(cells, n, history)),
+        Problem::ReleaseConsistency => release::map(n, &typed(history))?,
         Problem::Commit => commit::map(n, &typed(history)),
         Problem::Transaction { clocked: false } => transaction::map(&transaction::history(false, history)),
         Problem::Transaction { clocked: true } => {

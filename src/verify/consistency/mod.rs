@@ -6,7 +6,8 @@
 //! - [`Safe`], for a single-writer register: a read that overlaps no write returns the last value written.
 //!
 //! These are incremental checkers ([`Judge`]s), for use in model checking. To check a history recorded from a running
-//! key-value store, use [`linearizable()`] in [`recorded`]. For other objects and weaker models, use [`models`].
+//! key-value store, use [`linearizable()`] in [`recorded`]. For other objects and weaker models, use [`models`]. For a
+//! memory with locks, use [`release`].
 //!
 //! An incremental checker receives invocations (*calls*), responses (*answers*) and crashes as they occur. It keeps
 //! only what later events depend on, so it makes a compact history for a [`System`](crate::system::System): histories
@@ -37,6 +38,7 @@ pub mod models;
 pub mod recorded;
 mod register;
 mod regular;
+pub mod release;
 mod safe;
 #[cfg(test)]
 mod tests;

@@ -30,7 +30,8 @@ pub enum Long {
 
 /// Returns the long runs of a kind; none if it does not apply.
 pub fn long(row: &Deployment, kind: Long) -> Vec<Vec<Phase>> {
-    let is_sequential = matches!(row.problem, Problem::Memory(..) | Problem::Mutex | Problem::Handshake);
+    let is_sequential =
+        matches!(row.problem, Problem::Memory(..) | Problem::ReleaseConsistency | Problem::Mutex | Problem::Handshake);
     let has_stream = !is_one_shot(row) && !matches!(row.problem, Problem::Detector { .. } | Problem::Election { .. });
     // Stubborn links send each message for ever, so their load has to be small.
     let repeats_for_ever = matches!(row.algorithm, "stubborn" | "once");

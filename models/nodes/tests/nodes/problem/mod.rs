@@ -20,6 +20,7 @@ mod handshake;
 mod machine;
 mod memory;
 mod mutex;
+mod release;
 mod snapshot;
 mod transaction;
 
@@ -64,6 +65,7 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::StateMachine(machine) => Box::new(machine::Commands::new(machine)),
         Problem::Generals => Box::<generals::Command>::default(),
         Problem::Memory(cells, consistency) => Box::new(memory::Accesses { cells, consistency }),
+        Problem::ReleaseConsistency => Box::<release::CriticalSections>::default(),
         Problem::Commit => Box::<commit::Commits>::default(),
         Problem::Transaction { clocked } => Box::new(transaction::Transactions::new(clocked)),
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
@@ -74,7 +76,7 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
     }
 }
 
-pub const ORACLES: [(&str, fn()); 15] = [
+pub const ORACLES: [(&str, fn()); 16] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("broadcast", delivery::rejects_broadcasts),
@@ -83,6 +85,7 @@ pub const ORACLES: [(&str, fn()); 15] = [
     ("generals", generals::rejects),
     ("register", memory::rejects_registers),
     ("shared_memory", memory::rejects_scans),
+    ("release_consistency", release::rejects),
     ("commit", commit::rejects),
     ("transaction", transaction::rejects),
     ("detector", detector::rejects),
