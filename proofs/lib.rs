@@ -48,6 +48,7 @@ mod commit;
 mod consensus;
 mod crdt;
 mod in_order;
+mod merkle;
 mod quorum;
 mod raid;
 mod register;

@@ -79,6 +79,7 @@
 //! | [`stack`] | composition: a layer on a module, an actor over lossy links, one instance per key |
 //! | [`quorum`] | quorum systems |
 //! | [`sharding`] | consistent hashing |
+//! | [`merkle`] | Merkle trees, which find the keys in which two replicas differ |
 //! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
 //! | [`received`] | duplicate detection in bounded memory |
 //! | [`in_order`] | a reordering buffer |
@@ -143,7 +144,7 @@ mod verify;
 
 pub use actor::{by_hand, crash_stop, event, stack, step};
 pub use util::{
-    bytes, copies, in_order, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
+    bytes, copies, in_order, merkle, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
 };
 #[cfg(checkers)]
 pub use verify::{check, consistency, system};

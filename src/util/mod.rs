@@ -3,6 +3,7 @@
 pub mod bytes;
 pub mod copies;
 pub mod in_order;
+pub mod merkle;
 pub mod patch;
 pub mod quorum;
 pub mod random;
