@@ -1,15 +1,18 @@
 //! The systems of [`synod::crdt::merged`].
 
 use super::runs::{lossy, putting, recovering};
-use super::spec::{LOSSY, held};
-use super::{Copies, map};
+use super::spec::{LOSSLESS, LOSSY, held};
+use super::{Copies, lossless, map};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use crate::live::over_fair_links;
 use std::time::Duration;
 use synod::crdt::last_writer::{LastWriter, Write};
-use synod::crdt::merged::Merged;
-use synod::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned};
-use synod::system::System;
+use synod::crdt::merged::{Merged, MerkleExchange};
+use synod::crdt::multi_value::{MultiValue, Siblings};
+use synod::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned};
+use synod::shared_map::SharedMap;
+use synod::system::{Limit, Network, System};
 use synod::time::lamport::Timestamp;
 use synod::time::vector::VectorClock;
 
@@ -37,14 +40,36 @@ systems! {
         recovering(map(vec![Merged::new(2, Map::default(), Duration::from_millis(10))
             .probing(); 2], putting(&["a", "b"]))),
     );
+    /// Merkle exchange: one process writes; messages are lost without limit, and the replicas converge
+    merkle: verified(2_291, converges(over_fair_links(exchanging(0, &["a", ""]))));
+    /// Merkle exchange: a key is added and removed during two exchanges, and a message is duplicated
+    merkle_removes: verified(
+        6_650, exchanging(0, &["a-", ""]).firings(2).network(Network::unordered().duplication(1)),
+    );
+    /// Merkle exchange: two processes write, and one has more entries than a message carries
+    merkle_both: verified(541, exchanging(0, &["aB", "c"]).firings(1));
+    /// Merkle exchange: a second process overwrites a key, and a third fetches from both at once
+    merkle_three: verified(29_479, exchanging(0, &["a", "b", ""]).firings(1).network(Network::fifo()));
+    /// Merkle exchange: one process writes, and either restarts
+    merkle_recovers: verified(
+        9_717, converges(over_fair_links(exchanging(0, &["a", ""])).crash_recovery(1).fair_recovery()),
+    );
+    /// Merkle exchange: a process overwrites a key, and loses its snapshot in a restart during an exchange
+    merkle_restart: verified(
+        6_840, exchanging(0, &["ab", ""]).firings(2).network(Network::fifo().loss(Limit::Unlimited)).crash_recovery(1),
+    );
+    /// Merkle exchange: the maps have 17 further keys, so the comparison descends into the trees
+    merkle_descends: verified(700, exchanging(17, &["a-", ""]).firings(2).network(Network::fifo()));
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
     wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let held = |words| held(LOSSY, lossy(writing(Map::default(), words)));
-    Suite::of(held(&["a-", "b"]).taking(51), held(&["a-", "b-", "c"]))
+    let whole = |words| held(LOSSY, lossy(writing(Map::default(), words)));
+    let mut suite = Suite::of(whole(&["a-", "b"]).taking(51), whole(&["a-", "b-", "c"]));
+    suite.sampled.push(held(LOSSLESS, exchanging(0, &["a-", "b"]).firings(3).network(Network::fifo())));
+    suite
 }
 
 type Map = LastWriter<bool, char>;
@@ -88,5 +113,74 @@ impl Mergeable for Skewed {
 
     fn from_parts(parts: &[Self::Part]) -> Self {
         Skewed(Map::from_parts(parts))
+    }
+}
+
+type Exchanging = System<MerkleExchange<Padded>, Copies>;
+
+/// Returns replicas that start with `padding` keys which no edit touches, and send one entry in a message.
+fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
+    let first =
+        Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
+    let actor = Merged::new(words.len(), first, Duration::from_millis(10)).merkle().message_bytes(0);
+    // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
+    lossless(map(vec![actor; words.len()], putting(words))).without_property("all have seen the same")
+}
+
+fn converges(system: Exchanging) -> Exchanging {
+    system
+        .eventually_always("replicas converge")
+        .processes(|all| all.states().all(|(_, one)| all.states().all(|(_, other)| one.copy() == other.copy())))
+}
+
+/// A multi-value map with room for further keys besides the two of the workloads. It keeps no tombstones, so the
+/// exchange must also find the keys that the sender lacks.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Padded(MultiValue<u8, char>);
+
+fn unpadded(changes: Vec<(u8, Vec<char>)>) -> Vec<(bool, Vec<char>)> {
+    changes.into_iter().map(|(key, letters)| (key == 1, if key < 2 { letters } else { vec!['?'] })).collect()
+}
+
+impl Crdt for Padded {
+    type Edit = Edit;
+    type Update = <MultiValue<u8, char> as Crdt>::Update;
+    type Change = (bool, Vec<char>);
+
+    fn prepare(&self, dot: Dot, Put { key, value }: Edit) -> Result<Self::Update, Refusal> {
+        self.0.prepare(dot, Put { key: key.into(), value })
+    }
+
+    fn apply(&mut self, dot: Dot, update: Self::Update) -> Vec<Self::Change> {
+        unpadded(self.0.apply(dot, update))
+    }
+}
+
+impl Mergeable for Padded {
+    type Part = <MultiValue<u8, char> as Mergeable>::Part;
+
+    fn merge(&mut self, version: &VectorClock, other: &Versioned<Self>) -> Vec<Self::Change> {
+        unpadded(self.0.merge(version, &Versioned { version: other.version.clone(), value: other.value.0.clone() }))
+    }
+
+    fn parts(&self) -> Vec<Self::Part> {
+        self.0.parts()
+    }
+
+    fn from_parts(parts: &[Self::Part]) -> Self {
+        Padded(MultiValue::from_parts(parts))
+    }
+}
+
+impl MergeableMap for Padded {
+    type Key = u8;
+    type Entry = Siblings<char>;
+
+    fn entries(&self) -> &SharedMap<u8, Siblings<char>> {
+        self.0.entries()
+    }
+
+    fn from_entries(entries: SharedMap<u8, Siblings<char>>) -> Self {
+        Padded(MultiValue::from_entries(entries))
     }
 }

@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 
 /// A last-writer-wins map from keys `K` to values `V`. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct LastWriter<K: Ord + Clone, V: Clone>(SharedMap<K, Write<V>>);
+pub struct LastWriter<K: Ord + Clone, V: Clone>(pub(super) SharedMap<K, Write<V>>);
 
 /// The value of a key, or its tombstone.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

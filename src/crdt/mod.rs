@@ -24,6 +24,7 @@
 #![doc(alias("strong eventual consistency"))]
 
 pub mod last_writer;
+mod map;
 pub mod merged;
 pub mod multi_value;
 mod replica;
@@ -34,6 +35,7 @@ pub mod text;
 pub mod transformation;
 mod value;
 
+pub use map::MergeableMap;
 pub use replica::{OnBroadcast, OnLog, Replica, State};
 pub use sequence::Sequence;
 pub use value::{Crdt, Dot, Mergeable, Versioned, in_bounded_parts, in_parts};

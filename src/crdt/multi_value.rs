@@ -31,7 +31,7 @@ use std::collections::BTreeSet;
 
 /// A multi-value map from keys `K` to one or more values `V`. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct MultiValue<K: Ord + Clone, V: Ord + Clone>(SharedMap<K, Siblings<V>>);
+pub struct MultiValue<K: Ord + Clone, V: Ord + Clone>(pub(super) SharedMap<K, Siblings<V>>);
 
 /// The concurrent values of a key, each with the ID of its write.
 pub type Siblings<V> = BTreeSet<(Dot, V)>;

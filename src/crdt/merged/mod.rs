@@ -13,7 +13,8 @@
 //!
 //! **Cost** among n processes: each sends n-1 messages per interval. Each message carries the whole state, which must
 //! fit into one transport message. With [`Merged::probing`] the messages are small, and the state goes only to a peer
-//! that has answered and lacks an edit. A store of changes writes only what an edit or a merge has changed. For large
+//! that has answered and lacks an edit. With [`Merged::merkle`] a map sends only the entries that differ, after about
+//! log₁₆ k round trips for k keys. A store of changes writes only what an edit or a merge has changed. For large
 //! values, use a [`Replica`](super::Replica).
 //!
 //! **Deviations.** The source sends a state once, after its edit. If the last such message is lost, the replicas never
@@ -24,6 +25,14 @@
 //! `docs/runs/merged.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("state-based CRDT", "CvRDT"))]
+
+mod exchange;
+#[cfg(test)]
+mod exchange_tests;
+mod snapshot;
+
+pub use exchange::{ExchangeMessage, ExchangeState, MerkleExchange};
+pub use snapshot::{Query, Reply};
 
 use crate::crdt::{Indication, Mergeable, Request, Versioned};
 use crate::event::{Emit, Event, others};

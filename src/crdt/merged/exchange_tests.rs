@@ -1,0 +1,107 @@
+//! Tests of the Merkle exchange, with maps that are too large for a model checker.
+
+use super::{ExchangeMessage, Merged, MerkleExchange};
+use crate::by_hand::Cluster;
+use crate::crdt::{MergeableMap, Put, Request, last_writer::LastWriter, multi_value::MultiValue};
+use crate::random::Random;
+use crate::size;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+type Map = LastWriter<usize, Vec<u8>>;
+
+fn cluster<T: MergeableMap + Default>(processes: usize, bytes: u64) -> Cluster<MerkleExchange<T>> {
+    Cluster::new(vec![Merged::new(processes, T::default(), Duration::ZERO).merkle().message_bytes(bytes); processes])
+}
+
+fn put<V>(key: usize, value: Option<V>) -> Request<Put<usize, V>> {
+    Request::Edit { number: 0, edit: Put { key, value } }
+}
+
+/// Each replica must at all times equal the result of merging whole states, which this test does on the side.
+fn matches_whole_states<T: MergeableMap<Edit = Put<usize, usize>> + Default>() {
+    for seed in 0..6 {
+        let (mut cluster, mut random) = (cluster::<T>(3, 100 << seed), Random::new(seed));
+        let first = cluster.processes[0].state.copy().clone();
+        let (mut copies, mut merges) = (BTreeMap::from([(first.version.clone(), first)]), 0);
+        for step in 0..1_500 {
+            let (mut id, place) = (random.below(3), random.below(cluster.in_flight.len().max(1)));
+            let before = Vec::from_iter(cluster.processes.iter().map(|process| process.state.copy().clone()));
+            match (random.below(100), cluster.in_flight.get(place).cloned()) {
+                (0, _) => cluster.restart(id),
+                (1..20, _) => cluster.request(id, put(random.below(80), (step % 4 > 0).then_some(step))),
+                (20..26, _) | (_, None) => cluster.timeout(id, ()),
+                (26..29, _) => _ = cluster.in_flight.remove(place),
+                (29..35, Some(message)) => cluster.in_flight.push_back(message),
+                (_, Some((_, to, _))) => {
+                    id = to;
+                    cluster.deliver(place);
+                    let after = cluster.processes[id].state.copy();
+                    let explains = |other| {
+                        let mut whole = before[id].clone();
+                        whole.merge(other);
+                        whole == *after
+                    };
+                    let mut sources = copies.values().filter(|other| {
+                        other.version.at_most(&after.version) && !other.version.at_most(&before[id].version)
+                    });
+                    assert!(*after == before[id] || sources.any(explains), "seed {seed}, step {step}");
+                    merges += usize::from(*after != before[id]);
+                }
+            }
+            let copy = cluster.processes[id].state.copy();
+            assert_eq!(copies.entry(copy.version.clone()).or_insert(copy.clone()), copy, "seed {seed}, step {step}");
+        }
+        assert!(merges > 10, "seed {seed}: only {merges} merges");
+        for id in (0..3).cycle().take(9) {
+            cluster.timeout(id, ());
+            cluster.settle();
+        }
+        let mut states = cluster.processes.iter().map(|process| &process.state);
+        assert!(states.all(|state| state.is_idle() && state.copy() == cluster.processes[0].state.copy()));
+    }
+}
+
+#[test]
+fn both_maps_match_whole_states_despite_losses_duplicates_and_restarts() {
+    matches_whole_states::<LastWriter<usize, usize>>();
+    matches_whole_states::<MultiValue<usize, usize>>();
+}
+
+/// Runs an exchange from process 0, with `ticks` further intervals during each message. Returns the replies' sizes.
+fn replies(cluster: &mut Cluster<MerkleExchange<Map>>, ticks: usize) -> Vec<u64> {
+    let mut sizes = Vec::new();
+    cluster.timeout(0, ());
+    while let Some((_, _, message)) = cluster.in_flight.front() {
+        if let ExchangeMessage::Reply(..) = message {
+            sizes.push(size::of(message));
+            (0..ticks).for_each(|_| cluster.timeout(0, ()));
+        }
+        cluster.deliver(0);
+    }
+    assert_eq!(cluster.processes[0].state.copy(), cluster.processes[1].state.copy());
+    sizes
+}
+
+#[test]
+fn large_values_cross_a_slow_link_once_and_in_bounded_messages() {
+    let mut cluster = cluster::<Map>(2, 100_000);
+    (0..40).for_each(|key| cluster.request(0, put(key, Some(vec![1; 64_000]))));
+    assert_eq!(Vec::from_iter(replies(&mut cluster, 5).iter().map(|bytes| bytes / 64_000)), [2; 20]);
+    (0..10).for_each(|key| cluster.request(0, put(key, Some(vec![2; 64_000]))));
+    let values = Vec::from_iter(replies(&mut cluster, 5).iter().map(|bytes| bytes / 64_000));
+    assert_eq!((values.iter().sum::<u64>(), values.iter().max()), (10, Some(&2)));
+}
+
+#[test]
+fn a_replica_that_is_up_to_date_costs_two_messages() {
+    let mut cluster = cluster::<Map>(2, 0);
+    cluster.timeout(0, ());
+    assert!(cluster.in_flight.is_empty(), "there is nothing to offer before the first edit");
+    cluster.request(0, put(1, Some(vec![1])));
+    let messages = [(); 2].map(|()| {
+        cluster.timeout(0, ());
+        cluster.settle()
+    });
+    assert_eq!(messages, [4, 2]);
+}
