@@ -213,6 +213,11 @@ fn crdts() -> Vec<Algorithm> {
     vec![
         Algorithm::new("last_writer", |load| edits(LastWriter::default(), put, load)),
         Algorithm::new("multi_value", |load| edits(MultiValue::default(), put, load)),
+        Algorithm::new("merged/merkle", |load| {
+            let finishes = |_, answer| matches!(answer, crdt::Indication::Edited(_)).into();
+            let actor = |_| crdt::merged::Merged::new(N, LastWriter::default(), INTERVAL).merkle();
+            run(actor, Requests { request: put, finishes }, changes, load)
+        }),
         Algorithm::new("text", |load| {
             edits(
                 Text::default(),

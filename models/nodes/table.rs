@@ -230,6 +230,10 @@ pub fn deployments() -> Vec<Deployment> {
             Merged::new(n, LastWriter::<P, P>::default(), DELAY);
         merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY).probing();
+        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+            Merged::new(n, LastWriter::<P, P>::default(), DELAY).merkle();
+        merged: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
+            Merged::new(n, MultiValue::<P, P>::default(), DELAY).merkle();
         text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
             Stack::new(Replica::on_log(Text::default()), Logged::new(n));
         transformation: Problem::Crdt(Crdt::Transformed), Ordered, STOPS =>

@@ -59,7 +59,7 @@ fn main() {
             let name = if number == 1 { row.algorithm.to_string() } else { format!("{}::{number}", row.algorithm) };
             trials.push(trial(format!("short::{name}"), row, plan::short(&row), SHORT));
             // The other forms of these algorithms are documented not to scale.
-            let scales = |row: &Deployment| row.source.contains("scalable") || row.source.contains("probing");
+            let scales = |row: &Deployment| ["scalable", "probing", "merkle"].iter().any(|it| row.source.contains(it));
             if !scales(&row) && rows.iter().any(scales) {
                 continue;
             }
