@@ -7,22 +7,29 @@ use synod::shared_memory::release::Config;
 fn diffs_merge(take: fn(&mut Pages<usize>, &Config) -> Vec<Diff<usize>>) {
     let config = Config::new(2);
     let (mut copies, mut expected) = ([Pages::default(), Pages::default()], [None; 3]);
-    let publish = |copies: &mut [Pages<usize>; 2], from: usize| {
-        for (address, value) in take(&mut copies[from], &config).into_iter().flatten() {
-            copies[1 - from].apply(&config, address, value);
+    let mut in_flight = Vec::new();
+    let deliver = |copies: &mut [Pages<usize>; 2], in_flight: &mut Vec<(usize, Diff<usize>)>| {
+        for (from, diff) in in_flight.drain(..) {
+            diff.into_iter().for_each(|(address, value)| copies[1 - from].apply(&config, address, value));
         }
     };
-    for _ in 0..4 {
+    for _ in 0..3 {
         // Process 0 writes words 0 and 2, and process 1 writes word 1.
         let (address, value) = (any_within("address", 0..=2), any_within("value", 0..=1));
-        copies[address % 2].write(&config, address as u64, value);
+        let writer = address % 2;
+        copies[writer].write(&config, address as u64, value);
         expected[address] = Some(value);
         if any_within("releases", 0..=1) == 1 {
-            publish(&mut copies, address % 2);
+            in_flight.extend(take(&mut copies[writer], &config).into_iter().map(|diff| (writer, diff)));
+        }
+        if any_within("delivers", 0..=1) == 1 {
+            deliver(&mut copies, &mut in_flight);
         }
     }
-    publish(&mut copies, 0);
-    publish(&mut copies, 1);
+    for (writer, copy) in copies.iter_mut().enumerate() {
+        in_flight.extend(take(copy, &config).into_iter().map(|diff| (writer, diff)));
+    }
+    deliver(&mut copies, &mut in_flight);
     assert!(
         copies.iter().all(|copy| [0, 1, 2].map(|address| copy.read(address).copied()) == expected),
         "a write is lost"

@@ -1,8 +1,9 @@
-//! Merging diffs: the order among authors does not matter, and a diff supersedes those that happen before it.
+//! Merging diffs: the order among authors does not matter, and an author's own write supersedes the diffs that it has
+//! merged.
 
 use crate::choices::any_within;
-use stateright::actor::Id;
 use synod::shared_memory::lazy_release::{Entry, Log};
+use synod::stateright::actor::Id;
 
 /// A log, and the two words that result from it.
 #[derive(Clone, Default)]
