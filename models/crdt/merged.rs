@@ -12,7 +12,7 @@ use synod::crdt::merged::{Merged, MerkleExchange};
 use synod::crdt::multi_value::{MultiValue, Siblings};
 use synod::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned};
 use synod::shared_map::SharedMap;
-use synod::system::{Limit, Network, System};
+use synod::system::{Limit, Network, System, Timing};
 use synod::time::lamport::Timestamp;
 use synod::time::vector::VectorClock;
 
@@ -42,6 +42,8 @@ systems! {
     );
     /// Merkle exchange: one process writes; messages are lost without limit, and the replicas converge
     merkle: verified(2_291, converges(over_fair_links(exchanging(0, &["a", ""]))));
+    /// Merkle exchange: one process writes twice, so a second snapshot must replace the first; messages are timely
+    merkle_twice: verified(356, converges(exchanging(0, &["ab", "C"]).timing(Timing::Synchronous { unit: INTERVAL })));
     /// Merkle exchange: a key is added and removed during two exchanges, and a message is duplicated
     merkle_removes: verified(
         6_650, exchanging(0, &["a-", ""]).firings(2).network(Network::unordered().duplication(1)),
@@ -116,13 +118,15 @@ impl Mergeable for Skewed {
     }
 }
 
+const INTERVAL: Duration = Duration::from_millis(10);
+
 type Exchanging = System<MerkleExchange<Padded>, Copies>;
 
 /// Returns replicas that start with `padding` keys which no edit touches, and send one entry in a message.
 fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
     let first =
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
-    let actor = Merged::new(words.len(), first, Duration::from_millis(10)).merkle().message_bytes(0);
+    let actor = Merged::new(words.len(), first, INTERVAL).merkle().message_bytes(0);
     // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
     lossless(map(vec![actor; words.len()], putting(words))).without_property("all have seen the same")
 }

@@ -3,7 +3,7 @@
 pub mod spec;
 
 use crate::Algorithm;
-use crate::shared_memory::release::{Programs, Run, runs, system};
+use crate::shared_memory::release::{Programs, Run, race_free, runs, system};
 use synod::shared_memory::eager_release::{EagerRelease, State};
 use synod::shared_memory::release::Config;
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
@@ -29,6 +29,8 @@ systems! {
     one_lock: verified(824, runs::one_lock(Eager::new));
     /// two processes write different words of one page at the same time, under different locks
     false_sharing: verified(278, runs::false_sharing(Eager::new));
+    /// each of two processes keeps its own word while the other's updates of the same page arrive
+    own_words: verified(84, runs::own_words(Eager::new));
     /// three processes share two words, and a message carries only one
     small_messages: verified(3_005, runs::small_messages(Eager::new));
     /// the source's example 8.1: a pointer passes through two locks, and its target reads 7
@@ -68,7 +70,7 @@ fn word(state: &State<usize>) -> Option<usize> {
 }
 
 fn pushes() -> System<Eager, Run> {
-    system(Eager::new(Config::new(3)), runs::BYSTANDER).always("released writes are everywhere").everything(|view| {
+    race_free(Eager::new(Config::new(3)), runs::BYSTANDER).always("released writes are everywhere").everything(|view| {
         view.history.remaining[0] > 0 || view.processes.states().all(|(_, state)| word(state) == Some(1))
     })
 }

@@ -29,6 +29,8 @@ systems! {
     one_lock: verified(296, runs::one_lock(Lazy::new));
     /// two processes write different words of one page at the same time, under different locks
     false_sharing: verified(183, runs::false_sharing(Lazy::new));
+    /// each of two processes keeps its own word while the other's diffs of the same page are collected
+    own_words: verified(2_299, runs::own_words(collecting));
     /// three processes share two words, and a message carries only one
     small_messages: verified(344, runs::small_messages(Lazy::new));
     /// the source's example 8.1: a pointer passes through two locks, and its target reads 7

@@ -123,6 +123,8 @@ pub fn system<A: Releasing + Clone>(actor: A, programs: Programs) -> System<A, R
 /// effect then shows that the run is sequentially consistent.
 pub fn sequential_without_races<A: Releasing>(system: System<A, Run>) -> System<A, Run> {
     system
+        .sometimes("a read returns a written value")
+        .history(Run::has_read_a_value)
         .always("sequential consistency without races")
         .given(history(|run: &Run| run.is_race_free() && run.has_read_a_value()))
         .history(|run| !run.is_race_free() || !run.has_stale_read)

@@ -64,6 +64,15 @@ pub fn false_sharing<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Ru
         .history(|run| run.reads == [[Some(4)], [Some(2)]])
 }
 
+/// Two processes write and read only their own words of one page.
+pub fn own_words<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
+    const PROGRAMS: Programs = &[
+        &[Acquire(0), Write(0, 1), Release(0), Read(0)],
+        &[Acquire(1), Write(1, 2), Release(1), Acquire(1), Write(1, 3), Release(1), Read(1)],
+    ];
+    race_free(new(Config::new(2)), PROGRAMS)
+}
+
 /// Runs [`TWO_WORDS`] with one word in each message.
 pub fn small_messages<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
     race_free(new(Config::new(3).message_bytes(0)), TWO_WORDS)

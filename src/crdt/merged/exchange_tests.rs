@@ -6,6 +6,7 @@ use crate::crdt::{MergeableMap, Put, Request, last_writer::LastWriter, multi_val
 use crate::random::Random;
 use crate::size;
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 use std::time::Duration;
 
 type Map = LastWriter<usize, Vec<u8>>;
@@ -104,4 +105,37 @@ fn a_replica_that_is_up_to_date_costs_two_messages() {
         cluster.settle()
     });
     assert_eq!(messages, [4, 2]);
+}
+
+#[test]
+fn both_sides_keep_a_snapshot_until_the_exchange_ends() {
+    let mut cluster = cluster::<Map>(2, 0);
+    cluster.request(0, put(1, Some(vec![1])));
+    cluster.timeout(0, ());
+    let idle = [(); 4].map(|()| {
+        cluster.deliver(0);
+        [0, 1].map(|id| cluster.processes[id].state.is_idle())
+    });
+    assert_eq!(idle, [[false, false], [false, false], [false, true], [true, true]]);
+}
+
+/// A key with the same hash as its neighbor, so that the two share a position in the tree.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Paired(u8);
+
+impl Hash for Paired {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (self.0 / 2).hash(hasher);
+    }
+}
+
+#[test]
+fn a_reply_does_not_end_between_keys_of_one_position() {
+    let mut cluster = cluster::<LastWriter<Paired, u8>>(2, 0);
+    for key in 0..6 {
+        cluster.request(0, Request::Edit { number: 0, edit: Put { key: Paired(key), value: Some(key) } });
+    }
+    cluster.timeout(0, ());
+    cluster.settle();
+    assert_eq!(cluster.processes[1].state.copy().value.iter().count(), 6);
 }
