@@ -1,17 +1,17 @@
-//! Primary-backup replication of the key-value state machine on two nodes. A three-node Raft cluster arbitrates
-//! failover.
-//!
-//! Each view is a key written with put-if-absent, so no view number is assigned twice. One flag for all views, as in
-//! the textbook test-and-set, would allow only a single failover.
+//! Primary-backup replication of the key-value state machine on two nodes. An arbitration server, replicated by Raft on
+//! three nodes, grants the views for two failovers.
 
 use std::error::Error;
-use synod::consensus::raft;
+use synod::consensus::raft::{self, Configuration, Raft};
+use synod::event::processes;
 use synod::link::perfect::PerfectLinks;
 use synod::replication::primary_backup::PrimaryBackup;
+use synod::replication::primary_backup::arbitration::Command::{Joined, TestAndSet};
+use synod::replication::primary_backup::arbitration::{Arbitration, Denial};
 use synod::replication::view::{Indication, Request, View};
 use synod::runtime::store::{Disk, Memory, Owner};
 use synod::runtime::{Node, transport::memory::Hub};
-use synod::service::key_value::{Command, Condition, KeyValue, Output, server};
+use synod::service::key_value::{Command, Condition, KeyValue, Output};
 use synod::stack::Stack;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
@@ -19,26 +19,19 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Fallible<()> {
     let (hub, mut arbiters, mut requests) = (Hub::default(), Vec::new(), 0);
+    let server = Raft::new(Configuration::new(processes(3).collect())?, Arbitration::new(2, View::new(0, [0, 1]))?);
     for id in 0..3 {
-        arbiters.push(
-            Node::builder(server(3))
-                .id(id)
-                .processes(3)
-                .transport(hub.transport())
-                .store(Memory::new())
-                .start()
-                .await?,
-        );
+        let node = Node::builder(server.clone()).id(id).processes(3).transport(hub.transport());
+        arbiters.push(node.store(Memory::new()).start().await?);
     }
-    let mut claim = async |view: &View| -> Fallible<bool> {
+    let mut arbitrate = async |command| -> Fallible<Result<View, Denial>> {
         requests += 1;
-        let (key, value) = (format!("views/{}", view.number).as_str().into(), format!("{:?}", view.members).into());
-        let put = raft::Request::Propose {
-            number: requests,
-            command: Command::Put { key, value, condition: Condition::Absent },
-        };
-        let answer = arbiters[0].call_again(put, raft::Request::is_answered_by, raft::Indication::is_too_early).await?;
-        Ok(matches!(answer, raft::Indication::Applied { output: Output::Done { .. }, .. }))
+        let request = raft::Request::Propose { number: requests, command };
+        let is_too_early = raft::Indication::is_too_early;
+        match arbiters[0].call_with_retry(request, raft::Request::is_answered_by, is_too_early).await? {
+            raft::Indication::Applied { output, .. } => Ok(output),
+            other => Err(format!("the arbitration server has not applied the command: {other:?}").into()),
+        }
     };
 
     // The node storage holds no data here. It only lets a node detect that it has restarted and lost its state.
@@ -61,8 +54,8 @@ async fn main() -> Fallible<()> {
 
     for (number, primary, backup) in [(1, 0, 1), (3, 1, 0)] {
         nodes[primary].shutdown().await?;
-        let (alone, both) = (View::new(number, [backup]), View::new(number + 1, [backup, primary]));
-        assert!(claim(&alone).await? && !claim(&View::new(number, [primary])).await?, "a number is given once");
+        let alone = arbitrate(TestAndSet(View::new(number, [backup]))).await??;
+        assert!(arbitrate(TestAndSet(View::new(number, [primary]))).await?.is_err(), "a number is granted once");
         nodes[backup].call(Request::View(alone), Request::is_answered_by).await?;
         let read = Request::Read { number, query: Command::Get { key: "drink".into() } };
         if let Indication::Answered(_, Output::Holds(Some(held))) =
@@ -71,8 +64,10 @@ async fn main() -> Fallible<()> {
             println!("node {backup} alone has {:?}", held.value);
         }
         nodes[primary] = start(primary, false).await?;
-        assert!(claim(&both).await?);
-        nodes[primary].call(Request::View(both), Request::is_answered_by).await?;
+        let both = arbitrate(TestAndSet(View::new(number + 1, [backup, primary]))).await??;
+        if let Indication::Joined(view) = nodes[primary].call(Request::View(both), Request::is_answered_by).await? {
+            arbitrate(Joined(primary.into(), view)).await??;
+        }
     }
     Ok(())
 }

@@ -101,7 +101,7 @@ impl Layer for User {
 }
 
 /// Translates an operation of the register to a request for the journal.
-pub(super) fn as_command(request: &Request<Value>) -> view::Request<Option<Value>> {
+pub fn as_command(request: &Request<Value>) -> view::Request<Option<Value>> {
     match *request {
         Request::Read { number } => view::Request::Read { number, query: None },
         Request::Write { number, value } => view::Request::Apply { number, command: Some(value) },

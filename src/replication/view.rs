@@ -1,6 +1,6 @@
 //! The interface of replication protocols whose numbered views come from an external configuration service.
 //!
-//! That service, for example a Raft store with a conditional put, must follow three rules:
+//! That service, for example an [arbitration server](super::primary_backup::arbitration), must follow three rules:
 //!
 //! 1. No two views have the same number.
 //! 2. The first member of a view was a member of every earlier view, or of every view since it last

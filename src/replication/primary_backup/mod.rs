@@ -7,7 +7,7 @@
 //! **Model**: asynchronous processes; FIFO links, such as `PerfectLinks::new().in_order()`; [views](super::view) from
 //! an external service. Replicas are kept in memory. A restarted process has no replica, and blocks its view until the
 //! next view transfers the state to it or removes it. A process detects its restart from its storage, so a node needs a
-//! store on disk. `examples/failover.rs` runs two members.
+//! store on disk. [`arbitration`] is such a service, and `examples/failover.rs` runs two members with it.
 //!
 //! **Faults**: crash, restart.
 //!
@@ -29,6 +29,7 @@
 
 #![doc(alias = "passive replication")]
 
+pub mod arbitration;
 mod member;
 mod message;
 mod process;
