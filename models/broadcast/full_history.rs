@@ -1,0 +1,62 @@
+//! The systems of [`synod::broadcast::full_history`].
+
+use super::{Broadcasting, Deliveries, Payload, agreement, broadcasting, delivery, happens, ordered_system, validity};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use synod::broadcast::Message;
+use synod::broadcast::best_effort::BestEffort;
+use synod::broadcast::eager::Eager;
+use synod::broadcast::full_history::FullHistory;
+use synod::stack::Stack;
+use synod::system::{Limit, Network, System};
+
+/// Returns the registry entry for causal broadcast by full history.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "full_history",
+        family: "broadcast",
+        summary: "causal order without waiting: each message carries all that happened before it",
+        spec: "Delivery.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+systems! {
+    /// three processes over best-effort broadcast; one broadcasts twice, another once, and any two may crash: validity
+    /// holds without agreement below
+    best_effort: verified(2_361, three_messages(validity(ordered_system(best_effort(3)))).crash_stop(2));
+    /// as `best_effort`, without crashes and with unlimited loss and duplication: causal order still holds
+    any_network: verified(177, three_messages(ordered_system(best_effort(3))).network(any_network()));
+    /// three processes over eager broadcast; two broadcast, and any two may crash: agreement is preserved
+    eager: verified(1_284, super::runs::two_senders(agreement(validity(ordered_system(eager(3)))), 2));
+    /// a sender crashes during a best-effort broadcast: expects that only one of the others delivers the message
+    sender_stops: violated(
+        414, "agreement", 4, three_messages(agreement(ordered_system(best_effort(3)))).crash_stop(1),
+    );
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let held = |n, scripts| delivery::broadcasting("MCDeliveryCausal", best_effort(n), 1, scripts);
+    Suite::in_full_view(held(3, &[&[1, 3], &[2], &[]]).taking(2_060), held(4, &[&[1, 3], &[2, 5], &[], &[4]]))
+}
+
+type History = Vec<Message<Payload>>;
+
+fn best_effort(n: usize) -> Vec<Stack<FullHistory<Payload>, BestEffort<History>>> {
+    vec![Stack::new(FullHistory::new(), BestEffort::new(n)); n]
+}
+
+fn eager(n: usize) -> Vec<Stack<FullHistory<Payload>, Eager<History>>> {
+    vec![Stack::new(FullHistory::new(), Eager::new(n)); n]
+}
+
+fn any_network() -> Network {
+    Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)
+}
+
+fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    happens::everything_arrives(broadcasting(broadcasting(system, 0, [1, 3]), 1, [2]), 3)
+}

@@ -1,0 +1,77 @@
+//! The systems of [`synod::link::mailbox`].
+
+use super::{Payload, Traffic, delivery, happens, in_order, sending, system};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use std::time::Duration;
+use synod::link::mailbox::Mailboxes;
+use synod::shared_memory::single_copy::{Cells, SingleCopy};
+use synod::stack::Stack;
+use synod::system::{Faults, System, View};
+
+/// Returns the registry entry for links over shared memory.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "mailbox",
+        family: "link",
+        summary: "FIFO links over shared memory: the sender writes a register, and the receiver polls it",
+        spec: "Delivery.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+const RELIABLE: &str = "reliable delivery eventually";
+
+systems! {
+    /// one process sends two messages and one to itself; the other sends one, and hosts the cells
+    pair: verified(280, happens::everything_arrives(both_send(guarantees(2, 1)), 4));
+    /// two of three processes may crash, including the sender; the receiver hosts the cells
+    majority_stops: verified(2_613, majority_stops());
+    /// the host of the cells crashes: expects that a message between the other two is never delivered
+    memory_stops: violated(
+        1_080, RELIABLE, 6,
+        sending(reliable(links(3, 2)), 0, [(1, 1)]).crash_stop(Faults::at_most(1).among([2])),
+    );
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let held = |system| delivery::conformance("MCDeliveryLinksInOrder", system);
+    let pair = sending(sending(links(2, 1), 0, [(1, 1), (1, 2)]), 1, [(0, 3)]).crash_stop(1);
+    Suite::of(held(pair).taking(48), held(sending(both_send(links(3, 2)), 2, [(1, 5)])))
+}
+
+type Process = Stack<Mailboxes<Payload>, Cells<(Id, Id), Vec<Payload>>>;
+type Links = System<Process, Traffic>;
+
+fn links(n: usize, host: usize) -> Links {
+    system(vec![Stack::new(Mailboxes::new(n, Duration::from_millis(10)), SingleCopy::cells(Id::from(host))); n])
+}
+
+/// Polling never ends, so no state is quiescent, and delivery is a liveness property.
+fn reliable(system: Links) -> Links {
+    system.eventually_always(RELIABLE).history(Traffic::is_reliable)
+}
+
+fn guarantees(n: usize, host: usize) -> Links {
+    in_order(reliable(links(n, host)))
+}
+
+fn both_send(system: Links) -> Links {
+    sending(sending(system, 0, [(1, 1), (1, 2), (0, 3)]), 1, [(0, 4)])
+}
+
+fn majority_stops() -> Links {
+    let stored = |view: View<'_, Process, Traffic>| -> usize {
+        view.processes.states().flat_map(|(_, state)| state.below.values()).map(Vec::len).sum()
+    };
+    sending(guarantees(3, 2), 0, [(2, 1), (2, 2)])
+        .crash_stop(Faults::at_most(2).among([0, 1]))
+        .eventually_always("every message in a cell is delivered")
+        .everything(move |view| view.history.delivered.len() == stored(view))
+        .sometimes("both messages are stored, and both other processes crash before a delivery")
+        .everything(move |view| view.spent.stops == 2 && stored(view) == 2 && view.history.delivered.is_empty())
+}

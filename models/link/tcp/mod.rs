@@ -1,0 +1,147 @@
+//! The systems of [`synod::link::tcp`].
+
+pub mod history;
+pub mod spec;
+
+use self::history::{Connections, Outcome};
+use crate::Algorithm;
+use stateright::actor::Id;
+use std::time::Duration;
+use synod::link::tcp::{Request, Role, Socket, Tcp};
+use synod::system::{Faults, Network, Script, System};
+
+/// Returns the registry entry for TCP.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "tcp",
+        family: "link",
+        summary: "TCP connections: a handshake, reliable ordered data in both directions, and a FIN from each end",
+        spec: "Stream.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// the client sends two messages and the server one, both close, and the network reorders; no timer fires
+    reordering: verified(1_881, closing(session(system(2, reordering()).firings(0), &[1, 2], &[3])));
+    /// the client sends one message and both close, over fair-loss links: everything is eventually settled
+    lossy: verified(68_193, eventually(closing(session(system(2, reordering().fair_loss()), &[1], &[]))));
+    /// as `reordering` with one message, a window of one segment and one duplicate
+    duplicate: verified(1_094, closing(session(system(1, reordering().duplication(1)).firings(0), &[1], &[])));
+    /// the client opens two connections and sends a message on each, and the network reorders; no timer fires
+    two_connections: verified(587, two_connections(system(2, reordering()).firings(0)));
+    /// the server restarts during a session, over fair-loss FIFO links
+    server_restarts: verified(30_872, quiet(resetting(session(restarting(1, Network::fifo()), &[1], &[]))));
+    /// the client restarts, connects again and sends on the new connection; no timer fires
+    client_restarts: verified(4_608, resetting(reconnecting(restarting(0, Network::unordered()).firings(0))));
+    /// the server restarts while the connection is idle: expects that the client's end stays open forever
+    half_open: violated(63, "no connection is half-open", 6, never_half_open(restarting(1, Network::fifo())));
+}
+
+type Processes = System<Tcp<u8>, Connections>;
+
+fn reordering() -> Network {
+    Network::unordered().copies(1)
+}
+
+/// Returns two processes with the guarantees of TCP. Process 0 is the client of all connections.
+fn system(window: usize, network: Network) -> Processes {
+    let timeout = Duration::from_secs(1);
+    System::new(vec![Tcp::new().window(window).timeout(timeout, timeout); 2])
+        .network(network)
+        .observing(Connections::default(), Connections::observe)
+        .always("indications are in order, and exactly the invalid requests are refused")
+        .history(|seen| !seen.is_disordered && !seen.owes_refusal)
+        .always("an end receives a prefix of what its peer has sent")
+        .history(|seen| seen.all(|end, peer, _| peer.sent.starts_with(&end.received)))
+        .always("the FIN follows all messages")
+        .history(|seen| seen.all(|end, peer, _| !end.has_fin || peer.has_closed && peer.sent == end.received))
+        .always("a closed connection has lost nothing")
+        .history(|seen| {
+            // A crash can keep a process's last indications from its application.
+            seen.all(|end, peer, id| {
+                let may_have_fin = peer.has_fin || seen.crashed.contains(id) && !end.has_closed_in_vain;
+                end.outcome != Some(Outcome::Closed) || end.has_fin && may_have_fin
+            })
+        })
+        .always("only a restart resets a connection")
+        .history(|seen| seen.all(|end, _, id| end.outcome != Some(Outcome::Reset) || seen.crashed.contains(id)))
+}
+
+fn socket(process: usize, number: u64) -> Socket {
+    Socket::new(Id::from(1 - process), [Role::Client, Role::Server][process], number)
+}
+
+fn connect() -> Request<u8> {
+    Request::Connect(Id::from(1))
+}
+
+/// The client connects. Each end sends its messages and closes, at any time; a request that comes too early is refused.
+fn session(system: Processes, client: &[u8], server: &[u8]) -> Processes {
+    let requests = |process, messages: &[u8]| {
+        let sends = messages.iter().map(|message| Request::Send(socket(process, 0), *message));
+        Vec::from_iter(sends.chain([Request::Close(socket(process, 0))]))
+    };
+    system
+        .script(0, Script::at_any_time([connect()].into_iter().chain(requests(0, client))))
+        .script(1, Script::at_any_time(requests(1, server)))
+}
+
+fn settling(system: Processes) -> Processes {
+    system.finally("everything is settled").history(Connections::is_settled)
+}
+
+fn closing(system: Processes) -> Processes {
+    settling(system)
+        .sometimes("a message arrives, and both ends are released")
+        .history(|seen| seen.count(Outcome::Closed) == 2 && !seen.all(|end, _, _| end.received.is_empty()))
+        .always("a released socket leaves no state")
+        .everything(|view| {
+            let sockets = view.processes.states().flat_map(|(_, state)| state.sockets());
+            sockets.count() + view.history.count(Outcome::Closed) == view.history.ends.len()
+        })
+}
+
+fn eventually(system: Processes) -> Processes {
+    system.eventually_always("everything is eventually settled").history(Connections::is_settled)
+}
+
+/// The client also tries to send after it has closed.
+fn two_connections(system: Processes) -> Processes {
+    let [first, second] = [0, 1].map(|number| socket(0, number));
+    let requests = [Request::Send(first, 1), Request::Send(second, 2), Request::Close(first), Request::Send(first, 3)];
+    settling(system)
+        .script(0, Script::at_any_time([connect(), connect()].into_iter().chain(requests)))
+        .sometimes("both connections carry a message")
+        .history(|seen| seen.ends.values().filter(|end| !end.received.is_empty()).count() == 2)
+}
+
+fn restarting(process: usize, network: Network) -> Processes {
+    system(2, network.fair_loss().copies(1)).crash_recovery(Faults::at_most(1).among([process])).fair_recovery()
+}
+
+fn reconnecting(system: Processes) -> Processes {
+    let send = |number| Request::Send(socket(0, number), number as u8);
+    system
+        .script(0, Script::at_any_time([connect(), send(0), connect(), send(1)]))
+        .script(1, Script::at_any_time([Request::Send(socket(1, 0), 2)]))
+}
+
+fn resetting(system: Processes) -> Processes {
+    system.sometimes("a connection is reset").history(|seen| seen.count(Outcome::Reset) > 0)
+}
+
+fn quiet(system: Processes) -> Processes {
+    system
+        .finally("no process retransmits forever")
+        .processes(|processes| processes.iter().all(|(_, process)| process.timers.is_empty()))
+}
+
+fn never_half_open(system: Processes) -> Processes {
+    system
+        .script(0, Script::at_any_time([connect()]))
+        .finally("no connection is half-open")
+        .history(|seen| seen.all(|end, peer, _| end.outcome.is_some() || peer.outcome != Some(Outcome::Crashed)))
+}

@@ -1,0 +1,96 @@
+//! The systems of [`synod::register::bitwise`].
+
+use super::runs::{Scripts, doing, hurried};
+use super::spec::{SAFE, held, recording};
+use super::{Operations, Value, operating, safe};
+use crate::Algorithm;
+use crate::conformance::Suite;
+use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::consistency::Safe;
+use synod::register::bitwise::Bitwise;
+use synod::shared_memory::single_copy::{Cells, SingleCopy};
+use synod::stack::Stack;
+use synod::system::{Faults, System};
+
+/// Returns the registry entry for the bitwise register.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "bitwise",
+        family: "register",
+        summary: "a safe multi-valued register built from binary registers, one bit at a time",
+        spec: "Histories.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+/// The two values differ in their lowest two bits and in the highest one.
+const OVERWRITTEN: Scripts = &[&[Write(0b1000_0001), Write(0b10)], &[Read, Read]];
+
+systems! {
+    /// one process writes twice, another reads twice, and a third hosts the cells; the writer may crash
+    overwritten: verified(15_766, doing(only_safe(2), OVERWRITTEN).crash_stop(Faults::at_most(1).among([0])));
+    /// a request arrives while another is pending
+    hurried: verified(52, hurried(only_safe(2)));
+    /// the reader is asked to write, and refuses
+    no_writer: verified(2, operating(only_safe(2), 1, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused));
+    /// a read overlaps the writes of 9 and 6: expects that it returns a value that was never written
+    torn_read: violated(297, "no creation", 18, doing(safe(group(0)), &[&[Write(9), Write(6)], &[Read]]));
+}
+
+/// Returns the checks of conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let held = |scripts| held(SAFE, recording(group(2), scripts));
+    Suite::of(
+        held(&[&[Write(1), Write(2)], &[Read]]).taking(96),
+        held(&[&[Write(1), Write(2)], &[Read, Read], &[Read]]),
+    )
+}
+
+type Process = Stack<Bitwise, Cells<u32, bool>>;
+
+/// Returns three processes, of which process 0 is the writer.
+fn group(host: usize) -> Vec<Process> {
+    vec![Stack::new(Bitwise::new(Id::from(0)), SingleCopy::cells(Id::from(host))); 3]
+}
+
+fn only_safe(host: usize) -> System<Process, Operations<Safe<Value>>> {
+    safe(group(host)).without_property("no creation")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+    use synod::check::{Verdict, check};
+    use synod::register::Indication;
+    use synod::system::{Observation, Script};
+
+    /// Returns the values below 16 that a read can return while `written` replaces 9.
+    fn readable(written: u8) -> BTreeSet<u8> {
+        let (writes, read) = ([Write(9), Write(written)], [Read]);
+        let system = System::new(group(2))
+            .script(0, Script::in_turn(crate::register::numbered(&writes), |_, _| true))
+            .script(1, Script::at_any_time(crate::register::numbered(&read)))
+            .observing((false, None), |(is_nine, result), seen| match seen {
+                Observation::Indication { indication: Indication::Written { .. }, .. } => *is_nine = true,
+                Observation::Indication { indication: Indication::Value { value, .. }, .. } => *result = *value,
+                _ => {}
+            })
+            .explore_while("the read begins after 9 is written")
+            .everything(|view| view.history.0 || view.processes.get(Id::from(1)).asked == 0);
+        let is_readable = |&value: &u8| {
+            let system = system.clone().sometimes("it is read").history(move |(_, result)| *result == Some(value));
+            check(&system).run().verdict == Verdict::Verified
+        };
+        (0..16).filter(is_readable).collect()
+    }
+
+    #[test]
+    fn a_read_can_return_any_mix_of_old_and_new_bits() {
+        assert_eq!(readable(6), BTreeSet::from_iter(0..16));
+        assert_eq!(readable(8), BTreeSet::from([8, 9]));
+    }
+}

@@ -1,0 +1,123 @@
+//! The systems of [`synod::service::job_handler`].
+
+use crate::Algorithm;
+use crate::conformance::value::*;
+use crate::conformance::{Conformance, Suite};
+use synod::service::job_handler::{Handle, Indication, JobHandler};
+use synod::system::{Limit, Network, Observation, Script, System};
+
+/// Returns the registry entry for the job handler.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "job_handler",
+        family: "service",
+        summary: "job handler: confirms each job, after processing it or after buffering it",
+        spec: "Jobs.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: suite,
+    }
+}
+
+const PROCESSED: &str = "every confirmed job is processed";
+
+systems! {
+    /// three jobs, and the process may restart: a confirmed job has been processed
+    synchronous: verified(36, synchronous());
+    /// three jobs, and a buffer for two
+    asynchronous: verified(12, asynchronous());
+    /// the asynchronous handler crashes: expects that a confirmed job is never processed
+    lost_job: violated(14, PROCESSED, 2, asynchronous().crash_stop(1));
+}
+
+/// Returns the suite that checks conformance to the TLA+ specification.
+pub fn suite() -> Suite {
+    let held = |handler, jobs| {
+        let conformance = Conformance::new("Jobs", "MCJobs", system(handler, jobs), |view| {
+            let Jobs { confirmed, refused, processed, .. } = view.history;
+            let numbers = |jobs: &[u64]| set(jobs.iter().copied().map(number));
+            variables([
+                ("submitted", numbers(&Vec::from_iter(1..=view.history.submitted))),
+                ("confirmed", numbers(confirmed)),
+                ("refused", numbers(refused)),
+                ("processed", numbers(processed)),
+            ])
+        });
+        conformance.one_after_another(&["processed", "confirmed", "refused"]).constant("Jobs", number(jobs))
+    };
+    let mut suite = Suite::in_full_view(held(buffering(), 3).taking(19), held(buffering(), 8));
+    suite.sampled.push(held(JobHandler::synchronous(double), 8));
+    suite
+}
+
+/// The history: the numbers of the jobs in each kind of indication.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Jobs {
+    submitted: u64,
+    confirmed: Vec<u64>,
+    refused: Vec<u64>,
+    /// A job with a wrong result counts as job 0, which does not exist.
+    processed: Vec<u64>,
+    has_crashed: bool,
+}
+
+impl Jobs {
+    fn observe(&mut self, seen: &Observation<Handle<u64>, Indication<u64>>) {
+        match *seen {
+            Observation::Request { request: Handle { number, .. }, .. } => self.submitted = number,
+            Observation::Indication { indication: Indication::Confirmed(job), .. } => self.confirmed.push(job),
+            Observation::Indication { indication: Indication::Refused(job), .. } => self.refused.push(job),
+            Observation::Indication { indication: Indication::Processed(job, result), .. } => {
+                self.processed.push(if result == double(job) { job } else { 0 });
+            }
+            _ => self.has_crashed = true,
+        }
+    }
+
+    fn are_processed(&self) -> bool {
+        self.confirmed.iter().all(|job| self.processed.contains(job))
+    }
+}
+
+type Handler = JobHandler<u64, u64>;
+
+fn double(job: u64) -> u64 {
+    2 * job
+}
+
+fn buffering() -> Handler {
+    JobHandler::asynchronous(double, 2)
+}
+
+fn system(handler: Handler, jobs: u64) -> System<Handler, Jobs> {
+    System::new([handler])
+        .script(0, Script::at_any_time((1..=jobs).map(|number| Handle { number, job: number })))
+        .observing(Jobs::default(), Jobs::observe)
+        .always("each job is confirmed or refused at once")
+        .history(|jobs| jobs.has_crashed || (jobs.confirmed.len() + jobs.refused.len()) as u64 == jobs.submitted)
+        .always("only accepted jobs are processed, once and in order")
+        .history(|jobs| {
+            let is_accepted = |job| (1..=jobs.submitted).contains(job) && !jobs.refused.contains(job);
+            jobs.processed.is_sorted_by(|one, next| one < next) && jobs.processed.iter().all(is_accepted)
+        })
+        .sometimes("every job is processed")
+        .history(move |seen| seen.processed.len() as u64 == jobs)
+}
+
+fn synchronous() -> System<Handler, Jobs> {
+    system(JobHandler::synchronous(double), 3)
+        .network(Network::unordered().loss(Limit::Unlimited))
+        .crash_recovery(1)
+        .always(PROCESSED)
+        .history(Jobs::are_processed)
+}
+
+fn asynchronous() -> System<Handler, Jobs> {
+    system(buffering(), 3)
+        .finally(PROCESSED)
+        .history(Jobs::are_processed)
+        .always("at most two jobs wait")
+        .processes(|processes| processes.states().all(|(_, buffer)| buffer.len() <= 2))
+        .sometimes("a job is refused")
+        .history(|jobs| !jobs.refused.is_empty())
+}
