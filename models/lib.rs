@@ -25,6 +25,7 @@ pub mod mutex;
 mod names;
 pub mod register;
 pub mod replication;
+pub mod service;
 pub mod share;
 pub mod shared_memory;
 pub mod snapshot;
@@ -34,6 +35,7 @@ pub use algorithm::Algorithm;
 pub use case::{Case, Expectation};
 pub use explorable::{Explorable, Fallen, Simulated, StaterightChecker};
 pub use mutant::{Mutant, Wrong};
+pub use names::{TOPICS, topic};
 
 /// Returns every algorithm, grouped by family, in the order of the library's documentation.
 pub fn algorithms() -> Vec<Algorithm> {
@@ -52,6 +54,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         replication::algorithms(),
         crdt::algorithms(),
         snapshot::algorithms(),
+        service::algorithms(),
     ];
     families.into_iter().flatten().collect()
 }

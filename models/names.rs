@@ -1,4 +1,4 @@
-//! The names by which the algorithms are known in the literature.
+//! The names by which algorithms and topics are known in the literature.
 
 use crate::Algorithm;
 
@@ -11,6 +11,8 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("ordered", "FIFO perfect links", "fifo-links"),
     ("call", "remote procedure call (RPC)", "rpc remote-procedure-call"),
     ("handshake", "three-way handshake", "three-way-handshake"),
+    ("tcp", "TCP connections with data and FIN", "transmission-control-protocol"),
+    ("mailbox", "links over shared memory", "shared-memory-links"),
     ("sealed", "authenticated links", "authenticated-links hmac"),
     ("best_effort", "best-effort broadcast", "beb best-effort-broadcast"),
     ("eager", "eager reliable broadcast", "rb reliable-broadcast"),
@@ -18,6 +20,7 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("uniform", "uniform reliable broadcast (URB)", "urb uniform-reliable-broadcast"),
     ("fifo", "FIFO broadcast", "fifo-broadcast"),
     ("causal", "causal broadcast", "causal-broadcast causal-order"),
+    ("full_history", "causal broadcast by full history", "no-waiting-causal-broadcast"),
     ("sequencer", "total order broadcast with a fixed sequencer", "fixed-sequencer"),
     ("stamped", "total order broadcast with Lamport timestamps", "lamport-broadcast"),
     ("agreed", "total order broadcast over Raft", "total-order total-order-broadcast atomic-broadcast tob"),
@@ -31,8 +34,10 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("ben_or", "Ben-Or's randomized consensus", "benor randomized-consensus"),
     ("oral_messages", "Byzantine generals with oral messages (OM)", "om byzantine-generals"),
     ("signed_messages", "Byzantine generals with signed messages (SM)", "sm"),
+    ("two_generals", "two generals problem", "coordinated-attack"),
     ("abd", "ABD quorum register", "attiya-bar-noy-dolev quorum-register atomic-register"),
     ("announcing", "ABD register with fast reads", "fast-reads"),
+    ("bitwise", "multi-valued register from binary registers", "bitwise-register"),
     ("many_readers", "single-writer multi-reader (SWMR) register", "swmr"),
     ("many_writers", "multi-writer multi-reader (MWMR) register", "mwmr"),
     ("read_one", "read-one write-all (ROWA) register", "rowa read-one-write-all"),
@@ -71,7 +76,29 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("text", "text (sequence) CRDT", "text-crdt sequence-crdt"),
     ("transformation", "operational transformation (OT)", "ot operational-transformation"),
     ("chandy_lamport", "Chandy-Lamport distributed snapshot", "distributed-snapshot"),
+    ("job_handler", "job handler", "jobs"),
 ];
+
+/// Textbook topics that are shown by single systems: the name of each, in lowercase with hyphens, and its systems as
+/// ALGORITHM/SYSTEM. The first system is the one to trace or explore.
+pub const TOPICS: &[(&str, &[&str])] = &[
+    ("cap", &["abd/cap_unavailable", "abd/cap_consistent", "read_one/cap_stale"]),
+    ("flp", &["paxos/duel"]),
+    ("two-generals", &["two_generals/last_message_lost"]),
+    ("linearization-points", &["abd/linearization_points", "abd/no_linearization_point"]),
+    ("nondeterminism", &["active/nondeterministic", "active/flipped_by_the_sender"]),
+    ("arbitration", &["primary_backup/arbitrated", "primary_backup/readmitted", "primary_backup/split_brain"]),
+    ("split-brain", &["primary_backup/split_brain"]),
+];
+
+/// Returns the systems of the [topic](TOPICS) with this name, which is compared as in [`Algorithm::is_called`].
+pub fn topic(name: &str) -> Option<&'static [&'static str]> {
+    TOPICS.iter().find(|(topic, _)| *topic == normalize(name)).map(|(_, systems)| *systems)
+}
+
+fn normalize(name: &str) -> String {
+    name.to_ascii_lowercase().replace(['_', ' '], "-")
+}
 
 impl Algorithm {
     /// Returns the name used in the literature, as written within a sentence: "two-phase commit (2PC)".
@@ -90,7 +117,6 @@ impl Algorithm {
     ///
     /// The comparison ignores ASCII case, and treats `-`, `_` and a space as the same character.
     pub fn is_called(&self, name: &str) -> bool {
-        let normalize = |name: &str| name.to_ascii_lowercase().replace(['_', ' '], "-");
         let name = normalize(name);
         normalize(self.name) == name || self.aliases().contains(&name.as_str())
     }

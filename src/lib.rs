@@ -32,10 +32,10 @@
 //!
 //! | family | contents |
 //! | --- | --- |
-//! | [`link`] | point-to-point links: reliable, FIFO, authenticated; RPC |
+//! | [`link`] | point-to-point links: reliable, FIFO, authenticated; RPC; TCP |
 //! | [`broadcast`] | reliable, FIFO, causal and total order broadcast; gossip |
 //! | [`consensus`] | Paxos, Multi-Paxos, Raft, Ben-Or |
-//! | [`generals`] | Byzantine agreement |
+//! | [`generals`] | Byzantine agreement; the two generals problem |
 //! | [`register`] | replicated registers, such as ABD |
 //! | [`shared_memory`] | shared objects, atomic snapshots, distributed shared memory |
 //! | [`commit`] | atomic commit: two-phase, three-phase, Paxos Commit |
@@ -88,7 +88,7 @@
 //! | [`patch`] | the difference between two values, to save instead of the whole |
 //! | [`rename`](mod@rename) | permutation of process IDs, for symmetry reduction |
 //! | [`random`] | a seeded pseudo-random generator |
-//! | [`service`] | the state machines of the key-value store |
+//! | [`service`] | the state machines of the key-value store; the job handler |
 //! | [`by_hand`] | an in-memory cluster that a test drives step by step |
 //! | [`system`] | a closed system: actors, network, faults, time, requests and properties |
 //! | [`check`] | the model checker |

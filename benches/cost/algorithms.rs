@@ -1,12 +1,13 @@
 //! The algorithms as applications compose them, each with its workload.
 
-use crate::workloads::{Broadcasts, Commits, InTurn, Keys, Requests, TimedWrites, Transfers};
+use crate::workloads::{Broadcasts, Bytes, Commits, InTurn, Keys, Requests, Stream, TimedWrites, Transfers};
 use crate::{Cost, Load, PROCESSES as N, Value, changes, run, whole};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
 use synod::broadcast::{
-    gossip::Gossip, logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
+    full_history::FullHistory, gossip::Gossip, logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped,
+    uniform::Uniform,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
@@ -14,16 +15,19 @@ use synod::consensus::{impatient::Impatient, multi_paxos::MultiPaxos, paxos::Pax
 use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
 use synod::detector::ping::Ping;
 use synod::event::{Data, Module};
+use synod::generals::two_generals::General;
 use synod::link::call::{Call, Calls};
-use synod::link::{self, ordered::OrderedLinks, perfect::PerfectLinks};
+use synod::link::{self, mailbox::Mailboxes, ordered::OrderedLinks, perfect::PerfectLinks, tcp::Tcp};
 use synod::mutex::{central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue};
 use synod::mutex::{ricart_agrawala::RicartAgrawala, token::Token};
 use synod::quorum::{Majority, ProcessSet};
 use synod::register::abd::{Abd, Stubborn};
+use synod::register::bitwise::Bitwise;
 use synod::register::{announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders};
 use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed};
 use synod::replication::view::{self, View};
 use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup};
+use synod::service::job_handler::{self, Handle, JobHandler};
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy::SingleCopy};
 use synod::signature::Ideal;
 use synod::stack::{Both, Linked, Many, Stack, linked};
@@ -39,17 +43,23 @@ pub struct Algorithm {
     pub is_concurrent: bool,
     /// Whether the workload makes progress while a process is down.
     pub tolerates_a_crash: bool,
+    /// Whether messages carry the whole history, so that the documentation allows only short runs.
+    pub is_short_lived: bool,
     /// Measures it.
     pub run: fn(Load) -> Option<Cost>,
 }
 
 impl Algorithm {
     fn new(name: &'static str, run: fn(Load) -> Option<Cost>) -> Self {
-        Algorithm { name, is_concurrent: true, tolerates_a_crash: true, run }
+        Algorithm { name, is_concurrent: true, tolerates_a_crash: true, is_short_lived: false, run }
     }
 
     fn one_at_a_time(self) -> Self {
         Algorithm { is_concurrent: false, ..self }
+    }
+
+    fn short_lived(self) -> Self {
+        Algorithm { is_short_lived: true, ..self }
     }
 
     fn needing_all(self) -> Self {
@@ -59,7 +69,7 @@ impl Algorithm {
 
 /// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
 pub fn all() -> Vec<Algorithm> {
-    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers]
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, services]
         .iter()
         .flat_map(|family| family())
         .collect()
@@ -161,6 +171,12 @@ fn links() -> Vec<Algorithm> {
     vec![
         Algorithm::new("perfect", |load| run(|_| PerfectLinks::new(), MESSAGES, whole, load)),
         Algorithm::new("ordered", |load| run(|_| fifo_links(), MESSAGES, whole, load)),
+        Algorithm::new("tcp", |load| run(|_| Tcp::new(), Stream::default(), whole, load)),
+        Algorithm::new("mailbox", |load| {
+            let cells = || over_links(SingleCopy::cells(1.into()));
+            run(|_| Stack::new(Mailboxes::new(N, INTERVAL), cells()), MESSAGES, whole, load)
+        })
+        .short_lived(),
         Algorithm::new("call", |load| {
             let request = |number| Call { to: 1.into(), number, command: Value(number) };
             run(
@@ -185,6 +201,12 @@ fn broadcasts() -> Vec<Algorithm> {
         Algorithm::new("causal", |load| {
             run(|_| Stack::new(Causal::new(), over_links(Eager::new(N))), Broadcasts, whole, load)
         }),
+        Algorithm::new("full_history", |load| {
+            run(|_| Stack::new(FullHistory::new(), over_links(BestEffort::new(N))), Broadcasts, whole, load)
+        })
+        .short_lived(),
+        Algorithm::new("two_generals", |load| run(|_| over_links(General::new(N, N)), Broadcasts, whole, load))
+            .needing_all(),
         Algorithm::new("sequencer", |load| run(|_| over_fifo_links(Sequencer::new(N)), Broadcasts, whole, load)),
         Algorithm::new("stamped", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
             .needing_all(),
@@ -195,6 +217,14 @@ fn broadcasts() -> Vec<Algorithm> {
         }),
         Algorithm::new("agreed", |load| run(|_| Agreed::new(N), Broadcasts, changes, load)),
     ]
+}
+
+fn services() -> Vec<Algorithm> {
+    const JOBS: Requests<Handle<Value>, job_handler::Indication<Value>> = Requests {
+        request: |number| Handle { number, job: Value(number) },
+        finishes: |_, indication| matches!(indication, job_handler::Indication::Processed(..)).into(),
+    };
+    vec![Algorithm::new("job_handler", |load| run(|_| JobHandler::asynchronous(|job| job, WINDOW), JOBS, whole, load))]
 }
 
 fn crdts() -> Vec<Algorithm> {
@@ -325,6 +355,9 @@ fn registers() -> Vec<Algorithm> {
         }),
         Algorithm::new("locked", |load| run(|_| over_links(Locked::new(majority())), InTurn::default(), whole, load))
             .needing_all(),
+        Algorithm::new("bitwise", |load| {
+            run(|_| Stack::new(Bitwise::new(0.into()), cells()), Bytes::default(), changes, load)
+        }),
         Algorithm::new("many_readers", |load| {
             run(|_| Stack::new(ManyReaders::new(N, 0.into()), cells()), InTurn::default(), changes, load)
         }),

@@ -62,7 +62,9 @@ fn main() {
         "\n!           above {OF_FIRST_LOAD} times the first column, or {OF_RAFT} times Raft in it ({raft:.1} µs)"
     );
     println!("unfinished  the operations stalled, or cost more than {GIVE_UP} times the first column");
-    println!("-           the algorithm allows one operation per process, or needs all processes");
+    println!(
+        "-           the algorithm allows one operation per process, needs all processes, or suits only short runs"
+    );
 }
 
 fn limit(first_micros: f64, load: Load) -> Duration {
@@ -71,7 +73,10 @@ fn limit(first_micros: f64, load: Load) -> Duration {
 }
 
 fn measure(algorithm: &Algorithm, load: Load) -> Cell {
-    if (load.in_flight > BASE.in_flight && !algorithm.is_concurrent) || (load.peer_down && !algorithm.tolerates_a_crash)
+    let is_long = load.in_flight > BASE.in_flight || load.earlier > 0;
+    if (is_long && algorithm.is_short_lived)
+        || (load.in_flight > BASE.in_flight && !algorithm.is_concurrent)
+        || (load.peer_down && !algorithm.tolerates_a_crash)
     {
         return Cell::Inapplicable;
     }

@@ -40,9 +40,16 @@ fn growth(algorithm: &Algorithm) -> Vec<String> {
 
 #[test]
 fn work_per_operation_stays_flat() {
-    let flat = algorithms::all().into_iter().filter(|algorithm| !LINEAR.contains(&algorithm.name));
+    let flat = algorithms::all().into_iter().filter(|one| !LINEAR.contains(&one.name) && !one.is_short_lived);
     let lines = Vec::from_iter(flat.flat_map(|algorithm| growth(&algorithm)));
     assert!(lines.is_empty(), "\n{}", lines.join("\n"));
+}
+
+#[test]
+fn short_lived_algorithms_finish_a_short_run() {
+    for algorithm in algorithms::all().into_iter().filter(|algorithm| algorithm.is_short_lived) {
+        assert!((algorithm.run)(BASE).is_some(), "{} stalls", algorithm.name);
+    }
 }
 
 #[test]

@@ -4,6 +4,7 @@ use crate::{PROCESSES, Value};
 use std::collections::VecDeque;
 use synod::broadcast::{Broadcast, Deliver};
 use synod::commit::{self, Vote};
+use synod::link::tcp::{self, Socket};
 use synod::quorum::ProcessSet;
 use synod::stack::{Either, Keyed};
 use synod::time::clock::Reading;
@@ -72,6 +73,33 @@ impl<R, I> Workload<R, I> for Requests<R, I> {
 
     fn indicated(&mut self, id: usize, indication: I, clients: &mut Clients<R>) {
         clients.finished += (self.finishes)(id, indication);
+    }
+}
+
+/// Process 0 opens one connection to process 1, and sends a message on it for each operation.
+#[derive(Default)]
+pub struct Stream {
+    socket: Option<Socket>,
+    waiting: Vec<u64>,
+}
+
+impl Workload<tcp::Request<Value>, tcp::Indication<Value>> for Stream {
+    fn start(&mut self, number: u64, clients: &mut Clients<tcp::Request<Value>>) {
+        if let Some(socket) = self.socket {
+            return clients.request(0, tcp::Request::Send(socket, Value(number)));
+        }
+        if self.waiting.is_empty() {
+            clients.request(0, tcp::Request::Connect(1.into()));
+        }
+        self.waiting.push(number);
+    }
+
+    fn indicated(&mut self, id: usize, indication: tcp::Indication<Value>, clients: &mut Clients<tcp::Request<Value>>) {
+        clients.finish_if(matches!(indication, tcp::Indication::Received(..)));
+        if let (0, tcp::Indication::Opened(socket)) = (id, indication) {
+            self.socket = Some(socket);
+            std::mem::take(&mut self.waiting).into_iter().for_each(|number| self.start(number, clients));
+        }
     }
 }
 
@@ -216,6 +244,28 @@ impl<V> Workload<register::Request<Value>, register::Indication<V>> for InTurn {
     ) {
         assert!(!matches!(answer, register::Indication::Refused { .. }), "an operation was refused");
         self.is_busy[id] = false;
+        clients.finished += 1;
+    }
+
+    fn concurrency(&self, up: usize) -> u64 {
+        up as u64
+    }
+}
+
+/// Process 0 writes a register of one byte, and the others read it.
+#[derive(Default)]
+pub struct Bytes(InTurn);
+
+impl Workload<register::Request<u8>, register::Indication<u8>> for Bytes {
+    fn start(&mut self, number: u64, clients: &mut Clients<register::Request<u8>>) {
+        match self.0.take_idle() {
+            0 => clients.request(0, register::Request::Write { number, value: number as u8 }),
+            id => clients.request(id, register::Request::Read { number }),
+        }
+    }
+
+    fn indicated(&mut self, id: usize, _: register::Indication<u8>, clients: &mut Clients<register::Request<u8>>) {
+        self.0.is_busy[id] = false;
         clients.finished += 1;
     }
 

@@ -16,6 +16,7 @@ mod cost;
 pub mod delivery;
 pub mod eager;
 pub mod fifo;
+pub mod full_history;
 pub mod gossip;
 pub mod happens;
 pub mod logged;
@@ -42,7 +43,7 @@ macro_rules! broadcasts {
 /// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
     macro_rules! algorithms {
-        ($($name:ident)*) => { vec![$($name::algorithm(),)* logged::algorithm()] };
+        ($($name:ident)*) => { vec![$($name::algorithm(),)* logged::algorithm(), full_history::algorithm()] };
     }
     broadcasts!(algorithms)
 }

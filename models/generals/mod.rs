@@ -10,10 +10,11 @@ use synod::system::{Observation, Script, System, Timing};
 
 pub mod oral_messages;
 pub mod signed_messages;
+pub mod two_generals;
 
 /// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![oral_messages::algorithm(), signed_messages::algorithm()]
+    vec![oral_messages::algorithm(), signed_messages::algorithm(), two_generals::algorithm()]
 }
 
 /// The maximum message delay.

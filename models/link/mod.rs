@@ -11,12 +11,14 @@ pub mod call;
 pub mod delivery;
 pub mod handshake;
 pub mod happens;
+pub mod mailbox;
 pub mod once;
 pub mod ordered;
 pub mod perfect;
 pub mod plain;
 pub mod sealed;
 pub mod stubborn;
+pub mod tcp;
 
 /// Returns the family's algorithms.
 pub fn algorithms() -> Vec<crate::Algorithm> {
@@ -29,6 +31,8 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
         ordered::algorithm(),
         call::algorithm(),
         handshake::algorithm(),
+        tcp::algorithm(),
+        mailbox::algorithm(),
     ]
 }
 
@@ -102,8 +106,8 @@ impl Traffic {
         }
     }
 
-    /// Whether everything that is owed was delivered, except to those who are down.
-    fn is_reliable(&self) -> bool {
+    /// Returns `true` if every message that must be delivered has been, except to receivers that are down.
+    pub fn is_reliable(&self) -> bool {
         let due = self.owed.iter().filter(|((_, to, _), _)| !self.down.contains(*to));
         due.into_iter().all(|(message, copies)| self.delivered.get(message) >= Some(copies))
     }

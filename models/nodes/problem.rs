@@ -12,6 +12,10 @@ pub enum Problem {
     },
     /// Opening connections.
     Handshake,
+    /// Connections that carry data and are closed: [`synod::link::tcp`].
+    Stream,
+    /// Local jobs: [`synod::service::job_handler`].
+    Jobs,
     /// Broadcast.
     Broadcast {
         /// The order of deliveries.
@@ -106,6 +110,8 @@ pub const SERVER: usize = 0;
 pub enum Cells {
     /// A register that only process [`SERVER`] writes.
     OneWriter,
+    /// A register of one byte that only process [`SERVER`] writes. A read may mix the bits of several values.
+    Bits,
     /// A register that all processes write.
     ManyWriters,
     /// A register for each key.

@@ -7,8 +7,8 @@ use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::broadcast::{
-    agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, gossip::Gossip, logged::Logged,
-    rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
+    agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, full_history::FullHistory,
+    gossip::Gossip, logged::Logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
@@ -22,10 +22,10 @@ use synod::crdt::{
 use synod::detector::{eventually_perfect::EventuallyPerfect, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
 use synod::event::{Data, processes};
-use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages};
+use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages, two_generals::General};
 use synod::link::{
-    call::Calls, handshake::Handshake, hmac::SharedKeys, once::Once, perfect::PerfectLinks, plain::PlainLinks,
-    sealed::Sealed, stubborn::StubbornLinks,
+    call::Calls, handshake::Handshake, hmac::SharedKeys, mailbox::Mailboxes, once::Once, perfect::PerfectLinks,
+    plain::PlainLinks, sealed::Sealed, stubborn::StubbornLinks, tcp::Tcp,
 };
 use synod::mutex::{
     central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue, ricart_agrawala::RicartAgrawala,
@@ -34,10 +34,11 @@ use synod::mutex::{
 use synod::quorum::Majority;
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::{
-    announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
+    announcing::Announcing, bitwise::Bitwise, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
     many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
 };
 use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup, view::View};
+use synod::service::job_handler::JobHandler;
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
@@ -99,6 +100,8 @@ pub fn deployments() -> Vec<Deployment> {
         ordered: link(true, Order::Fifo), Transport, RECOVERS => PerfectLinks::<P>::new().in_order();
         call: StateMachine(Machine::Calls), Transport, RECOVERS => Calls::exactly_once(Head::default(), Head::apply);
         handshake: Problem::Handshake, Transport, RECOVERS => Handshake::new();
+        tcp: Problem::Stream, Transport, RECOVERS => Tcp::<P>::new();
+        mailbox: link(true, Order::Fifo), Perfect, STOPS => Stack::new(Mailboxes::<P>::new(n, DELAY), cells(n));
         sealed: link(true, Order::None), Transport, RECOVERS =>
             Stack::new(Sealed::<P, _>::new(SharedKeys::deal(&[0; 32], Id::from(id), n)), PerfectLinks::new());
 
@@ -109,6 +112,8 @@ pub fn deployments() -> Vec<Deployment> {
         fifo: broadcast(Order::Fifo, Reach::Agreement), Perfect, STOPS => Stack::new(Fifo::<P>::new(), Eager::new(n));
         causal: broadcast(Order::Causal, Reach::Agreement), Transport, STOPS =>
             Stack::new(Causal::<P>::new(), linked(Eager::new(n), PerfectLinks::new()));
+        full_history: broadcast(Order::Causal, Reach::Validity), Perfect, STOPS =>
+            Stack::new(FullHistory::<P>::new(), BestEffort::new(n));
         sequencer: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS => Sequencer::<P>::new(n);
         stamped: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS => Stamped::<P>::new(n);
         agreed: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Agreed::<P>::new(n);
@@ -134,9 +139,11 @@ pub fn deployments() -> Vec<Deployment> {
         oral_messages: Generals, Transport, Faults { stopped: 1, ..TIMED } =>
             OralMessages::<P>::new(n, 1, 3 * DELAY).expect("there are more than three generals");
         signed_messages: Generals, Transport, TIMED => SignedMessages::<P, _>::new(n, 2, 3 * DELAY, keys(n, id));
+        two_generals: broadcast(Order::None, Reach::Validity), Perfect, BLOCKS => General::<P>::new(n, 2 * n);
 
         abd: atomic, Transport, RECOVERS => Stubborn::new(Abd::<P, _>::many_writers(Majority::new(n)));
         announcing: atomic, Perfect, RECOVERS => Announcing::<P, _>::many_writers(Majority::new(n));
+        bitwise: Memory(Cells::Bits, Safe), Perfect, STOPS => Stack::new(Bitwise::new(Id::from(SERVER)), cells(n));
         many_readers: Memory(OneWriter, Atomic), Perfect, STOPS =>
             Stack::new(ManyReaders::<P>::new(n, Id::from(SERVER)), cells(n));
         many_writers: atomic, Perfect, STOPS => Stack::new(ManyWriters::<P>::new(n), cells(n));
@@ -232,6 +239,9 @@ pub fn deployments() -> Vec<Deployment> {
 
         chandy_lamport: Problem::Snapshot, Transport, Faults { stops: Tolerance::None, stopped: 0, ..STOPS } =>
             Stack::new(ChandyLamport::new(n, Counting(n)), PerfectLinks::new().in_order());
+
+        job_handler: Problem::Jobs, Transport, RECOVERS => JobHandler::asynchronous(|job: P| job, 1 << 14);
+        job_handler: Problem::Jobs, Transport, RECOVERS => JobHandler::synchronous(|job: P| job);
     }
 }
 

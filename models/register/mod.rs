@@ -9,11 +9,14 @@ use synod::system::{Observation, ObservationOf, Script, System};
 
 pub mod abd;
 pub mod announcing;
+pub mod bitwise;
+pub mod cap;
 #[cfg(test)]
 pub(crate) mod cost;
 pub mod invalidation;
 pub mod journal;
 pub mod lies;
+pub mod linearization;
 pub mod locked;
 pub mod many_readers;
 pub mod many_writers;
@@ -28,6 +31,7 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![
         abd::algorithm(),
         announcing::algorithm(),
+        bitwise::algorithm(),
         many_readers::algorithm(),
         many_writers::algorithm(),
         read_one::algorithm(),

@@ -44,6 +44,8 @@ systems! {
         24, "regularity", 3,
         doing(regular(vec![process(2, Oracle::erring([Id::from(1)])), process(2, Oracle::new())]), PAIR),
     );
+    /// CAP: during a partition the writer gives up on the minority, which reads locally: expects a stale read
+    cap_stale: violated(32, super::cap::FRESH, 6, super::cap::fresh(regular(suspecting_the_minority())));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -60,6 +62,10 @@ fn process(n: usize, detector: Oracle) -> Process {
 
 fn group(n: usize) -> Vec<Process> {
     vec![process(n, Oracle::new()); n]
+}
+
+fn suspecting_the_minority() -> Vec<Process> {
+    [Oracle::erring([Id::from(2)]), Oracle::new(), Oracle::new()].map(|detector| process(3, detector)).into()
 }
 
 fn stopping<H: Data>(system: System<Process, H>, stops: u8) -> System<Process, H> {

@@ -21,7 +21,7 @@ pub fn algorithm() -> Algorithm {
         family: "replication",
         summary: "state machine replication (SMR): every replica applies every command",
         spec: "Delivery.tla",
-        systems: Systems::all(),
+        systems: Systems::all().into_iter().chain(super::nondeterminism::Systems::all()).collect(),
         mutants: Vec::new(),
         conformance: suite,
     }

@@ -2,6 +2,7 @@
 
 pub mod active;
 pub mod chain;
+pub mod nondeterminism;
 pub mod primary_backup;
 pub mod restarts;
 pub mod views;

@@ -22,6 +22,7 @@
 //! | [`uniform`] | yes | uniform | a minority |
 //! | [`fifo`] | yes | as B | as B |
 //! | [`causal`] | on `eager` or `uniform` | as B | as B |
+//! | [`full_history`] | yes | as B | as B |
 //! | [`sequencer`] | if the sequencer is correct | uniform, if the sequencer is correct | all but the sequencer |
 //! | [`stamped`] | if all are up | uniform, if all are up | none |
 //! | [`agreed`] | while a majority is up | uniform, while a majority is up | a minority, with recovery |
@@ -32,7 +33,7 @@
 //! | [`best_effort`], [`eager`], [`uniform`] | on FIFO links | no | no |
 //! | [`gossip`] | no | no | no |
 //! | [`fifo`] | yes | no | no |
-//! | [`causal`] | yes | yes | no |
+//! | [`causal`], [`full_history`] | yes | yes | no |
 //! | [`sequencer`] | on FIFO links | on FIFO links | yes |
 //! | [`stamped`] | on FIFO links | on FIFO links | on FIFO links |
 //! | [`agreed`] | yes | yes | yes |
@@ -54,6 +55,7 @@ pub mod best_effort;
 pub mod causal;
 pub mod eager;
 pub mod fifo;
+pub mod full_history;
 pub mod gossip;
 pub mod logged;
 mod message;

@@ -16,6 +16,8 @@
 //! requests are ignored. If no order is given, or a traitor gives conflicting orders, the generals fall back to the
 //! default value of the order type ("retreat").
 //!
+//! In the related [`two_generals`] problem, all generals are loyal but messages may be lost.
+//!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.2, for the problem and its resilience bound.
 //! The algorithms are due to Lamport, Shostak and Pease.
 
@@ -27,6 +29,7 @@ use stateright::actor::Id;
 
 pub mod oral_messages;
 pub mod signed_messages;
+pub mod two_generals;
 
 /// Request to the commander: issue this order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -14,11 +14,12 @@
 //! | [`once`], on stubborn links | yes | yes | yes | no |
 //! | [`perfect`] | yes | yes | yes | no |
 //! | [`ordered`] | yes | yes | yes | yes |
+//! | [`mailbox`], on shared memory | yes | yes | yes | yes |
 //!
 //! On a fair-loss network, plain links deliver a message reliably only if their user keeps retransmitting it.
 //!
-//! The family also has remote procedure calls ([`call`]), a three-way [`handshake`], and authenticated links
-//! ([`sealed`]), which reject forged messages.
+//! The family also has remote procedure calls ([`call`]), a three-way [`handshake`], connections with data and FIN
+//! ([`tcp`]), and authenticated links ([`sealed`]), which reject forged messages.
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 2.3, slide 33; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §2.3.
@@ -34,12 +35,14 @@ pub mod call;
 pub mod handshake;
 #[cfg(feature = "nodes-tls")]
 pub mod hmac;
+pub mod mailbox;
 pub mod once;
 pub mod ordered;
 pub mod perfect;
 pub mod plain;
 pub mod sealed;
 pub mod stubborn;
+pub mod tcp;
 
 /// Request: sends a message to a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

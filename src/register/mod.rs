@@ -18,6 +18,7 @@
 //! | (N,N) atomic | [`abd::Abd::many_writers`] | all |
 //! | (1,N) regular, with read repair | [`abd::Abd::repairing`] | one |
 //! | atomic, with fast reads | [`announcing::Announcing`] | one or all |
+//! | (1,N) safe, from binary registers | [`bitwise::Bitwise`] | one |
 //! | (1,N) atomic, from (1,1) registers | [`many_readers::ManyReaders`] | one |
 //! | (N,N) atomic, from (1,N) registers | [`many_writers::ManyWriters`] | several |
 //! | (1,N) regular, with a perfect failure detector | [`read_one::ReadOne`] | one |
@@ -38,6 +39,7 @@ use serde::{Deserialize, Serialize};
 
 pub mod abd;
 pub mod announcing;
+pub mod bitwise;
 pub mod invalidation;
 pub mod locked;
 pub mod many_readers;

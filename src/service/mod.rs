@@ -1,9 +1,11 @@
-//! State machines for replicated services.
+//! Services: state machines to replicate, and a local job handler.
 //!
 //! | service | module |
 //! | --- | --- |
 //! | key-value store | [`key_value`] |
+//! | job handler | [`job_handler`] |
 //!
-//! These modules do no I/O and read no clock. The `synod-kv` package serves them over HTTP.
+//! These modules do no I/O and read no clock. The `synod-kv` package serves the store over HTTP.
 
+pub mod job_handler;
 pub mod key_value;

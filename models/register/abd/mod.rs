@@ -29,6 +29,7 @@ pub fn algorithm() -> Algorithm {
             .into_iter()
             .chain(linked::Systems::all())
             .chain(interchangeable::Systems::all())
+            .chain(super::linearization::Systems::all())
             .collect(),
         mutants: Vec::new(),
         conformance: spec::suite,
@@ -137,6 +138,10 @@ systems! {
     two_losses: violated(22, "operations end", 3, two_losses(owned(three())));
     /// two of three processes crash: expects that an operation never completes
     majority_stops: violated(42, "operations end", 3, majority_stops(owned(three())));
+    /// CAP: during a permanent partition the register stays atomic, and the majority can write
+    cap_consistent: verified(11, super::cap::majority_only(super::atomic(owned(three()))));
+    /// CAP: the atomic register is not available during a partition: expects that the minority's read never completes
+    cap_unavailable: violated(11, "operations end", 5, super::cap::partitioned(super::atomic(owned(three()))));
 }
 
 fn three() -> Majority {

@@ -35,12 +35,18 @@ pub fn history(cells: Cells, n: usize, history: &[Entry]) -> Vec<Entry<Access, A
         let (key, request) = match cells {
             Cells::Keyed => {
                 let shared_memory::Access::<Payload, Payload> { key, what } = request.get();
-                (key.clone(), what)
+                (key.clone(), what.clone())
             }
-            _ => (Payload::default(), request.get()),
+            Cells::Bits => match *request.get::<register::Request<u8>>() {
+                register::Request::Read { number } => (Payload::default(), register::Request::Read { number }),
+                register::Request::Write { number, value } => {
+                    (Payload::default(), register::Request::Write { number, value: of_byte(value) })
+                }
+            },
+            _ => (Payload::default(), request.get::<register::Request<Payload>>().clone()),
         };
         let (cell, cells) = if cells == Cells::Scanned { (node, n) } else { (0, 1) };
-        let write = match request {
+        let write = match &request {
             register::Request::Read { .. } => None,
             register::Request::Write { value, .. } => Some((cell, value.clone())),
         };
@@ -63,9 +69,14 @@ pub fn answer(cells: Cells, n: usize, indication: &Indication) -> Answer {
     let one = |value: &Option<Payload>| vec![value.clone()];
     match cells {
         Cells::OneWriter | Cells::ManyWriters => of(indication.get(), one),
+        Cells::Bits => of(indication.get(), |byte: &Option<u8>| vec![byte.map(of_byte)]),
         Cells::Keyed => of(&indication.get::<Accessed<Payload, Payload>>().what, one),
         Cells::Scanned => of(indication.get(), |view: &Option<Vec<_>>| view.clone().unwrap_or_else(|| vec![None; n])),
     }
+}
+
+fn of_byte(byte: u8) -> Payload {
+    Payload::numbered(byte.into(), 0)
 }
 
 /// The number of answers that the specification may have to enumerate for a read.

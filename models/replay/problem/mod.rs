@@ -7,6 +7,8 @@
 //! | --- | --- | --- |
 //! | links, broadcast, active replication | `Delivery.tla` | at a restart, or a snapshot of `logged` |
 //! | handshake | `Handshake.tla` | at a restart |
+//! | TCP | `Stream.tla`, for each connection | at a restart |
+//! | job handlers | `Jobs.tla`, for each node | at a restart |
 //! | consensus | `Consensus.tla` | at a restart |
 //! | generals | `Generals.tla` | at a restart |
 //! | registers, shared memory, state machines | `Histories.tla` | after 14 operations, or 6 concurrent ones |
@@ -26,9 +28,11 @@ pub mod detector;
 pub mod election;
 pub mod generals;
 pub mod handshake;
+pub mod jobs;
 pub mod machine;
 pub mod memory;
 pub mod mutex;
+pub mod stream;
 pub mod transaction;
 
 use std::any::Any;
@@ -131,6 +135,8 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
             Mapped { end: merge, ..delivery::map(n, true, order, &before)? }
         }
         Problem::Handshake => handshake::map(&typed(history))?,
+        Problem::Stream => stream::map(&typed(history))?,
+        Problem::Jobs => jobs::map(n, &typed(history))?,
         Problem::Consensus { binary, .. } => consensus::map(n, &consensus::history(binary, history))?,
         Problem::StateMachine(machine) => machine::map(&machine::history(machine, history)),
         Problem::Generals => generals::map(n, &typed(history))?,

@@ -34,3 +34,16 @@ fn lookup_ignores_case_and_the_kind_of_separator() {
     assert_eq!(find("two phase locking"), Some("locking"));
     assert_eq!([find(""), find("2"), find("pbft")], [None; 3]);
 }
+
+#[test]
+fn a_topic_names_listed_systems_and_hides_no_other_algorithm() {
+    let all = algorithms();
+    for (topic, systems) in synod_models::TOPICS {
+        assert_eq!(synod_models::topic(&topic.to_uppercase()), Some(*systems));
+        for (algorithm, system) in systems.iter().map(|name| name.split_once('/').unwrap()) {
+            let algorithm = all.iter().find(|other| other.name == algorithm).expect(topic);
+            assert!(algorithm.systems.iter().any(|case| case.name == system), "{topic}: {system}");
+            assert!(Algorithm::find(&all, topic).is_none_or(|other| other.name == algorithm.name), "{topic}");
+        }
+    }
+}

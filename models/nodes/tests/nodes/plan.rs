@@ -30,6 +30,10 @@ pub enum Long {
 
 /// Returns the long runs of a kind; none if it does not apply.
 pub fn long(row: &Deployment, kind: Long) -> Vec<Vec<Phase>> {
+    // Each message of these algorithms carries all earlier ones, so they are documented to suit only short runs.
+    if matches!(row.algorithm, "full_history" | "mailbox") {
+        return Vec::new();
+    }
     let is_sequential = matches!(row.problem, Problem::Memory(..) | Problem::Mutex | Problem::Handshake);
     let has_stream = !is_one_shot(row) && !matches!(row.problem, Problem::Detector { .. } | Problem::Election { .. });
     // Stubborn links send each message for ever, so their load has to be small.

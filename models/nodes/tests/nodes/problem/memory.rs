@@ -25,7 +25,8 @@ impl Workload for Accesses {
             return false;
         }
         let number = clients.begin(node, [node]);
-        let writes = if self.cells == Cells::OneWriter { node == SERVER } else { clients.random.below(2) == 0 };
+        let has_one_writer = matches!(self.cells, Cells::OneWriter | Cells::Bits);
+        let writes = if has_one_writer { node == SERVER } else { clients.random.below(2) == 0 };
         let request = match writes {
             true => register::Request::Write { number, value: clients.payload(number) },
             false => register::Request::Read { number },
@@ -33,6 +34,9 @@ impl Workload for Accesses {
         if self.cells == Cells::Keyed {
             let key = value(clients.random.below(2) as u64);
             clients.request(node, Keyed { key, what: request });
+        } else if self.cells == Cells::Bits {
+            let write = register::Request::Write { number, value: number as u8 };
+            clients.request(node, if writes { write } else { register::Request::Read { number } });
         } else {
             clients.request(node, request);
         }
@@ -47,7 +51,7 @@ impl Workload for Accesses {
     }
 
     fn check(&self, history: &[Entry]) -> Result<(), String> {
-        check(self.consistency, &memory::history(self.cells, NODES, history))
+        check(self.consistency, self.cells == Cells::Bits, &memory::history(self.cells, NODES, history))
     }
 }
 
@@ -70,18 +74,19 @@ impl Object for Memory {
     }
 }
 
-fn check(consistency: Consistency, history: &[Entry<Access, Answer>]) -> Result<(), String> {
+/// If `mixes`, a read may return a value that was never written.
+fn check(consistency: Consistency, mixes: bool, history: &[Entry<Access, Answer>]) -> Result<(), String> {
     let operation = |write: Option<(usize, u64)>| write.map_or(Operation::Read, |(_, value)| Operation::Write(value));
     let answer = |found: Vec<Option<u64>>| {
         found.first().map_or(consistency::Answer::Written, |value| consistency::Answer::Value(*value))
     };
     match consistency {
-        Consistency::Safe => judged("safety", |_| Safe::default(), operation, answer, history),
-        Consistency::Regular => judged("regularity", |_| Regular::default(), operation, answer, history),
+        Consistency::Safe => judged("safety", |_| Safe::default(), operation, answer, mixes, history),
+        Consistency::Regular => judged("regularity", |_| Regular::default(), operation, answer, mixes, history),
         Consistency::Atomic if !history.iter().any(is_scanned) => check_registers(history),
         Consistency::Atomic => {
             let judge = |cells| Linearizable::new(Memory(vec![None; cells]));
-            judged("atomicity", judge, |write| write, |found| found, history)
+            judged("atomicity", judge, |write| write, |found| found, mixes, history)
         }
     }
 }
@@ -124,6 +129,7 @@ fn judged<J: Judge>(
     judge: impl Fn(usize) -> J,
     operation: impl Fn(Option<(usize, u64)>) -> J::Operation,
     answer: impl Fn(Vec<Option<u64>>) -> J::Answer,
+    mixes: bool,
     history: &[Entry<Access, Answer>],
 ) -> Result<(), String> {
     let (mut judges, mut keys, mut written) = (BTreeMap::new(), HashMap::new(), HashSet::new());
@@ -138,7 +144,8 @@ fn judged<J: Judge>(
                 judge.call(Call { process, number: *number }, operation(write));
             }
             Indication(Answer(number, outcome)) => {
-                require!(outcome.iter().flatten().flatten().all(|value| written.contains(value)), entry, "no creation");
+                let is_written = outcome.iter().flatten().flatten().all(|value| written.contains(value));
+                require!(is_written || mixes, entry, "no creation");
                 let Some(judge) = keys.remove(number).and_then(|key| judges.get_mut(key)) else {
                     return Err(super::violated("no answer without a request", entry));
                 };
@@ -166,7 +173,7 @@ type Event = (usize, synod::runtime::replay::Observed<Access, Answer>);
 
 fn reject(consistency: Consistency, property: &str, events: &[Event]) {
     let checks = Checks {
-        oracle: &|history| check(consistency, history),
+        oracle: &|history| check(consistency, false, history),
         spec: Some(&|history| Ok(memory::map(consistency, history))),
     };
     checks.reject(property, events);

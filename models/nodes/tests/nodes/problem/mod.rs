@@ -17,10 +17,12 @@ mod detector;
 mod election;
 mod generals;
 mod handshake;
+mod jobs;
 mod machine;
 mod memory;
 mod mutex;
 mod snapshot;
+mod stream;
 mod transaction;
 
 use crate::clients::Clients;
@@ -59,6 +61,8 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
     match problem {
         Problem::Link { once, order } => Box::new(delivery::Links { once, order }),
         Problem::Handshake => Box::<handshake::Handshakes>::default(),
+        Problem::Stream => Box::<stream::Sessions>::default(),
+        Problem::Jobs => Box::new(jobs::Jobs),
         Problem::Broadcast { order, reach, logged } => Box::new(delivery::Broadcasts::new(order, reach, logged)),
         Problem::Consensus { binary, retried } => Box::new(consensus::Proposals::new(binary, retried)),
         Problem::StateMachine(machine) => Box::new(machine::Commands::new(machine)),
@@ -74,9 +78,11 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
     }
 }
 
-pub const ORACLES: [(&str, fn()); 15] = [
+pub const ORACLES: [(&str, fn()); 17] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
+    ("stream", stream::rejects),
+    ("jobs", jobs::rejects),
     ("broadcast", delivery::rejects_broadcasts),
     ("consensus", consensus::rejects),
     ("state_machine", machine::rejects),
