@@ -113,7 +113,7 @@ the violation it declares is found first, at the declared number of steps.
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
 are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
-    /// Algorithms or systems [default: all]
+    /// Algorithms, systems or topics such as cap [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Include slow systems, which are otherwise checked only when named
@@ -217,7 +217,7 @@ shortest one.
 --mutant needs cargo and a source checkout, unless synod was built with --features mutants. It looks
 in the current directory and its parents, then where synod was built.")]
 pub struct Trace {
-    /// System to trace
+    /// System to trace, or a topic such as flp
     #[arg(value_name = "NAME/SYSTEM", value_parser = former::renamed)]
     pub name: String,
     /// Property to violate or, for a 'sometimes' property, to reach
@@ -251,7 +251,7 @@ duplicates, mid-step crashes and slow disks, within the system's fault model. A 
 property is shrunk and printed, and its seed reproduces it. Simulation can find violations, but it
 cannot prove their absence.")]
 pub struct Simulate {
-    /// Algorithms or systems [default: all]
+    /// Algorithms, systems or topics such as cap [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Random seed; the same seed gives the same runs

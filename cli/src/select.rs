@@ -1,10 +1,11 @@
 //! Selects algorithms, systems and mutants by the names on the command line.
 //!
-//! An algorithm may be named by an alias (`2pc`). Case is ignored, and a hyphen may stand for an underscore.
+//! An algorithm may be named by an alias (`2pc`), and systems by a textbook topic (`cap`). Case is ignored, and a
+//! hyphen may stand for an underscore.
 
 use crate::exit::Refusal;
 use crate::nearest::{plain, unknown};
-use synod_models::{Algorithm, Case, Mutant};
+use synod_models::{Algorithm, Case, Mutant, TOPICS, topic};
 
 /// A system, and the algorithm that it belongs to.
 #[derive(Clone, Copy)]
@@ -45,10 +46,15 @@ pub fn full_name(algorithm: &Algorithm, part: &str) -> String {
     format!("{}/{part}", algorithm.name)
 }
 
-/// Returns the algorithms with these names, or of the families with these names, each once, in the order of the list.
-/// Without a name, returns all algorithms.
+/// Returns the algorithms with these names, or of the families or topics with these names, each once, in the order of
+/// the list. Without a name, returns all algorithms.
 pub fn algorithms<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<&'a Algorithm>, Refusal> {
-    let selects = |name: &str, algorithm: &Algorithm| algorithm.is_called(name) || algorithm.family == plain(name);
+    let shows = |name: &str, algorithm: &Algorithm| {
+        topic(name).unwrap_or_default().iter().any(|system| system.starts_with(&full_name(algorithm, "")))
+    };
+    let selects = |name: &str, algorithm: &Algorithm| {
+        algorithm.is_called(name) || algorithm.family == plain(name) || shows(name, algorithm)
+    };
     if let Some(name) = names.iter().find(|name| !algorithms.iter().any(|algorithm| selects(name, algorithm))) {
         let families = algorithms.chunk_by(|one, other| one.family == other.family).map(|family| family[0].family);
         return Err(Refusal(unknown("algorithm", name, algorithms.iter().flat_map(spellings).chain(families))));
@@ -62,9 +68,14 @@ pub fn spellings(algorithm: &Algorithm) -> impl Iterator<Item = &str> {
     std::iter::once(algorithm.name).chain(algorithm.aliases())
 }
 
-/// Returns the systems with these names, or of the algorithms with these names, each once, in the order of the list.
-/// Without a name, returns all systems.
+/// Returns the systems with these names, or of the algorithms or topics with these names, each once, in the order of
+/// the list. Without a name, returns all systems.
 pub fn systems<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Chosen<'a>>, Refusal> {
+    let expand = |name: &String| match topic(name).filter(|_| Algorithm::find(algorithms, name).is_none()) {
+        Some(systems) => systems.iter().map(ToString::to_string).collect(),
+        None => vec![name.clone()],
+    };
+    let names = &Vec::from_iter(names.iter().flat_map(expand));
     let names = resolve(algorithms, names, "system", |of| of.systems.iter().map(|case| case.name).collect())?;
     let all = algorithms.iter().flat_map(|algorithm| algorithm.systems.iter().map(move |case| (algorithm, case)));
     let chosen = all.filter_map(|(algorithm, case)| {
@@ -75,9 +86,9 @@ pub fn systems<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
     Ok(chosen.collect())
 }
 
-/// Returns the system with this name, or the first system of the algorithm with this name.
+/// Returns the system with this name, or the first system of the topic or algorithm with this name.
 pub fn first_system<'a>(algorithms: &'a [Algorithm], name: &str) -> Result<Chosen<'a>, Refusal> {
-    let chosen = systems(algorithms, &[name.to_string()])?;
+    let chosen = systems(algorithms, &[topic(name).map_or(name, |systems| systems[0]).to_string()])?;
     chosen.into_iter().next().ok_or_else(|| Refusal(format!("{name} has no systems")))
 }
 
@@ -120,7 +131,8 @@ fn resolve(
             },
             (None, _) => {
                 let names = algorithms.iter().flat_map(spellings).map(str::to_string);
-                names.chain(algorithms.iter().flat_map(full_names)).collect()
+                let topics = TOPICS.iter().filter(|_| what == "system").map(|(topic, _)| topic.to_string());
+                names.chain(algorithms.iter().flat_map(full_names)).chain(topics).collect()
             }
         };
         Err(Refusal(unknown(&format!("algorithm or {what}"), name, candidates.iter().map(String::as_str))))
@@ -166,6 +178,19 @@ mod tests {
         assert_eq!(system, Ok(("two_phase/blocked_for_ever".to_string(), true)));
         assert!(first("total-ordr").is_err_and(|why| why.0.contains("did you mean total-order")));
         assert!(first("2pc/blocked_forever").is_err_and(|why| why.0.contains("mean two_phase/blocked_for_ever")));
+    }
+
+    #[test]
+    fn a_topic_selects_its_systems() {
+        let all = synod_models::algorithms();
+        let named = |name: &str| Vec::from_iter(systems(&all, &[name.to_string()]).unwrap().iter().map(Chosen::name));
+        assert_eq!(named("CAP"), ["abd/cap_consistent", "abd/cap_unavailable", "read_one/cap_stale"]);
+        assert_eq!(named("two-generals"), named("coordinated-attack"));
+        let first = |name| first_system(&all, name).map(|chosen| (chosen.name(), chosen.by_name));
+        assert_eq!(first("cap"), Ok(("abd/cap_unavailable".to_string(), true)));
+        assert_eq!(first("two-generals"), Ok(("two_generals/last_message_lost".to_string(), true)));
+        assert!(first("split-brian").is_err_and(|why| why.0.contains("split-brain")));
+        assert_eq!(algorithms(&all, &["flp".to_string()]).unwrap()[0].name, "paxos");
     }
 
     #[test]

@@ -81,7 +81,10 @@ pub fn run(
 fn subject<'a>(args: &args::Trace, algorithms: &'a [Algorithm]) -> Result<Subject<'a>, Refusal> {
     let chosen = select::first_system(algorithms, &args.name)?;
     match (&args.mutant, chosen.by_name) {
-        (Some(mutant), _) => subject_of_mutant(mutant, chosen),
+        (Some(mutant), _) => {
+            // An algorithm and a topic can have the same name, which then does not choose the mutant's system.
+            subject_of_mutant(mutant, Chosen { by_name: args.name.contains('/'), ..chosen })
+        }
         (None, true) => subject_of_system(args.property.as_deref(), chosen),
         (None, false) => {
             let systems = chosen.algorithm.systems.iter().map(|case| select::full_name(chosen.algorithm, case.name));
