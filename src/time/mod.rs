@@ -11,8 +11,9 @@
 //! | [`execution`] | the happens-before relation of a recorded execution |
 //! | [`clock`] | physical time with bounded uncertainty, for deadlines and leases |
 //! | [`ntp`] | NTP's estimate of a clock's skew from a server, and its correction |
+//! | [`leap`] | leap seconds and smearing: conversions between TAI, UTC and Unix time |
 //!
-//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 3.2 to 4.1; lecture notes after Cachin,
+//! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 3.1 to 4.1; lecture notes after Cachin,
 //! Guerraoui and Rodrigues (Bern 2020), §3.1.
 
 #![doc(alias("clocks"))]
@@ -21,6 +22,7 @@ pub mod clock;
 pub mod execution;
 pub mod hybrid;
 pub mod lamport;
+pub mod leap;
 pub mod ntp;
 pub mod stamping;
 pub mod vector;
