@@ -11,6 +11,8 @@
 //! | [`optimistic`] | aborts | any shards | yes |
 //! | [`commit_wait`] | orders by timestamp; reads across shards take no locks | one shard | no |
 //!
+//! [`validation`] finds a serial order for a whole batch of transactions on one machine.
+//!
 //! Transactions are one-shot: all reads and writes are submitted together. A read-modify-write takes two transactions:
 //! the first reads, and the second writes and [expects](Transaction::expect) the same values. `examples/bank.rs` shows
 //! this. Shards are not replicated; for data that fits into one replicated group, see the [key-value
@@ -25,6 +27,7 @@ pub mod locking;
 pub mod optimistic;
 #[cfg(checkers)]
 mod tables;
+pub mod validation;
 pub mod versions;
 
 #[cfg(checkers)]
@@ -100,6 +103,18 @@ impl<K: Ord + Clone, V: PartialEq> Transaction<K, V> {
             (found, _) => Ok((key.clone(), found)),
         };
         self.reads.iter().map(read).collect()
+    }
+
+    fn write_to(&self, data: &mut BTreeMap<K, V>)
+    where
+        V: Clone,
+    {
+        for (key, value) in self.writes.clone() {
+            match value {
+                Some(value) => data.insert(key, value),
+                None => data.remove(&key),
+            };
+        }
     }
 }
 

@@ -14,8 +14,8 @@
 //! [`Sharded::scalable`](super::locking::Sharded::scalable), which finds conflicts without visiting all undecided
 //! transactions.
 //!
-//! **Deviations.** The source validates batches, and aborts a whole batch if it has no [serial
-//! order](super::Tables::is_serial_order). Here each transaction is validated on arrival. The source uses timestamps to
+//! **Deviations.** The source validates batches, and aborts a whole batch if it has no serial order, as
+//! [`validation`](super::validation) does. Here each transaction is validated on arrival. The source uses timestamps to
 //! keep shards from choosing different orders. Here the conflict check against undecided transactions already does
 //! that, so timestamps only add aborts.
 //!

@@ -25,12 +25,7 @@ impl<K: Data, V: Data> Object for Tables<K, V> {
 
     fn apply(&mut self, transaction: &Transaction<K, V>) -> Self::Answer {
         let found = transaction.find(|key| self.0.get(key).cloned())?;
-        for (key, value) in transaction.writes.clone() {
-            match value {
-                Some(value) => self.0.insert(key, value),
-                None => self.0.remove(&key),
-            };
-        }
+        transaction.write_to(&mut self.0);
         Ok(found)
     }
 
