@@ -6,10 +6,11 @@
 //! | 1 | 1 | all disks but one |
 //! | 5 | n-1 | any one disk |
 //!
-//! A stripe is always written whole. The caller must know which disks are lost: corrupt data is not detected.
+//! [`Level`] is the arithmetic of one stripe, and [`Array`] a block device on simulated disks that fail and are
+//! rebuilt. A stripe is always written whole. The caller must know which disks are lost: corrupt data is not detected.
 //!
 //! **Source**: Cambridge lecture slides on elections, commit and replication. **Checked by** the harness
-//! `proofs/raid.rs`.
+//! `proofs/raid.rs`, and a test of every set of failures on four disks, before and after a rebuild.
 //!
 //! ```
 //! use synod::replication::raid::Level;
@@ -17,6 +18,12 @@
 //! let disks = Level::Parity.write(0, &[*b"ab", *b"cd"], 3).unwrap();
 //! assert_eq!(Level::Parity.read(0, &[Some(disks[0]), None, Some(disks[2])]), Some(vec![*b"ab", *b"cd"]));
 //! ```
+
+mod array;
+#[cfg(test)]
+mod tests;
+
+pub use array::{Array, Error};
 
 /// A RAID level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
