@@ -337,7 +337,8 @@ with info if the outcome is unknown. The functions are read, write, delete, appe
 key is given under :key or as the first of two values.
 
 The models are linearizable, strictly-serializable, sequential, serializable, causal, fifo,
-read-your-writes, regular and safe.
+read-your-writes, regular, safe and eventual. For eventual, the history must end with reads of every
+key from every replica, made after the updates have stopped and the replicas have settled.
 
 The exit code is 0 if the history satisfies the model, 1 if it does not, and 3 if undecided.")]
 pub struct Judge {
@@ -345,7 +346,7 @@ pub struct Judge {
     pub file: PathBuf,
     /// Consistency model
     #[arg(long, value_parser = models(), default_value = Model::Linearizable.name(), hide_possible_values = true)]
-    pub model: Model,
+    pub model: Consistency,
     /// Maximum search states
     #[arg(value_name = "N", value_parser = amount::states, allow_hyphen_values = true, default_value = "10000000")]
     #[arg(long = "max-states", alias = "positions")]
@@ -358,10 +359,30 @@ pub struct Judge {
     pub json: bool,
 }
 
+/// A consistency model that a history can be checked against.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Consistency {
+    /// A model that requires an order of all operations.
+    Ordered(Model),
+    /// Eventual consistency.
+    Eventual,
+}
+
+impl Consistency {
+    /// Returns the name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Consistency::Ordered(model) => model.name(),
+            Consistency::Eventual => "eventual",
+        }
+    }
+}
+
 /// Parses the name of a model.
-fn models() -> impl TypedValueParser<Value = Model> {
-    let named = |name: String| Model::ALL.into_iter().find(|model| model.name() == name);
-    PossibleValuesParser::new(Model::ALL.map(Model::name)).map(move |name| named(name).expect("it is one of these"))
+fn models() -> impl TypedValueParser<Value = Consistency> {
+    let all = || Model::ALL.into_iter().map(Consistency::Ordered).chain([Consistency::Eventual]);
+    let named = move |name: String| all().find(|model| model.name() == name).expect("it is one of these");
+    PossibleValuesParser::new(all().map(Consistency::name)).map(named)
 }
 
 /// Random walks instead of a search.

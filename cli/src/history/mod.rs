@@ -1,11 +1,12 @@
 //! `synod check-history`: checks a history of client operations against a consistency model.
 
 mod events;
+mod eventual;
 mod picture;
 mod read;
 mod store;
 
-use crate::args;
+use crate::args::{self, Consistency};
 use crate::exit::{Exit, Refusal};
 use crate::output::Output;
 use crate::svg_file::SvgFile;
@@ -56,7 +57,11 @@ pub fn run(args: &args::Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         std::fs::read(&args.file)
     };
     let history = read::read(&bytes.map_err(|error| refusal(error.to_string()))?).map_err(refusal)?;
-    let finding = judge(&history, args.model, args.positions).map_err(refusal)?;
+    let finding = match args.model {
+        Consistency::Ordered(model) => judge(&history, model, args.positions),
+        Consistency::Eventual => eventual::check(&history, args.positions),
+    };
+    let finding = finding.map_err(refusal)?;
     let row = row(args.model, &history, &finding);
     let exit = match &finding {
         Finding::Satisfied => Exit::Fine,
@@ -116,9 +121,11 @@ fn judge(history: &History, model: Model, positions: u64) -> Result<Finding, Str
 
 fn groups(history: &History, model: Model) -> Vec<Vec<usize>> {
     let is_local = matches!(model, Model::Linearizable | Model::StrictlySerializable | Model::Regular | Model::Safe);
-    if !is_local {
-        return vec![(0..history.operations.len()).collect()];
-    }
+    if is_local { connected(history) } else { vec![(0..history.operations.len()).collect()] }
+}
+
+/// Partitions the operations so that no two groups share a key.
+fn connected(history: &History) -> Vec<Vec<usize>> {
     let mut groups: Vec<(BTreeSet<&Value>, Vec<usize>)> = Vec::new();
     let mut of_key: BTreeMap<&Value, usize> = BTreeMap::new();
     for (place, recorded) in history.operations.iter().enumerate() {
@@ -145,7 +152,7 @@ fn groups(history: &History, model: Model) -> Vec<Vec<usize>> {
     groups
 }
 
-fn row(model: Model, history: &History, finding: &Finding) -> Row {
+fn row(model: Consistency, history: &History, finding: &Finding) -> Row {
     let (verdict, line, concerned) = match finding {
         Finding::Satisfied => ("satisfied", None, &[][..]),
         Finding::Violated(violation) => ("violated", history.lines[violation.until].answered, &violation.concerned[..]),
@@ -177,10 +184,12 @@ fn tell(row: &Row, bars: &[Bar], positions: u64, out: &mut Output<'_>) {
         "satisfied" => out.line(format_args!("{}: {of}", row.model)),
         "violated" => {
             let line = row.line.unwrap_or_default();
-            out.line(format_args!(
-                "not {}: no valid order exists for these operations (as of line {line})\n",
-                row.model
-            ));
+            let reason = if row.model == Consistency::Eventual.name() {
+                "no order of the updates gives these final reads"
+            } else {
+                "no valid order exists for these operations"
+            };
+            out.line(format_args!("not {}: {reason} (as of line {line})\n", row.model));
             out.line(picture::text(bars).trim_end());
         }
         _ => {

@@ -77,3 +77,47 @@ fn the_former_names_still_work() {
     let former = super::run(&format!("judge {} --positions 1", file.display()));
     assert_eq!((former.code, former.stdout), (Some(3), judge("--max-states 1", STALE).stdout));
 }
+
+#[test]
+fn eventual_and_causal_consistency_do_not_imply_each_other() {
+    let converged = include_str!("../../../examples/histories/converged.edn");
+    let diverged = include_str!("../../../examples/histories/diverged.edn");
+    let found = judge("--model eventual", converged);
+    assert_eq!((found.code, found.stdout.as_str()), (Some(0), "eventual: 4 operations by 2 clients\n"));
+    assert_eq!([converged, diverged].map(|history| judge("--model causal", history).code), [Some(1), Some(0)]);
+    let found = judge("--model eventual", diverged);
+    let expected = "\
+not eventual: no order of the updates gives these final reads (as of line 8)
+
+client 0  | read: 1 |
+client 1              | read: 2 |
+";
+    assert_eq!((found.code, found.stdout.as_str()), (Some(1), expected));
+}
+
+/// Returns a history of consecutive operations, each given as "PROCESS OUTCOME FUNCTION KEY VALUE".
+fn consecutive(operations: &[&str]) -> String {
+    let events = |operation: &&str| {
+        let [process, outcome, f, key, value] = Vec::from_iter(operation.splitn(5, ' '))[..] else { panic!() };
+        let event = |kind| format!("{{:process {process}, :type :{kind}, :f :{f}, :key {key}, :value {value}}}\n");
+        event("invoke") + &event(outcome)
+    };
+    operations.iter().map(events).collect()
+}
+
+#[test]
+fn eventual_consistency_needs_every_completed_update_and_a_final_read_of_every_key() {
+    let check = |operations: &[&str]| judge("--model eventual", &consecutive(operations));
+    let (a, b, unknown) = (r#"0 ok append 1 "a""#, r#"0 ok append 1 "b""#, r#"1 info append 1 "c""#);
+    let read = |text| check(&[a, b, unknown, &format!("2 ok read 1 {text:?}")]).code;
+    assert_eq!(["ab", "ba", "bca", "a", "aba"].map(read), [0, 0, 0, 1, 1].map(Some));
+    // A refused compare-and-set explains no value.
+    assert_eq!(check(&["0 ok write 1 1", "0 ok write 1 2", "1 fail cas 1 [1 3]", "2 ok read 1 3"]).code, Some(1));
+    // Client 1 reads key 1 while key 2 is still being updated, so that read is not final.
+    let early = ["0 ok write 1 7", "1 ok read 1 nil", "0 ok write 2 8", "2 ok read 2 8", "2 ok read 1 7"];
+    assert_eq!(check(&early).code, Some(0));
+    for (length, reason) in [(4, "line 1: no final read covers write 1 7"), (3, "no read follows the last update")] {
+        let found = check(&early[..length]);
+        assert!(found.code == Some(2) && found.stderr.contains(reason), "{}", found.stderr);
+    }
+}

@@ -17,6 +17,8 @@
 //! A client's order must produce only that client's responses. For a [`Register`](super::Register) these are the usual
 //! definitions. [`recorded`](super::recorded) is faster for single-key operations on a key-value store.
 //!
+//! Eventual consistency constrains only the end of a history, so it is not a [`Model`]: use [`check_eventual`].
+//!
 //! ```
 //! use synod::consistency::Object;
 //! use synod::consistency::models::{Finding, Model, Recorded, check_history};
@@ -59,6 +61,7 @@
 //! Definitions, Implementation, and Programming* (1995); Lipton and Sandberg, *PRAM: A Scalable Shared Memory* (1988);
 //! Lamport, *On Interprocess Communication* (1986).
 
+mod eventual;
 mod precedence;
 mod rest;
 mod search;
@@ -68,6 +71,7 @@ mod views;
 mod violation;
 
 pub use self::{judge as check_history, judge_within as check_history_within};
+pub use eventual::{check_eventual, final_reads};
 pub use violation::Violation;
 
 use super::Object;
@@ -179,6 +183,8 @@ pub enum Unjudged {
         /// The index of its record in the history.
         record: usize,
     },
+    /// No read follows the last update, so the history does not show whether the replicas converged.
+    NoFinalRead,
 }
 
 impl fmt::Display for Unjudged {
@@ -191,6 +197,10 @@ impl fmt::Display for Unjudged {
                 f,
                 "cannot determine which write operation {record} observed: to check causal consistency, each value \
                  must be written once"
+            ),
+            Unjudged::NoFinalRead => f.write_str(
+                "no read follows the last update: to check eventual consistency, stop the updates, let the replicas \
+                 settle, and read from each",
             ),
         }
     }
@@ -221,10 +231,7 @@ pub fn judge_within<O: Object>(
     model: Model,
     positions: u64,
 ) -> Result<Finding, Unjudged> {
-    let is_early = |recorded: &Recorded<O>| recorded.answered.as_ref().is_some_and(|(at, _)| *at < recorded.called);
-    if let Some(record) = history.iter().position(is_early) {
-        return Err(Unjudged::AnsweredBeforeCalled { record });
-    }
+    reject_early_answers(history)?;
     let mut known: Vec<Known<O>> = history.iter().enumerate().map(Known::new).collect();
     known.sort_by_key(|known| known.called);
     let mut allowance = positions;
@@ -236,6 +243,11 @@ pub fn judge_within<O: Object>(
             Ok(Finding::Violated(violation::of(first, known, model, &mut allowance)))
         }
     }
+}
+
+fn reject_early_answers<O: Object>(history: &[Recorded<O>]) -> Result<(), Unjudged> {
+    let is_early = |recorded: &Recorded<O>| recorded.answered.as_ref().is_some_and(|(at, _)| *at < recorded.called);
+    history.iter().position(is_early).map_or(Ok(()), |record| Err(Unjudged::AnsweredBeforeCalled { record }))
 }
 
 /// What is known of an operation at some moment.

@@ -276,3 +276,82 @@ the violation first appears at client 2, 96 to 97: (0, Read) answered Value(Some
   client 2, 96 to 97: (0, Read) answered Value(Some(1))";
     assert_eq!(violation.explain(&history), said);
 }
+
+fn eventual(history: &[Recorded<Memory>]) -> Result<Finding, Unjudged> {
+    check_eventual(&Memory::default(), history, POSITIONS)
+}
+
+#[test]
+fn eventual_consistency_depends_only_on_the_final_reads() {
+    let concerned = |text| match eventual(&history(text)) {
+        Ok(Finding::Violated(violation)) => violation.concerned,
+        other => other.map(|finding| assert_eq!(finding, Finding::Satisfied)).map(|()| Vec::new()).expect(text),
+    };
+    // A client misses its own write at first, which violates read-your-writes.
+    assert_eq!(concerned("1 wx4 0 1, 1 rx0 2 3, 1 rx4 4 5, 2 rx4 4 5"), [0; 0]);
+    // The earlier write wins everywhere.
+    assert_eq!(concerned("1 wx1 0 1, 1 wx2 2 3, 1 rx1 4 5, 2 rx1 4 5"), [0; 0]);
+    // A read that overlaps the write is not final.
+    assert_eq!(concerned("1 wx1 0 2, 2 rx0 2 3, 1 rx1 4 5"), [0; 0]);
+    // The replicas diverge permanently, which causal consistency allows.
+    let diverged = "1 wx1 0 1, 2 wx2 0 1, 1 rx1 2 3, 2 rx2 2 3";
+    assert_eq!(concerned(diverged), [2, 3]);
+    assert!(is_satisfied(&history(diverged), Model::Causal));
+    // The replicas agree, but have lost a write or invented a value.
+    assert_eq!(concerned("1 wx1 0 1, 1 rx0 2 3, 2 rx0 2 3"), [1]);
+    assert_eq!(concerned("1 wx1 0 1, 1 rx7 2 3, 2 rx7 2 3"), [1]);
+    assert_eq!(eventual(&history("1 rx0 0 1, 1 wx1 2 3")), Err(Unjudged::NoFinalRead));
+    assert_eq!(eventual(&history("1 rx0 1 0")), Err(Unjudged::AnsweredBeforeCalled { record: 0 }));
+    let undecided = check_eventual(&Memory::default(), &history("1 wx1 0 1, 1 rx0 2 3"), 0);
+    assert_eq!(undecided, Ok(Finding::Undecided { positions: 0 }));
+}
+
+#[test]
+fn eventual_consistency_matches_its_definition_on_small_histories() {
+    let mut satisfied = 0;
+    for seed in 0..2000 {
+        let mut recorded = random(seed);
+        let earlier = recorded.len();
+        // Each client reads both variables again, and for a third of the seeds one replica differs.
+        let (x, y) = (seed % 5, seed / 5 % 2 * (seed / 10 % 5));
+        let reads = |client| {
+            let x = if client == 2 && seed % 3 == 0 { seed / 3 % 5 } else { x };
+            format!("{client} rx{x} 100 101, {client} ry{y} 102 103")
+        };
+        recorded.extend(history(&[0, 1, 2].map(reads).join(",")));
+        assert_eq!(final_reads(&recorded), Vec::from_iter(earlier..earlier + 6));
+        let is_update = |place: usize| !Memory::changes_nothing(&recorded[place].operation);
+        let mut states = vec![(Memory::default(), 0)];
+        let mut expected = false;
+        while let Some((mut memory, applied)) = states.pop() {
+            let rest = Vec::from_iter((0..earlier).filter(|place| is_update(*place) && applied & 1 << place == 0));
+            let mut returns =
+                |read: &Recorded<Memory>| memory.apply(&read.operation) == read.answered.clone().unwrap().1;
+            expected |= rest.iter().all(|place| recorded[*place].answered.is_none())
+                && recorded[earlier..].iter().all(&mut returns);
+            for place in rest {
+                let mut next = memory.clone();
+                next.apply(&recorded[place].operation);
+                states.push((next, applied | 1 << place));
+            }
+        }
+        let finding = eventual(&recorded).expect("there are final reads");
+        assert!(!matches!(finding, Finding::Undecided { .. }));
+        assert_eq!(finding == Finding::Satisfied, expected, "{recorded:#?}");
+        satisfied += usize::from(expected);
+    }
+    assert!((100..1900).contains(&satisfied), "{satisfied}");
+}
+
+#[test]
+fn eventual_consistency_of_10_000_writes_takes_few_search_states() {
+    let record = |time, operation, answer| Recorded::<Register<u64>> {
+        client: time % 5,
+        operation,
+        called: 2 * time,
+        answered: Some((2 * time + 1, answer)),
+    };
+    let mut history = Vec::from_iter((0..10_000).map(|time| record(time, Operation::Write(time), Answer::Written)));
+    history.extend((10_000..10_005).map(|time| record(time, Operation::Read, Answer::Value(Some(17)))));
+    assert_eq!(check_eventual(&Register::default(), &history, 10), Ok(Finding::Satisfied));
+}
