@@ -8,7 +8,11 @@ use std::process::{Child, Command, Stdio};
 
 /// Runs a program and returns its standard output.
 fn run(program: &str) -> String {
-    let ended = Command::new(program).output().expect("it starts");
+    run_with(program, &[])
+}
+
+fn run_with(program: &str, arguments: &[&str]) -> String {
+    let ended = Command::new(program).args(arguments).output().expect("it starts");
     let said = String::from_utf8(ended.stdout).expect("text");
     assert!(ended.status.success(), "{said}{}", String::from_utf8_lossy(&ended.stderr));
     said
@@ -85,20 +89,57 @@ fn a_machine_on_disk_is_larger_than_its_memory() {
 }
 
 #[test]
-fn threads_end_as_the_textbook_says() {
-    let ends = [
-        "two increments: [1] or [2]",
-        "with a lock: [2]",
-        "without the wait group: [0] or [1] or [2]",
-        "two locks in two orders: [] or deadlock",
-        "in one order: []",
-        "a send waits for its receiver: [1]",
-        "both send first: deadlock",
-        "with buffers: [2]",
-        "select: [1, 2, 9] or [1, 9, 2] or [9, 1, 2]",
-        "with a default: [0, 1] or [1, 0]",
+fn go_programs_have_the_outcomes_of_the_textbook() {
+    // 120 is 5!, and 326 is the number of ordered subsets of five numbers.
+    let expected = r#"main_exits: 326 different outputs; "five numbers are printed" is violated
+main_sleeps: 120 different outputs; "five numbers are printed" holds
+closure: [0] or [1]; "batch 0 is used" is violated
+argument: [0]; "batch 0 is used" holds
+data_race: [1] or [2]; "the counter is 2" is violated
+no_wait_group: [0] or [1] or [2]; "the counter is 2" is violated
+mutex: [2]; "the counter is 2" holds
+deadlock: [] or deadlock; "main returns" is violated
+lock_order: []; "main returns" holds
+buffered_send: [0] or [1]; "a send waits for its receiver" is violated
+unbuffered_send: [1]; "a send waits for its receiver" holds
+both_send_first: deadlock; "main receives 2" is violated
+buffered_exchange: [2]; "main receives 2" holds
+downloads: [1, 2] or [2, 1]; "each resource is processed once" holds
+buffered_downloads: [1, 2] or [2, 1]; "each resource is processed once" holds
+select: [1, 2, 9] or [1, 9, 2] or [9, 1, 2]; "each channel is FIFO" holds
+sequential: [6000]; "three flights take 6 s" holds
+pipeline: [4000]; "three flights take 4 s" holds
+data_parallel: [2000]; "three flights take 2 s" holds
+task_parallel: [2000]; "tasks of 1 s and 2 s take 2 s" holds
+ticker: [1000, 2000, 3000]; "one tick wakes every goroutine" is violated
+slow_receiver: [3500, 4000]; "missed ticks are dropped" holds
+receives_twice: [2, 4]; "every status is printed" is violated
+receives_once: [1, 2, 3, 4]; "every status is printed" holds
+"#;
+    assert_eq!(run(env!("CARGO_BIN_EXE_threads")), expected);
+    let trace = run_with(env!("CARGO_BIN_EXE_threads"), &["main_exits"]);
+    assert!(trace.ends_with("A shortest counterexample:\n   1  main returns\noutcome: []\n"), "{trace}");
+}
+
+#[test]
+fn the_go_scheduler_needs_each_of_its_steps() {
+    let output = run(env!("CARGO_BIN_EXE_scheduler"));
+    let verdicts = Vec::from_iter(output.lines().filter_map(|line| Some(line.rsplit_once(" in ")?.0)));
+    let expected = [
+        "one_processor: verified",
+        "two_processors: verified",
+        "three_processors: verified",
+        "busy: verified",
+        r#"no_periodic_check: "the global queue is served within one period" is violated"#,
+        r#"no_local_queue: "an idle processor finds any runnable goroutine" is violated"#,
+        r#"no_stealing: "an idle processor finds any runnable goroutine" is violated"#,
+        r#"no_second_check: "an idle processor finds any runnable goroutine" is violated"#,
+        r#"no_network_poll: "an idle processor finds any runnable goroutine" is violated"#,
     ];
-    assert_eq!(Vec::from_iter(run(env!("CARGO_BIN_EXE_threads")).lines()), ends);
+    assert_eq!(verdicts, expected);
+    // G0 leaves the global queue, and then yields and is scheduled 61 times.
+    let trace = run_with(env!("CARGO_BIN_EXE_scheduler"), &["no_periodic_check"]);
+    assert!(trace.ends_with("\n 123  P0 schedules G0 (Local)\n"), "{trace}");
 }
 
 #[test]
