@@ -142,6 +142,20 @@ fn the_go_scheduler_needs_each_of_its_steps() {
     assert!(trace.ends_with("\n 123  P0 schedules G0 (Local)\n"), "{trace}");
 }
 
+/// The tool's tests check the other commands of the page.
+#[test]
+fn the_topic_index_names_go_programs_that_exist() {
+    for (name, program) in [("threads", env!("CARGO_BIN_EXE_threads")), ("scheduler", env!("CARGO_BIN_EXE_scheduler"))]
+    {
+        let (page, command) = (include_str!("../docs/topics.md"), format!("--bin {name} "));
+        let arguments = Vec::from_iter(page.split(&command).skip(1).filter_map(|rest| rest.split('`').next()));
+        assert!(!arguments.is_empty());
+        for argument in arguments {
+            assert!(run_with(program, &[argument]).starts_with(&format!("{argument}: ")));
+        }
+    }
+}
+
 #[test]
 fn replicated_data_survives_its_servers() {
     assert_eq!(run(env!("CARGO_BIN_EXE_document")), "after six kills, all three have the same 480 characters\n");

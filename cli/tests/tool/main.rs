@@ -8,6 +8,7 @@ mod refusals;
 mod replay;
 mod results;
 mod shards;
+mod topics;
 
 use serde_json::Value;
 use std::collections::BTreeSet;
