@@ -43,14 +43,17 @@
 
 pub mod choices;
 
+mod batch;
 mod broadcast;
 mod commit;
 mod consensus;
 mod crdt;
 mod in_order;
+mod merkle;
 mod quorum;
 mod raid;
 mod register;
+mod replication;
 mod retries;
 mod sharding;
 mod shared_memory;

@@ -32,10 +32,10 @@
 //!
 //! | family | contents |
 //! | --- | --- |
-//! | [`link`] | point-to-point links: reliable, FIFO, authenticated; RPC |
+//! | [`link`] | point-to-point links: reliable, FIFO, authenticated; RPC; TCP |
 //! | [`broadcast`] | reliable, FIFO, causal and total order broadcast; gossip |
 //! | [`consensus`] | Paxos, Multi-Paxos, Raft, Ben-Or |
-//! | [`generals`] | Byzantine agreement |
+//! | [`generals`] | Byzantine agreement; the two generals problem |
 //! | [`register`] | replicated registers, such as ABD |
 //! | [`shared_memory`] | shared objects, atomic snapshots, distributed shared memory |
 //! | [`commit`] | atomic commit: two-phase, three-phase, Paxos Commit |
@@ -43,9 +43,10 @@
 //! | [`detector`] | failure detectors |
 //! | [`election`] | leader election |
 //! | [`mutex`] | mutual exclusion |
-//! | [`replication`] | state machine, primary-backup and chain replication |
+//! | [`replication`] | state machine, primary-backup and chain replication; Dynamo |
 //! | [`crdt`] | CRDTs and operational transformation |
 //! | [`snapshot`] | consistent global snapshots |
+//! | [`batch`] | MapReduce |
 //! | [`time`] | logical, vector and hybrid clocks; clocks with an error bound |
 //!
 //! Some textbook topics are part of [`register::abd`] and [`consensus::paxos`]:
@@ -76,9 +77,10 @@
 //! | [`event`] | the actor interface: requests, indications and wire messages |
 //! | [`step`] | one step of one process |
 //! | [`crash_stop`] | the declaration that an algorithm must not be restarted |
-//! | [`stack`] | composition: a layer on a module, an actor over lossy links, one instance per key |
+//! | [`stack`] | composition: a layer on a module, an actor over lossy links, one instance per key, roles |
 //! | [`quorum`] | quorum systems |
 //! | [`sharding`] | consistent hashing |
+//! | [`merkle`] | Merkle trees, which find the keys in which two replicas differ |
 //! | [`signature`] | digital signatures: ideal ones for models, Ed25519 for nodes |
 //! | [`received`] | duplicate detection in bounded memory |
 //! | [`in_order`] | a reordering buffer |
@@ -88,7 +90,7 @@
 //! | [`patch`] | the difference between two values, to save instead of the whole |
 //! | [`rename`](mod@rename) | permutation of process IDs, for symmetry reduction |
 //! | [`random`] | a seeded pseudo-random generator |
-//! | [`service`] | the state machines of the key-value store |
+//! | [`service`] | the state machines of the key-value store; the job handler |
 //! | [`by_hand`] | an in-memory cluster that a test drives step by step |
 //! | [`system`] | a closed system: actors, network, faults, time, requests and properties |
 //! | [`check`] | the model checker |
@@ -116,6 +118,7 @@ extern crate self as synod;
 
 pub use stateright;
 
+pub mod batch;
 pub mod broadcast;
 pub mod commit;
 pub mod consensus;
@@ -142,8 +145,9 @@ mod util;
 mod verify;
 
 pub use actor::{by_hand, crash_stop, event, stack, step};
+pub use batch::map_reduce;
 pub use util::{
-    bytes, copies, in_order, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
+    bytes, copies, in_order, merkle, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
 };
 #[cfg(checkers)]
 pub use verify::{check, consistency, system};

@@ -113,7 +113,7 @@ the violation it declares is found first, at the declared number of steps.
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
 are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
-    /// Algorithms or systems [default: all]
+    /// Algorithms, systems or topics such as cap [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Include slow systems, which are otherwise checked only when named
@@ -217,7 +217,7 @@ shortest one.
 --mutant needs cargo and a source checkout, unless synod was built with --features mutants. It looks
 in the current directory and its parents, then where synod was built.")]
 pub struct Trace {
-    /// System to trace
+    /// System to trace, or a topic such as flp
     #[arg(value_name = "NAME/SYSTEM", value_parser = former::renamed)]
     pub name: String,
     /// Property to violate or, for a 'sometimes' property, to reach
@@ -251,7 +251,7 @@ duplicates, mid-step crashes and slow disks, within the system's fault model. A 
 property is shrunk and printed, and its seed reproduces it. Simulation can find violations, but it
 cannot prove their absence.")]
 pub struct Simulate {
-    /// Algorithms or systems [default: all]
+    /// Algorithms, systems or topics such as cap [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Random seed; the same seed gives the same runs
@@ -338,7 +338,8 @@ with info if the outcome is unknown. The functions are read, write, delete, appe
 key is given under :key or as the first of two values.
 
 The models are linearizable, strictly-serializable, sequential, serializable, causal, fifo,
-read-your-writes, regular and safe.
+read-your-writes, regular, safe and eventual. For eventual, the history must end with reads of every
+key from every replica, made after the updates have stopped and the replicas have settled.
 
 The exit code is 0 if the history satisfies the model, 1 if it does not, and 3 if undecided.")]
 pub struct Judge {
@@ -346,7 +347,7 @@ pub struct Judge {
     pub file: PathBuf,
     /// Consistency model
     #[arg(long, value_parser = models(), default_value = Model::Linearizable.name(), hide_possible_values = true)]
-    pub model: Model,
+    pub model: Consistency,
     /// Maximum search states
     #[arg(value_name = "N", value_parser = amount::positive, allow_hyphen_values = true, default_value = "10000000")]
     #[arg(long = "max-states", alias = "positions")]
@@ -359,10 +360,30 @@ pub struct Judge {
     pub json: bool,
 }
 
+/// A consistency model that a history can be checked against.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Consistency {
+    /// A model that requires an order of all operations.
+    Ordered(Model),
+    /// Eventual consistency.
+    Eventual,
+}
+
+impl Consistency {
+    /// Returns the name on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Consistency::Ordered(model) => model.name(),
+            Consistency::Eventual => "eventual",
+        }
+    }
+}
+
 /// Parses the name of a model.
-fn models() -> impl TypedValueParser<Value = Model> {
-    let named = |name: String| Model::ALL.into_iter().find(|model| model.name() == name);
-    PossibleValuesParser::new(Model::ALL.map(Model::name)).map(move |name| named(name).expect("it is one of these"))
+fn models() -> impl TypedValueParser<Value = Consistency> {
+    let all = || Model::ALL.into_iter().map(Consistency::Ordered).chain([Consistency::Eventual]);
+    let named = move |name: String| all().find(|model| model.name() == name).expect("it is one of these");
+    PossibleValuesParser::new(all().map(Consistency::name)).map(named)
 }
 
 /// Random walks instead of a search.

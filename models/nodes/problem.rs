@@ -12,6 +12,10 @@ pub enum Problem {
     },
     /// Opening connections.
     Handshake,
+    /// Connections that carry data and are closed: [`synod::link::tcp`].
+    Stream,
+    /// Local jobs: [`synod::service::job_handler`].
+    Jobs,
     /// Broadcast.
     Broadcast {
         /// The order of deliveries.
@@ -34,6 +38,8 @@ pub enum Problem {
     Generals,
     /// A register, or a shared memory of several.
     Memory(Cells, Consistency),
+    /// A memory with locks, with the interface of [`synod::shared_memory::release`].
+    ReleaseConsistency,
     /// Atomic commitment.
     Commit,
     /// Strictly serializable transactions.
@@ -53,10 +59,17 @@ pub enum Problem {
     },
     /// Mutual exclusion.
     Mutex,
+    /// A key-value store whose concurrent writes become siblings.
+    Siblings {
+        /// Whether a read sees every completed write.
+        fresh: bool,
+    },
     /// Replicated data that converges.
     Crdt(Crdt),
     /// Consistent snapshots of [`Counting`](crate::application::Counting).
     Snapshot,
+    /// Batch jobs, with the coordinator at process [`SERVER`].
+    Batch,
 }
 
 /// The order in which messages are delivered.
@@ -106,6 +119,8 @@ pub const SERVER: usize = 0;
 pub enum Cells {
     /// A register that only process [`SERVER`] writes.
     OneWriter,
+    /// A register of one byte that only process [`SERVER`] writes. A read may mix the bits of several values.
+    Bits,
     /// A register that all processes write.
     ManyWriters,
     /// A register for each key.

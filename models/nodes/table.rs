@@ -7,8 +7,8 @@ use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::broadcast::{
-    agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, gossip::Gossip, logged::Logged,
-    rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
+    agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo, full_history::FullHistory,
+    gossip::Gossip, logged::Logged, rounds::Rounds, sequencer::Sequencer, stamped::Stamped, uniform::Uniform,
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
@@ -22,11 +22,12 @@ use synod::crdt::{
 use synod::detector::{eventually_perfect::EventuallyPerfect, ping::Ping};
 use synod::election::{bully::Bully, monarch::Monarch, ring::Ring};
 use synod::event::{Data, processes};
-use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages};
+use synod::generals::{oral_messages::OralMessages, signed_messages::SignedMessages, two_generals::General};
 use synod::link::{
-    call::Calls, handshake::Handshake, hmac::SharedKeys, once::Once, perfect::PerfectLinks, plain::PlainLinks,
-    sealed::Sealed, stubborn::StubbornLinks,
+    call::Calls, handshake::Handshake, hmac::SharedKeys, mailbox::Mailboxes, once::Once, perfect::PerfectLinks,
+    plain::PlainLinks, sealed::Sealed, stubborn::StubbornLinks, tcp::Tcp,
 };
+use synod::map_reduce::{Coordinator, Worker};
 use synod::mutex::{
     central::Central, evicting_queue::EvictingQueue, lamport::Lamport, queue::Queue, ricart_agrawala::RicartAgrawala,
     token::Token,
@@ -34,14 +35,16 @@ use synod::mutex::{
 use synod::quorum::Majority;
 use synod::register::abd::{Abd, Stubborn};
 use synod::register::{
-    announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
+    announcing::Announcing, bitwise::Bitwise, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
     many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
 };
-use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup, view::View};
+use synod::replication::{active::Active, chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, view::View};
+use synod::service::job_handler::JobHandler;
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
+use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release::Config};
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
-use synod::stack::{Both, Many, Stack, linked};
+use synod::stack::{Both, Many, Role, Stack, linked};
 use synod::transaction::locking::{Locking, Sharded};
 use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
 
@@ -99,6 +102,8 @@ pub fn deployments() -> Vec<Deployment> {
         ordered: link(true, Order::Fifo), Transport, RECOVERS => PerfectLinks::<P>::new().in_order();
         call: StateMachine(Machine::Calls), Transport, RECOVERS => Calls::exactly_once(Head::default(), Head::apply);
         handshake: Problem::Handshake, Transport, RECOVERS => Handshake::new();
+        tcp: Problem::Stream, Transport, RECOVERS => Tcp::<P>::new();
+        mailbox: link(true, Order::Fifo), Perfect, STOPS => Stack::new(Mailboxes::<P>::new(n, DELAY), cells(n));
         sealed: link(true, Order::None), Transport, RECOVERS =>
             Stack::new(Sealed::<P, _>::new(SharedKeys::deal(&[0; 32], Id::from(id), n)), PerfectLinks::new());
 
@@ -109,6 +114,8 @@ pub fn deployments() -> Vec<Deployment> {
         fifo: broadcast(Order::Fifo, Reach::Agreement), Perfect, STOPS => Stack::new(Fifo::<P>::new(), Eager::new(n));
         causal: broadcast(Order::Causal, Reach::Agreement), Transport, STOPS =>
             Stack::new(Causal::<P>::new(), linked(Eager::new(n), PerfectLinks::new()));
+        full_history: broadcast(Order::Causal, Reach::Validity), Perfect, STOPS =>
+            Stack::new(FullHistory::<P>::new(), BestEffort::new(n));
         sequencer: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, STOPS => Sequencer::<P>::new(n);
         stamped: broadcast(Order::TotalCausal, Reach::Uniform), Ordered, BLOCKS => Stamped::<P>::new(n);
         agreed: broadcast(Order::TotalCausal, Reach::Uniform), Transport, RECOVERS => Agreed::<P>::new(n);
@@ -134,9 +141,11 @@ pub fn deployments() -> Vec<Deployment> {
         oral_messages: Generals, Transport, Faults { stopped: 1, ..TIMED } =>
             OralMessages::<P>::new(n, 1, 3 * DELAY).expect("there are more than three generals");
         signed_messages: Generals, Transport, TIMED => SignedMessages::<P, _>::new(n, 2, 3 * DELAY, keys(n, id));
+        two_generals: broadcast(Order::None, Reach::Validity), Perfect, BLOCKS => General::<P>::new(n, 2 * n);
 
         abd: atomic, Transport, RECOVERS => Stubborn::new(Abd::<P, _>::many_writers(Majority::new(n)));
         announcing: atomic, Perfect, RECOVERS => Announcing::<P, _>::many_writers(Majority::new(n));
+        bitwise: Memory(Cells::Bits, Safe), Perfect, STOPS => Stack::new(Bitwise::new(Id::from(SERVER)), cells(n));
         many_readers: Memory(OneWriter, Atomic), Perfect, STOPS =>
             Stack::new(ManyReaders::<P>::new(n, Id::from(SERVER)), cells(n));
         many_writers: atomic, Perfect, STOPS => Stack::new(ManyWriters::<P>::new(n), cells(n));
@@ -152,6 +161,10 @@ pub fn deployments() -> Vec<Deployment> {
         single_copy: atomic, Perfect, STOPS => single_copy::Register::<P>::register(Id::from(SERVER));
         atomic_snapshot: Memory(Scanned, Atomic), Perfect, STOPS => Stack::new(AtomicSnapshot::<P>::new(n), cells(n));
         ownership: Memory(Keyed, Atomic), Perfect, BLOCKS => Ownership::<P, P>::new(n, Id::from(SERVER));
+        eager_release: Problem::ReleaseConsistency, Perfect, BLOCKS => EagerRelease::<P>::new(Config::new(n));
+        lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS => LazyRelease::<P>::new(Config::new(n));
+        lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS =>
+            LazyRelease::<P>::new(Config::new(n).message_bytes(0)).collect_after(100);
 
         two_phase: Commit, Transport, WAITS => two_phase();
         two_phase: Commit, Transport, WAITS => two_phase().scalable();
@@ -216,6 +229,8 @@ pub fn deployments() -> Vec<Deployment> {
             Chain::new(n, View::new(0, 0..n), Ledger::default()).expect("the view has all processes"),
             PerfectLinks::new().in_order(),
         );
+        dynamo: Problem::Siblings { fresh: false }, Transport, Faults { stopped: 1, ..RECOVERS } => dynamo(n);
+        dynamo: Problem::Siblings { fresh: true }, Transport, Faults { stopped: 1, ..RECOVERS } => dynamo(n).strict();
 
         last_writer: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
@@ -225,6 +240,10 @@ pub fn deployments() -> Vec<Deployment> {
             Merged::new(n, LastWriter::<P, P>::default(), DELAY);
         merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Merged::new(n, LastWriter::<P, P>::default(), DELAY).probing();
+        merged: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
+            Merged::new(n, LastWriter::<P, P>::default(), DELAY).merkle();
+        merged: Problem::Crdt(Crdt::MultiValue), Transport, RECOVERS =>
+            Merged::new(n, MultiValue::<P, P>::default(), DELAY).merkle();
         text: Problem::Crdt(Crdt::Text), Transport, RECOVERS =>
             Stack::new(Replica::on_log(Text::default()), Logged::new(n));
         transformation: Problem::Crdt(Crdt::Transformed), Ordered, STOPS =>
@@ -232,11 +251,23 @@ pub fn deployments() -> Vec<Deployment> {
 
         chandy_lamport: Problem::Snapshot, Transport, Faults { stops: Tolerance::None, stopped: 0, ..STOPS } =>
             Stack::new(ChandyLamport::new(n, Counting(n)), PerfectLinks::new().in_order());
+
+        map_reduce: Problem::Batch, Transport, RECOVERS => map_reduce(id);
+
+        job_handler: Problem::Jobs, Transport, RECOVERS => JobHandler::asynchronous(|job: P| job, 1 << 14);
+        job_handler: Problem::Jobs, Transport, RECOVERS => JobHandler::synchronous(|job: P| job);
     }
 }
 
 fn impatient_paxos<V: Data>(n: usize) -> Stack<Impatient<V>, Paxos<V, Majority>> {
     Stack::new(Impatient::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
+}
+
+fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {
+    match id {
+        SERVER => Role::First(Coordinator::new(3 * DELAY, 2 * DELAY)),
+        _ => Role::Second(Worker::new(Id::from(SERVER), DELAY / 2)),
+    }
 }
 
 fn voters(n: usize) -> Configuration {
@@ -245,6 +276,10 @@ fn voters(n: usize) -> Configuration {
 
 fn cells<K, V>(n: usize) -> Many<K, Abd<V, Majority>> {
     Many::new(Abd::many_writers(Majority::new(n)))
+}
+
+fn dynamo(n: usize) -> Dynamo<P, P> {
+    Dynamo::new(n, 0..n, (3, 2, 2)).expect("there are three nodes").gossip(Some(DELAY)).anti_entropy(Some(DELAY))
 }
 
 fn two_phase() -> TwoPhase {

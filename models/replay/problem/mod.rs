@@ -7,17 +7,23 @@
 //! | --- | --- | --- |
 //! | links, broadcast, active replication | `Delivery.tla` | at a restart, or a snapshot of `logged` |
 //! | handshake | `Handshake.tla` | at a restart |
+//! | TCP | `Stream.tla`, for each connection | at a restart |
+//! | job handlers | `Jobs.tla`, for each node | at a restart |
 //! | consensus | `Consensus.tla` | at a restart |
 //! | generals | `Generals.tla` | at a restart |
 //! | registers, shared memory, state machines | `Histories.tla` | after 14 operations, or 6 concurrent ones |
+//! | release consistency | `ReleaseConsistency.tla` | at a restart |
 //! | commit | `Commit.tla`, for each transaction | |
 //! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
 //! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
+//! | stores with siblings | `Siblings.tla` | at a restart |
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
+//! | batch jobs | `Batch.tla` | |
 //!
 //! The specifications with a limit search all orders or all subsets. Records of `commit_wait` and `chandy_lamport` are
 //! not checked; the verdict gives the reason.
 
+pub mod batch;
 pub mod commit;
 pub mod consensus;
 pub mod crdt;
@@ -26,9 +32,13 @@ pub mod detector;
 pub mod election;
 pub mod generals;
 pub mod handshake;
+pub mod jobs;
 pub mod machine;
 pub mod memory;
 pub mod mutex;
+pub mod release;
+pub mod siblings;
+pub mod stream;
 pub mod transaction;
 
 use std::any::Any;
@@ -115,7 +125,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
     }
     let knows_restarts = matches!(
         problem,
-        Problem::StateMachine(_) | Problem::Memory(..) | Problem::Commit | Problem::Transaction { .. }
+        Problem::StateMachine(_) | Problem::Memory(..) | Problem::Commit | Problem::Transaction { .. } | Problem::Batch
     );
     let restart = (0..history.len()).find(|at| !knows_restarts && is_crash(history, *at, true));
     let events = match problem {
@@ -131,10 +141,13 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
             Mapped { end: merge, ..delivery::map(n, true, order, &before)? }
         }
         Problem::Handshake => handshake::map(&typed(history))?,
+        Problem::Stream => stream::map(&typed(history))?,
+        Problem::Jobs => jobs::map(n, &typed(history))?,
         Problem::Consensus { binary, .. } => consensus::map(n, &consensus::history(binary, history))?,
         Problem::StateMachine(machine) => machine::map(&machine::history(machine, history)),
         Problem::Generals => generals::map(n, &typed(history))?,
         Problem::Memory(cells, consistency) => memory::map(consistency, &memory::history(cells, n, history)),
+        Problem::ReleaseConsistency => release::map(n, &typed(history))?,
         Problem::Commit => commit::map(n, &typed(history)),
         Problem::Transaction { clocked: false } => transaction::map(&transaction::history(false, history)),
         Problem::Transaction { clocked: true } => {
@@ -145,7 +158,9 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Detector { perfect } => detector::map(n, perfect, &typed(history)),
         Problem::Election { orderly } => election::map(n, orderly, &typed(history)),
         Problem::Mutex => mutex::map(n, &typed(history)),
+        Problem::Siblings { fresh } => siblings::map(fresh, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
+        Problem::Batch => batch::map(&typed(history)),
         Problem::Snapshot => {
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }

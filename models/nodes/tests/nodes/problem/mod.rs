@@ -9,6 +9,7 @@ macro_rules! require {
     };
 }
 
+mod batch;
 mod commit;
 mod consensus;
 mod crdt;
@@ -17,10 +18,14 @@ mod detector;
 mod election;
 mod generals;
 mod handshake;
+mod jobs;
 mod machine;
 mod memory;
 mod mutex;
+mod release;
+mod siblings;
 mod snapshot;
+mod stream;
 mod transaction;
 
 use crate::clients::Clients;
@@ -59,37 +64,47 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
     match problem {
         Problem::Link { once, order } => Box::new(delivery::Links { once, order }),
         Problem::Handshake => Box::<handshake::Handshakes>::default(),
+        Problem::Stream => Box::<stream::Sessions>::default(),
+        Problem::Jobs => Box::new(jobs::Jobs),
         Problem::Broadcast { order, reach, logged } => Box::new(delivery::Broadcasts::new(order, reach, logged)),
         Problem::Consensus { binary, retried } => Box::new(consensus::Proposals::new(binary, retried)),
         Problem::StateMachine(machine) => Box::new(machine::Commands::new(machine)),
         Problem::Generals => Box::<generals::Command>::default(),
         Problem::Memory(cells, consistency) => Box::new(memory::Accesses { cells, consistency }),
+        Problem::ReleaseConsistency => Box::<release::CriticalSections>::default(),
         Problem::Commit => Box::<commit::Commits>::default(),
         Problem::Transaction { clocked } => Box::new(transaction::Transactions::new(clocked)),
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
         Problem::Election { orderly } => Box::new(election::Leaders { orderly, named: Default::default() }),
         Problem::Mutex => Box::<mutex::Visits>::default(),
+        Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
+        Problem::Batch => Box::<batch::Jobs>::default(),
     }
 }
 
-pub const ORACLES: [(&str, fn()); 15] = [
+pub const ORACLES: [(&str, fn()); 20] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
+    ("stream", stream::rejects),
+    ("jobs", jobs::rejects),
     ("broadcast", delivery::rejects_broadcasts),
     ("consensus", consensus::rejects),
     ("state_machine", machine::rejects),
     ("generals", generals::rejects),
     ("register", memory::rejects_registers),
     ("shared_memory", memory::rejects_scans),
+    ("release_consistency", release::rejects),
     ("commit", commit::rejects),
     ("transaction", transaction::rejects),
     ("detector", detector::rejects),
     ("election", election::rejects),
     ("mutex", mutex::rejects),
+    ("siblings", siblings::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
+    ("batch", batch::rejects),
 ];
 
 fn violated(property: &str, Entry { at, node, event }: &Entry<impl Debug, impl Debug>) -> String {
