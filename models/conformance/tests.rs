@@ -153,7 +153,7 @@ fn states_in_between_are_judged() {
 }
 
 #[test]
-#[should_panic = "at most 3 states of the spec lie within a step"]
+#[should_panic = "must not span more than 3 states"]
 fn more_than_three_states_in_between_are_an_error() {
     held(system(3), state).between(|step| vec![step.before().clone(); 4]).explore();
 }
