@@ -35,7 +35,7 @@ pub fn disjoint_pair(reads: &[ProcessSet], writes: &[ProcessSet]) -> Option<(Pro
 /// assert!(!quorums.is_write_quorum(set(&[1, 2, 3])));
 ///
 /// let error = Configuration::new(4, [set(&[0])], [set(&[1, 2])]).unwrap_err();
-/// assert_eq!(error.to_string(), "the read quorum {0} and the write quorum {1, 2} have no process in common");
+/// assert_eq!(error.to_string(), "read quorum {0} and write quorum {1, 2} must intersect");
 /// # Ok::<(), synod::quorum::QuorumError>(())
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
