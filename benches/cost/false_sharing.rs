@@ -20,7 +20,7 @@ const ROUNDS: u64 = 12_000;
 #[derive(Clone, Copy)]
 struct Workload {
     writes: u64,
-    /// Every so many rounds, a process instead reads its neighbor's word under the neighbor's lock.
+    /// The interval, in rounds, at which a process instead reads its neighbor's word under the neighbor's lock.
     read_every: u64,
 }
 

@@ -57,7 +57,7 @@ systems! {
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     Suite::in_full_view(
-        conformance(group(3, 1), 1, &[&[1], &[2], &[]]).taking(241).besides("the choice of who is told"),
+        conformance(group(3, 1), 1, &[&[1], &[2], &[]]).taking(241).besides("the choice of gossip targets"),
         conformance(group(4, 2), 2, &[&[1, 3], &[2], &[], &[4]]),
     )
 }

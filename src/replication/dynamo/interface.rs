@@ -116,7 +116,7 @@ impl Context {
         &self.clock
     }
 
-    /// Returns the clock, if a read with this scope among so many processes can have returned it.
+    /// Returns the clock, if the context is well-formed, has this `scope` and names only IDs below `processes`.
     pub(super) fn validate(self, scope: u64, processes: usize) -> Result<Clock, Error> {
         let mut normalized = Clock::default();
         normalized.add(self.clock.runs());

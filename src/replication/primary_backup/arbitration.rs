@@ -32,7 +32,7 @@ use std::fmt;
 /// use synod::replication::primary_backup::arbitration::{Arbitration, Command};
 /// use synod::replication::view::View;
 ///
-/// // Both backups suspect the primary. The second to ask learns who has won.
+/// // Both backups suspect the primary. The later request returns the winner's view.
 /// let mut server = Arbitration::new(3, View::new(0, [0, 1, 2]))?;
 /// let [first, second] = [[1, 2], [2, 1]].map(|members| View::new(1, members));
 /// assert_eq!(server.apply(&Command::TestAndSet(first.clone())), Ok(first.clone()));

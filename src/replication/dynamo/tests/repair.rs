@@ -7,7 +7,7 @@ use crate::patch::Patch;
 /// The estimated size of a key with one version, in these tests.
 const ENTRY: u64 = 64;
 
-/// Returns two nodes, of which node 0 has written so many keys while node 1 was down.
+/// Returns two nodes, of which node 0 has written the given number of keys while node 1 was down.
 fn after_an_outage(node: Node, keys: u32) -> Test {
     let mut test = Test::new(node.batch_bytes(9 * ENTRY));
     test.down = vec![1];
