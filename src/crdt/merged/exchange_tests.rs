@@ -95,6 +95,25 @@ fn large_values_cross_a_slow_link_once_and_in_bounded_messages() {
 }
 
 #[test]
+fn a_duplicated_reply_causes_no_query() {
+    let mut cluster = cluster::<Map>(2, 100);
+    (0..300).for_each(|key| cluster.request(key % 2, put(key, Some(vec![1]))));
+    cluster.timeout(0, ());
+    let mut replies = 0;
+    while let Some(message) = cluster.in_flight.front().cloned() {
+        cluster.deliver(0);
+        if let (_, _, ExchangeMessage::Reply(..)) = message {
+            let in_flight = cluster.in_flight.len();
+            cluster.in_flight.push_front(message);
+            cluster.deliver(0);
+            assert_eq!(cluster.in_flight.len(), in_flight, "reply {replies}");
+            replies += 1;
+        }
+    }
+    assert!(replies > 2, "only {replies} replies");
+}
+
+#[test]
 fn a_replica_that_is_up_to_date_costs_two_messages() {
     let mut cluster = cluster::<Map>(2, 0);
     cluster.timeout(0, ());
