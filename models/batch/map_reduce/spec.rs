@@ -71,6 +71,7 @@ fn finished(finished: &Option<(Task, Outcome<File>)>) -> Value {
             Outcome::Done(output) => ("done", Some(file(output)), None),
             Outcome::Failed(_) => ("failed", None, None),
             Outcome::Unreachable(holder) => ("unreachable", None, Some(process(*holder))),
+            _ => ("unknown", None, None),
         };
         record([("task", task(*done)), ("kind", string(kind)), ("file", set(output)), ("holder", set(holder))])
     }))
@@ -82,6 +83,7 @@ fn slot(worker: Id, slot: &Slot<Program, File>) -> Value {
         Status::Idle => ("idle", None),
         Status::Assigned { assignment, straggling: false } => ("assigned", Some(assignment)),
         Status::Assigned { assignment, straggling: true } => ("straggling", Some(assignment)),
+        _ => ("unknown", None),
     };
     let assigned = set(assigned.map(|assigned| assignment(worker, assigned)));
     record([("status", string(status)), ("attempt", number(slot.attempt)), ("assignment", assigned)])

@@ -42,7 +42,7 @@ fn instance(run: &'static str, config: Config, new: fn(Config) -> Lazy, programs
         let (locals, n) = (Vec::from_iter(locals), config.processes());
         let purpose = |purpose: &Purpose| match purpose {
             Purpose::Grant(lock) => set([number(*lock)]),
-            Purpose::Collection => set([]),
+            _ => set([]),
         };
         let message = |message: &Message<usize>| match message {
             Message::Request(request) => Some(("Request", waiter(n, request, &request.version))),

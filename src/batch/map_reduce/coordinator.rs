@@ -25,6 +25,7 @@ pub struct Coordinator<P, D> {
 
 /// A timer of the coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
 pub enum Timer {
     /// The worker has sent no heartbeat within the timeout.
     Silent(Id),

@@ -118,6 +118,7 @@ pub struct Assignment<P, D> {
 
 /// The outcome of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Outcome<D> {
     /// The output is complete. That of a reduce must be durable, but not yet visible.
     Done(D),

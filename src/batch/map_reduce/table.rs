@@ -30,6 +30,7 @@ pub struct Slot<P, D> {
 
 /// What a worker is doing, as far as the coordinator knows.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
 pub enum Status<P, D> {
     /// The worker is suspected, or its last attempt has failed. It gets no task until it reports that it is idle.
     Unavailable,

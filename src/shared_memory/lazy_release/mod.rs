@@ -68,6 +68,7 @@ impl<V> LazyRelease<V> {
 
 /// The reason why a process must apply the diffs up to a target clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Purpose {
     /// The sender grants this lock.
     Grant(Lock),
