@@ -4,6 +4,7 @@ use crate::Error;
 use crate::client::Connection;
 use crate::meters::{self, Spent};
 use crate::process::Process;
+use crate::session::Endpoint;
 use crate::side::{Program, Side};
 use hyper::StatusCode;
 use std::fs;
@@ -23,7 +24,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 pub struct Cluster {
     pub side: Side,
     /// Where clients are served.
-    pub addresses: Vec<SocketAddr>,
+    addresses: Vec<SocketAddr>,
     nodes: Vec<Process>,
     /// Removed when it is dropped, after the nodes.
     _folder: TempDir,
@@ -62,6 +63,15 @@ impl Cluster {
             }
         }
         Ok(())
+    }
+
+    /// Returns the client endpoint of each node.
+    pub async fn endpoints(&self) -> Result<Vec<Endpoint>, Error> {
+        let mut endpoints = Vec::new();
+        for address in &self.addresses {
+            endpoints.push(Endpoint::new(self.side, *address).await?);
+        }
+        Ok(endpoints)
     }
 
     /// What the nodes have spent since they started.

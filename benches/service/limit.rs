@@ -2,12 +2,12 @@
 
 use crate::Error;
 use crate::client::Connection;
-use crate::side::Side;
+use crate::side::request;
 use http_body_util::Full;
 use hyper::body::{Bytes, Incoming};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
-use hyper::{Request, Response};
+use hyper::{Method, Request, Response};
 use hyper_util::rt::TokioIo;
 use std::convert::Infallible;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -41,7 +41,7 @@ pub async fn rate(connections: usize, value: usize, span: Duration) -> Result<f6
 async fn ask(mut connection: Connection, value: usize, until: Instant) -> Result<u64, Error> {
     let (mut answered, value) = (0, vec![b'x'; value]);
     while Instant::now() < until {
-        connection.ask(Side::Synod.put("key", &value)).await?;
+        connection.ask(request(Method::PUT, "/kv/key", value.clone())).await?;
         answered += 1;
     }
     Ok(answered)

@@ -1,14 +1,9 @@
 //! The closed-loop load generator: each connection sends requests sequentially, and each request is timed.
 
 use crate::Error;
-use crate::client::Connection;
-use crate::cluster::Cluster;
-use crate::side::{Operation, Side};
+use crate::session::{Endpoint, Session};
+use crate::side::Operation;
 use fastrand::Rng;
-use http_body_util::Full;
-use hyper::Request;
-use hyper::body::Bytes;
-use std::net::SocketAddr;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -42,12 +37,12 @@ pub struct Load {
 const FILLING: usize = 16;
 
 /// Gives each key a value of so many bytes, and makes sure that another node has it.
-pub async fn fill(cluster: &Cluster, keys: usize, value: usize) -> Result<(), Error> {
+pub async fn fill(nodes: &[Endpoint], keys: usize, value: usize) -> Result<(), Error> {
     let mut workers = Vec::new();
     for first in 0..FILLING.min(keys) {
-        let node = |number: usize| Connection::open(cluster.addresses[number % cluster.addresses.len()]);
+        let node = |number: usize| nodes[number % nodes.len()].open();
         let (one, other) = (node(first).await?, node(first + 1).await?);
-        workers.push(tokio::spawn(fill_some(cluster.side, (one, other), (first..keys).step_by(FILLING), value)));
+        workers.push(tokio::spawn(fill_some((one, other), (first..keys).step_by(FILLING), value)));
     }
     for worker in workers {
         worker.await??;
@@ -56,35 +51,29 @@ pub async fn fill(cluster: &Cluster, keys: usize, value: usize) -> Result<(), Er
 }
 
 async fn fill_some(
-    side: Side,
-    (mut one, mut other): (Connection, Connection),
+    (mut one, mut other): (Session, Session),
     keys: impl Iterator<Item = usize>,
     length: usize,
 ) -> Result<(), Error> {
     for number in keys {
         let (key, value) = (key(number), value(&mut Rng::with_seed(number as u64), length));
-        let (status, body) = one.ask(side.put(&key, &value)).await?;
-        if !side.answers(Operation::Put, length, status, &body) {
-            return Err(format!("{side} rejected a write: {}", excerpt(&body)).into());
-        }
-        let (_, body) = other.ask(side.get(&key)).await?;
-        if side.value(&body).as_ref() != Some(&value) {
-            return Err(format!("{side} did not return the written value: {}", excerpt(&body)).into());
+        one.put(&key, value.clone()).await?;
+        if other.get(&key).await? != value {
+            return Err(format!("another node did not return the value written to {key}").into());
         }
     }
     Ok(())
 }
 
 /// Works according to plan for so long; requests that are under way then are answered.
-pub async fn run(cluster: &Cluster, plan: Plan, span: Duration) -> Result<Load, Error> {
+pub async fn run(nodes: &[Endpoint], plan: Plan, span: Duration) -> Result<Load, Error> {
     let started = Instant::now();
     let mut workers = Vec::new();
     for number in 0..plan.connections {
-        let address = cluster.addresses[(number + plan.round) % cluster.addresses.len()];
+        let node = nodes[(number + plan.round) % nodes.len()].clone();
         let worker = Worker {
-            side: cluster.side,
-            address,
-            connection: Some(Connection::open(address).await?),
+            session: Some(node.open().await?),
+            node,
             random: Rng::with_seed((plan.round * plan.connections + number) as u64),
             load: Load::default(),
         };
@@ -106,9 +95,8 @@ impl Load {
 }
 
 struct Worker {
-    side: Side,
-    address: SocketAddr,
-    connection: Option<Connection>,
+    node: Endpoint,
+    session: Option<Session>,
     random: Rng,
     load: Load,
 }
@@ -116,9 +104,10 @@ struct Worker {
 impl Worker {
     async fn work(mut self, plan: Plan, until: Instant) -> Load {
         while Instant::now() < until {
-            let request = self.request(plan);
+            let key = key(self.random.usize(..plan.keys));
+            let value = (plan.operation == Operation::Put).then(|| value(&mut self.random, plan.value));
             let began = Instant::now();
-            match self.operate(plan, request).await {
+            match self.operate(plan, &key, value).await {
                 Ok(()) => self.load.latencies.push(began.elapsed()),
                 Err(error) => {
                     self.load.errors += 1;
@@ -129,28 +118,22 @@ impl Worker {
         self.load
     }
 
-    fn request(&mut self, plan: Plan) -> Request<Full<Bytes>> {
-        let key = key(self.random.usize(..plan.keys));
-        match plan.operation {
-            Operation::Put => self.side.put(&key, &value(&mut self.random, plan.value)),
-            Operation::Get => self.side.get(&key),
-        }
-    }
-
-    async fn operate(&mut self, plan: Plan, request: Request<Full<Bytes>>) -> Result<(), Error> {
-        let mut connection = match self.connection.take() {
-            Some(connection) => connection,
+    /// Puts the value if there is one, and otherwise gets the key.
+    async fn operate(&mut self, plan: Plan, key: &str, value: Option<Vec<u8>>) -> Result<(), Error> {
+        let mut session = match self.session.take() {
+            Some(session) => session,
             None => {
                 sleep(PAUSE).await;
-                Connection::open(self.address).await?
+                self.node.open().await?
             }
         };
-        let (status, body) = connection.ask(request).await?;
-        self.connection = Some(connection);
-        if self.side.answers(plan.operation, plan.value, status, &body) {
-            return Ok(());
+        match value {
+            Some(value) => session.put(key, value).await?,
+            None if session.get(key).await?.len() == plan.value => {}
+            None => return Err(format!("the value of {key} has the wrong length").into()),
         }
-        Err(format!("{status} {}", excerpt(&body)).into())
+        self.session = Some(session);
+        Ok(())
     }
 }
 
@@ -163,9 +146,4 @@ fn value(random: &mut Rng, length: usize) -> Vec<u8> {
     const DRAWN: usize = 100;
     let drawn: Vec<u8> = (0..length.min(DRAWN)).map(|_| random.alphanumeric() as u8).collect();
     drawn.into_iter().cycle().take(length).collect()
-}
-
-/// The beginning of an answer, in one line.
-fn excerpt(body: &[u8]) -> String {
-    String::from_utf8_lossy(&body[..body.len().min(200)]).replace('\n', " ")
 }

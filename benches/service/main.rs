@@ -10,10 +10,10 @@
 //! ```
 //!
 //! **Both sides do the same work.** Three processes on loopback keep their data on the same disk, and sync everything
-//! that they acknowledge. One single-threaded client uses keep-alive connections, each with one request in flight.
-//! Connection c of round r goes to node (c + r) mod 3, so all three nodes receive requests, and a single connection
-//! uses a different node in each round. Keys and values come from the same seed. etcd is accessed through its JSON
-//! gateway, its interface for plain HTTP; its gets are linearizable, which is its default.
+//! that they acknowledge. One thread runs all clients, each with one request in flight. Client c of round r uses node
+//! (c + r) mod 3, so all three nodes receive requests, and a single client uses a different node in each round. Keys
+//! and values come from the same seed. Each client of the store has a keep-alive HTTP connection. The clients of an
+//! etcd node share one gRPC connection, as an application's tasks do; their gets are linearizable, which is the default.
 //!
 //! The sides alternate in each round, always on fresh clusters, and the figures are medians. The client's own maximum
 //! throughput is measured first, against a server that responds immediately.
@@ -26,6 +26,7 @@ mod limit;
 mod load;
 mod meters;
 mod process;
+mod session;
 mod side;
 mod table;
 
@@ -83,7 +84,7 @@ async fn measure(arguments: &Arguments) -> Result<(), Error> {
     println!("{}", arguments.summary(&folder)?);
     for connections in &arguments.connections {
         let rate = limit::rate(*connections, arguments.value.get(), arguments.warm_up()).await?;
-        println!("the client alone, {connections} connections to a server that answers at once: {rate:.0} requests/s");
+        println!("the HTTP client alone, {connections} connections to a trivial server: {rate:.0} requests/s");
     }
     let mut cells: BTreeMap<Cell, Vec<Figures>> = BTreeMap::new();
     for round in 0..arguments.rounds.get() {
@@ -105,14 +106,15 @@ async fn measure(arguments: &Arguments) -> Result<(), Error> {
 /// One round on one side.
 async fn on(cluster: &Cluster, arguments: &Arguments, round: usize) -> Result<Vec<(Cell, Figures)>, Error> {
     let mut cells = Vec::new();
-    load::fill(cluster, arguments.keys.get(), arguments.value.get()).await?;
+    let nodes = cluster.endpoints().await?;
+    load::fill(&nodes, arguments.keys.get(), arguments.value.get()).await?;
     for &connections in &arguments.connections {
         for operation in [Operation::Put, Operation::Get] {
             let (keys, value) = (arguments.keys.get(), arguments.value.get());
             let plan = Plan { operation, connections, keys, value, round };
-            load::run(cluster, plan, arguments.warm_up()).await?;
+            load::run(&nodes, plan, arguments.warm_up()).await?;
             let before = cluster.spent().await?;
-            let load: Load = load::run(cluster, plan, arguments.span()).await?;
+            let load: Load = load::run(&nodes, plan, arguments.span()).await?;
             let spent = cluster.spent().await?.since(&before);
             if let Some(error) = &load.first_error {
                 println!("{} of {} failed, the first: {error}", load.errors, load.errors + load.latencies.len());
