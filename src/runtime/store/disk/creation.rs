@@ -1,15 +1,18 @@
 //! Creates new storage in its own directory, durably or not at all.
 
 use super::database::Contained;
-use super::folder::sync_folder;
+use super::folder::{create_private_folder, private_file, sync_folder};
 use super::medium::Medium;
 use super::{FILE, Fault, Owner, head, journal, locked};
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
 /// The name of the file while it is being written. The store exists from the moment when the file gets its final name.
 pub(super) const UNFINISHED: &str = "synod.store.unfinished";
+
+/// The only entry of a freshly formatted volume.
+const LOST_AND_FOUND: &str = "lost+found";
 
 /// Creates a store and opens it. The file is locked from the beginning, so nobody else can open it before or after it
 /// is whole.
@@ -25,10 +28,13 @@ pub(super) fn create<T>(
     if folder.join(FILE).exists() {
         return Err(Fault::NotEmpty { found: FILE.into() });
     }
-    if let Some(entry) = fs::read_dir(folder)?.next() {
-        return Err(Fault::NotEmpty { found: entry?.file_name().into() });
+    for entry in fs::read_dir(folder)? {
+        let name = entry?.file_name();
+        if name != LOST_AND_FOUND {
+            return Err(Fault::NotEmpty { found: name.into() });
+        }
     }
-    let medium = locked(made.file(folder.join(UNFINISHED))?, folder)?;
+    let medium = locked(made.file(folder.join(UNFINISHED))?, folder, true)?;
     write_new(medium.clone(), &head)?;
     let opened = open(medium)?;
     made.rename(folder.join(FILE))?;
@@ -58,8 +64,9 @@ impl Made {
     fn folder(&mut self, folder: &Path) -> io::Result<()> {
         let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
         let missing: Vec<_> = folder.ancestors().take_while(is_missing).collect();
-        for folder in missing.into_iter().rev() {
-            match fs::create_dir(folder) {
+        for (height, folder) in missing.into_iter().enumerate().rev() {
+            // The folders above may be shared with other users.
+            match if height == 0 { create_private_folder(folder) } else { fs::create_dir(folder) } {
                 Ok(()) => self.folders.push(folder.into()),
                 // Another process was faster, or the name ends in "..".
                 Err(_) if folder.is_dir() => {}
@@ -70,7 +77,7 @@ impl Made {
     }
 
     fn file(&mut self, path: PathBuf) -> Result<File, Fault> {
-        let new = OpenOptions::new().read(true).write(true).create_new(true).open(&path);
+        let new = private_file().read(true).write(true).create_new(true).open(&path);
         let file = new.map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => Fault::NotEmpty { found: UNFINISHED.into() },
             _ => error.into(),

@@ -1,8 +1,26 @@
-//! Makes the entries of a directory durable.
+//! Creates files and directories that only their owner can read, and makes the entries of a directory durable.
 
-use std::fs::File;
+use std::fs::{DirBuilder, File, OpenOptions};
 use std::io;
 use std::path::Path;
+
+/// Returns options that create a file which only its owner can read.
+pub(in crate::runtime) fn private_file() -> OpenOptions {
+    #[cfg_attr(not(unix), allow(unused_mut))]
+    let mut options = OpenOptions::new();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options
+}
+
+/// Creates a directory that only its owner can read.
+pub(super) fn create_private_folder(folder: &Path) -> io::Result<()> {
+    #[cfg_attr(not(unix), allow(unused_mut))]
+    let mut builder = DirBuilder::new();
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    builder.create(folder)
+}
 
 /// Makes the names of the files in a folder durable. On systems other than Unix, the system does so itself.
 pub(in crate::runtime) fn sync_folder(folder: &Path) -> io::Result<()> {

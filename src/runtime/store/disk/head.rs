@@ -14,9 +14,9 @@
 //! distinguish corruption from a crash: an incomplete record is discarded as truncated by a crash, unless a witness
 //! shows that it was durable. A torn witness is ignored.
 //!
-//! New storage has the **first format**. The second allows values in [pieces](super::pieces). Storage is upgraded to
-//! the third at the first start of a process, which creates its [log](super::log). Earlier versions of Synod reject
-//! formats that they do not support.
+//! New storage has the **first format**. The second allows values in [pieces](super::pieces), the third has a
+//! [log](super::log), and the fourth aligns the log's records to 4 KiB. Storage is upgraded to the latest format at the
+//! start of a process. Earlier versions of Synod reject formats that they do not support.
 //!
 //! The marker of a **failed sync** is written like a witness, after the failure, and may reach the disk late or never.
 //! It is read back from the operating system's page cache, so it is present for as long as that cache may differ from
@@ -34,7 +34,7 @@ use std::io;
 pub(super) const LENGTH: u64 = 4096;
 
 /// The number of the latest format that this version knows.
-pub(super) const FORMAT: u32 = 3;
+pub(super) const FORMAT: u32 = 4;
 
 /// The number of the format of a new store.
 const FIRST: u32 = 1;
@@ -231,12 +231,12 @@ mod tests {
     fn a_later_format_is_told_from_damage() {
         let page = encode(&owner()).expect("the longest name fits");
         let newer = with(&page, |page| {
-            page[FORMAT_AT] = 4;
+            page[FORMAT_AT] = 5;
             seal(page, FORMAT_CHECKSUM_AT);
             page[OWNER_AT..].fill(7); // Whatever a later version puts there.
         });
-        assert!(matches!(newer, Err(Fault::Newer { found: 4, known: FORMAT })), "{newer:?}");
-        assert!(matches!(with(&page, |page| page[FORMAT_AT] = 4), Err(Fault::Torn { .. })));
+        assert!(matches!(newer, Err(Fault::Newer { found: 5, known: FORMAT })), "{newer:?}");
+        assert!(matches!(with(&page, |page| page[FORMAT_AT] = 5), Err(Fault::Torn { .. })));
     }
 
     #[test]

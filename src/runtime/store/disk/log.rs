@@ -11,7 +11,8 @@
 //! | 4 | the length of the record |
 //! | … | the [record](super::record) |
 //!
-//! Each record starts on a sector boundary, so no write touches a durable record.
+//! Each record starts on a 4 KiB boundary. A power loss may destroy a whole sector that is being written, so no sector
+//! holds both a durable record and a new one. Format 3 aligned records to 512 bytes, and such a log is still read.
 //!
 //! The journal holds the log's [name](Name): its length, and a **key** that is drawn at random at each start of the
 //! process. Records left by another incarnation or other storage are ignored. So are checkpointed records, which are
@@ -27,8 +28,11 @@ use std::io;
 /// The length of a new log in bytes. One that is there keeps its length.
 const LENGTH: u64 = 4 << 20;
 
-/// The number of bytes of which a disk writes all or none.
-const SECTOR: u64 = 512;
+/// The number of bytes that an interrupted write may destroy together.
+const SECTOR: u64 = 4096;
+
+/// The alignment of records in format 3.
+const OLD_SECTOR: u64 = 512;
 
 /// The number of bytes before a record.
 const BEFORE: usize = 20;
@@ -48,15 +52,19 @@ pub(super) struct Log {
 }
 
 impl Log {
-    /// Creates the file beside a store unless it is there, and begins a log with this key.
-    pub fn begin(store: &Medium, key: u64) -> Result<Self, Fault> {
+    /// Begins a log with this key. Unless the journal names a log already, the file beside the store is created, or
+    /// its interrupted creation is completed.
+    pub fn begin(store: &Medium, key: u64, is_named: bool) -> Result<Self, Fault> {
         let medium = store.beside(LOG_FILE, true)?;
         if medium.len()? == 0 {
-            // Written once, so that no later sync has to wait for the file system to find room.
             medium.set_len(LENGTH)?;
-            medium::write_again(&medium)?;
-            medium::sync(&medium, store)?;
         }
+        if !is_named {
+            // Written once, so that no later sync has to wait for the file system to find room.
+            medium::write_again(&medium)?;
+        }
+        // Also if it is named: earlier versions named a log whose creation was interrupted before its sync.
+        medium::sync(&medium, store)?;
         let name = (key, medium.len()?);
         Ok(Log { medium, store: store.clone(), name, end: 0, waiting: Vec::new() })
     }
@@ -79,19 +87,21 @@ impl Log {
         let mut bytes = vec![0; length as usize];
         medium.read(0, &mut bytes)?;
         let mut log = Log { medium, store: store.clone(), name, end: 0, waiting: Vec::new() };
-        let mut before = None;
-        while let Some(record) = parse(&bytes[log.end as usize..], key) {
+        let (mut before, mut end) = (None, 0_u64);
+        let at = |start: u64| Some((start, parse(bytes.get(start as usize..)?, key)?));
+        while let Some((start, record)) = at(end).or_else(|| at(end.next_multiple_of(SECTOR))) {
             if before.is_some_and(|before: u64| record.number != before + 1) {
                 break;
             }
             before = Some(record.number);
-            log.end += sectors(record.bytes.len());
+            end = start + padded(&record, OLD_SECTOR);
             log.waiting.push(record);
         }
+        log.end = end.next_multiple_of(SECTOR);
         log.waiting.retain(|record| record.number > last);
         let last = last.max(before.unwrap_or(0));
-        let after = (log.end as usize..bytes.len()).step_by(SECTOR as usize).filter_map(|at| parse(&bytes[at..], key));
-        match after.map(|record| record.number).find(|number| *number > last) {
+        let after = (end..length).step_by(OLD_SECTOR as usize).filter_map(at);
+        match after.map(|(_, record)| record.number).find(|number| *number > last) {
             Some(number) => Err(Fault::torn(format!("a record before record {number} in {LOG_FILE} is corrupt"))),
             None => {
                 log.begin_anew_if_empty();
@@ -116,7 +126,7 @@ impl Log {
     pub fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
         let record = if entry.is_short() { entry.records().next() } else { None };
         let Some(record) = record else { return Ok(false) };
-        if self.end + sectors(record.bytes.len()) > self.name.1 {
+        if self.end + padded(&record, SECTOR) > self.name.1 {
             return Ok(false);
         }
         let mut bytes = Vec::with_capacity(BEFORE + record.bytes.len());
@@ -126,7 +136,7 @@ impl Log {
         bytes.extend(&record.bytes);
         self.medium.write(self.end, &bytes)?;
         medium::sync(&self.medium, &self.store)?;
-        self.end += sectors(record.bytes.len());
+        self.end += padded(&record, SECTOR);
         if record.kind == Kind::Whole {
             // Nobody needs the entries before it.
             self.waiting.clear();
@@ -145,7 +155,7 @@ impl Log {
         let mut before = 0;
         let count = self.waiting.iter().take_while(|record| {
             let is_first = before < self.name.1 / 16;
-            before += sectors(record.bytes.len());
+            before += padded(record, OLD_SECTOR);
             is_first
         });
         &self.waiting[..count.count()]
@@ -164,9 +174,9 @@ impl Log {
     }
 }
 
-/// Returns the number of bytes between the beginnings of a record with this length and the next one.
-fn sectors(length: usize) -> u64 {
-    ((BEFORE + length) as u64).next_multiple_of(SECTOR)
+/// Returns the number of bytes that a record takes in whole sectors of this size.
+fn padded(record: &Sealed, sector: u64) -> u64 {
+    ((BEFORE + record.bytes.len()) as u64).next_multiple_of(sector)
 }
 
 /// Returns the record with which these bytes begin, if it is one of the log with this key.

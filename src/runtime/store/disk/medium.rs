@@ -1,12 +1,12 @@
 //! The storage medium: a file, or a simulated file in tests. It holds both the [header](super::head) and the database.
 //! Sibling files may hold the [log](super::log) and the [pieces](super::pieces).
 
-use super::folder::sync_folder;
+use super::folder::{private_file, sync_folder};
 use super::head::{self, Boot};
 use redb::StorageBackend;
 use redb::backends::FileBackend;
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -25,7 +25,8 @@ pub(super) trait Ground: StorageBackend {
     /// Returns the boot of the machine in which the medium is read.
     fn boot(&self) -> Boot;
 
-    /// Opens the medium with this name beside this one. If there is none, it is created if it is `wanted`.
+    /// Opens the medium with this name beside this one. If it is `wanted`, it is created if necessary, and
+    /// its name is made durable.
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium>;
 }
 
@@ -34,11 +35,12 @@ pub(super) trait Ground: StorageBackend {
 pub(super) struct InFolder {
     file: FileBackend,
     folder: PathBuf,
+    is_writable: bool,
 }
 
 impl InFolder {
-    pub fn new(file: File, folder: PathBuf) -> Result<Self, redb::Error> {
-        Ok(InFolder { file: FileBackend::new(file)?, folder })
+    pub fn new(file: File, folder: PathBuf, is_writable: bool) -> Result<Self, redb::Error> {
+        Ok(InFolder { file: FileBackend::new(file)?, folder, is_writable })
     }
 }
 
@@ -72,12 +74,12 @@ impl Ground for InFolder {
 
     fn beside(&self, name: &str, wanted: bool) -> io::Result<Medium> {
         let path = self.folder.join(name);
-        let is_new = wanted && !path.exists();
-        let file = OpenOptions::new().read(true).write(true).create(is_new).truncate(false).open(path)?;
-        if is_new {
+        let file = private_file().read(true).write(self.is_writable).create(wanted).truncate(false).open(path)?;
+        // Also if it exists: the process that created it may have been killed before this sync.
+        if wanted {
             sync_folder(&self.folder)?;
         }
-        Ok(Arc::new(InFolder::new(file, self.folder.clone()).map_err(io::Error::other)?))
+        Ok(Arc::new(InFolder::new(file, self.folder.clone(), self.is_writable).map_err(io::Error::other)?))
     }
 }
 

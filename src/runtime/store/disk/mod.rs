@@ -2,11 +2,15 @@
 //!
 //! A [`Disk`] has its own directory with three files. `synod.store` holds a header page and a
 //! [redb](https://docs.rs/redb) database, `synod.wal` is a write-ahead log of the latest saves, and `synod.pieces`
-//! holds the pieces of large values.
+//! holds the pieces of large values. On Unix, only their owner can read them.
 //!
 //! **Durability.** [`save`](Store::save) returns once the value is on disk, after one `fsync`. After a process or
 //! machine crash at any moment, the storage holds either the last saved value or the one that was being saved. A disk
 //! that falsely reports data as durable can break this guarantee undetectably.
+//!
+//! **Torn sectors.** A power loss may destroy a whole sector of up to 4 KiB that is being written. In the log and the
+//! pieces, such a sector never holds durable data. The header page and redb's header are rewritten in place: if one of
+//! them is destroyed, the storage is rejected as corrupt.
 //!
 //! **Integrity.** Every entry and every database page has a checksum. Storage that was modified externally is rejected
 //! and left unchanged, byte for byte: it is first opened with all writes kept in memory, and verified in full. Opening,
@@ -66,7 +70,7 @@ mod tests;
 mod writing;
 
 pub use error::{Error, Fault};
-pub(in crate::runtime) use folder::sync_folder;
+pub(in crate::runtime) use folder::{private_file, sync_folder};
 pub use form::{Changes, Form, Whole};
 
 use super::{History, Store};
@@ -175,7 +179,8 @@ pub struct Disk<S, F = Whole> {
 }
 
 impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
-    /// Creates and opens storage for a node that has never run. The directory is created if missing, and must be empty.
+    /// Creates and opens storage for a node that has never run. The directory is created if missing. It must be empty,
+    /// except for a volume's `lost+found`.
     ///
     /// # Errors
     ///
@@ -196,16 +201,25 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// if the operating system reports an error.
     pub fn open(folder: impl AsRef<Path>, owner: &Owner) -> Result<Self, Error> {
         let folder = folder.as_ref();
-        let opened = existing(&folder.join(FILE)).and_then(|file| locked(file, folder));
-        let opened = opened.and_then(|medium| Self::open_on(medium, folder, owner));
+        let opened = existing(folder, true).and_then(|medium| Self::open_on(medium, folder, owner));
         opened.map_err(|fault| Error { folder: folder.into(), fault })
     }
 
+    /// Returns the last saved value of a stopped node's storage, after verifying all of it. Nothing is written, so the
+    /// disk may be full or read-only.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`open`](Disk::open), except that storage whose `fsync` has failed is read too.
+    pub fn read(folder: impl AsRef<Path>, owner: &Owner) -> Result<Option<S>, Error> {
+        let folder = folder.as_ref();
+        let read =
+            existing(folder, false).and_then(|medium| rehearse::<S, F>(&medium, own_head(&medium, owner)?.witnessed));
+        read.map(|read| read.value).map_err(|fault| Error { folder: folder.into(), fault })
+    }
+
     fn open_on(medium: Medium, folder: &Path, owner: &Owner) -> Result<Self, Fault> {
-        let head = read_head(&*medium)?;
-        if head.owner != *owner {
-            return Err(Fault::Foreign { found: head.owner.into(), wanted: owner.clone().into() });
-        }
+        let head = own_head(&medium, owner)?;
         match head.unsynced {
             None => {}
             // Whether the machine was restarted since cannot be known.
@@ -331,17 +345,19 @@ impl<S, F> Debug for Disk<S, F> {
     }
 }
 
-fn existing(file: &Path) -> Result<File, Fault> {
-    OpenOptions::new().read(true).write(true).open(file).map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => Fault::Vanished,
-        _ => error.into(),
-    })
+/// Opens and locks the store's file in a folder.
+fn existing(folder: &Path, is_writable: bool) -> Result<Medium, Fault> {
+    match OpenOptions::new().read(true).write(is_writable).open(folder.join(FILE)) {
+        Ok(file) => locked(file, folder, is_writable),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Err(Fault::Vanished),
+        Err(error) => Err(error.into()),
+    }
 }
 
 /// Returns the medium of a file, locked so that nobody else can open it until it is closed.
-fn locked(file: File, folder: &Path) -> Result<Medium, Fault> {
+fn locked(file: File, folder: &Path, is_writable: bool) -> Result<Medium, Fault> {
     match file.try_lock() {
-        Ok(()) => Ok(Arc::new(InFolder::new(file, folder.into())?)),
+        Ok(()) => Ok(Arc::new(InFolder::new(file, folder.into(), is_writable)?)),
         Err(TryLockError::WouldBlock) => Err(Fault::InUse),
         Err(TryLockError::Error(error)) => Err(error.into()),
     }
@@ -351,6 +367,15 @@ fn read_head(medium: &dyn redb::StorageBackend) -> Result<head::Head, Fault> {
     let mut page = vec![0; medium.len()?.min(head::LENGTH) as usize];
     medium.read(0, &mut page)?;
     head::decode(&page)
+}
+
+/// Reads the head of a store that must belong to `owner`.
+fn own_head(medium: &Medium, owner: &Owner) -> Result<head::Head, Fault> {
+    let head = read_head(&**medium)?;
+    if head.owner != *owner {
+        return Err(Fault::Foreign { found: head.owner.into(), wanted: owner.clone().into() });
+    }
+    Ok(head)
 }
 
 /// Reads the journal, the pieces that it names, and the log.

@@ -47,6 +47,10 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     /// Appends an entry to the log, and returns whether it is one for the log and there is room. The journal names the
     /// pieces until it has a whole value itself.
     fn append(&mut self, entry: &Entry) -> Result<bool, Fault> {
+        if self.log.is_some() {
+            // The log may be of an earlier format, if the value is saved without a start.
+            self.note_format()?;
+        }
         match &mut self.log {
             Some(log) if !entry.is_whole() || self.places.is_empty() => log.append(entry),
             _ => Ok(false),
@@ -102,7 +106,7 @@ impl<S: Serialize + DeserializeOwned, F: Form<S>> Disk<S, F> {
     fn begin_log(&mut self, database: &Database) -> Result<(), Fault> {
         self.note_format()?;
         let key = RandomState::new().hash_one(self.extent.incarnation);
-        let log = Log::begin(&self.medium, key)?;
+        let log = Log::begin(&self.medium, key, self.log.is_some())?;
         journal::name_log(database, log.name())?;
         self.log = Some(log);
         Ok(())

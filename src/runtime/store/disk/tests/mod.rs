@@ -5,6 +5,7 @@ mod full;
 mod large;
 mod refusal;
 mod rot;
+mod sectors;
 pub(super) mod simulated;
 
 use super::medium::{LOG_FILE, PIECES_FILE};

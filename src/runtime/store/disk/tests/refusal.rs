@@ -72,11 +72,11 @@ fn whose_a_store_is_can_be_shown() {
 fn a_later_format_is_refused() {
     let folder = made();
     let mut bytes = content(&folder);
-    bytes[12] = 4;
+    bytes[12] = 5;
     let checksum = crc32fast::hash(&bytes[..16]);
     bytes[16..20].copy_from_slice(&checksum.to_le_bytes());
     fs::write(folder.path().join("store").join(FILE), bytes).expect("it can be written");
-    assert!(matches!(refused(&folder, &owner()), Fault::Newer { found: 4, known: 3 }));
+    assert!(matches!(refused(&folder, &owner()), Fault::Newer { found: 5, known: 4 }));
 }
 
 /// Linux names its boots.
@@ -86,7 +86,7 @@ fn a_store_whose_disk_has_failed_to_sync_is_refused_until_the_machine_is_restart
     let folder = made();
     let place = folder.path().join("store");
     let note = |boot: fn(Boot) -> Boot| {
-        let medium = existing(&place.join(FILE)).and_then(|file| locked(file, &place)).expect("it is there");
+        let medium = existing(&place, true).expect("it is there");
         head::note_unsynced(&*medium, Some(boot(medium.boot()))).expect("it can be written");
     };
     note(|boot| boot);
@@ -131,6 +131,26 @@ fn a_store_is_made_in_an_empty_folder_only() {
     let error = Maps::create(other.path(), &owner()).expect_err("the folder is not empty");
     assert!(matches!(&error.fault, Fault::NotEmpty { found } if found == Path::new("letter")), "{error}");
     assert_eq!(fs::read_dir(other.path()).expect("it is there").count(), 1);
+}
+
+#[test]
+fn a_fresh_volume_counts_as_empty() {
+    let volume = tempdir().expect("a folder for the test");
+    fs::create_dir(volume.path().join("lost+found")).expect("it can be created");
+    Maps::create(volume.path(), &owner()).expect("the folder holds no data");
+}
+
+#[test]
+fn a_stopped_store_is_read_without_a_write() {
+    let folder = tempdir().expect("a folder for the test");
+    let mut store = Maps::create(folder.path(), &owner()).expect("the folder is empty");
+    store.start().and_then(|_| store.save(&value(3))).expect("nothing fails");
+    assert!(matches!(Maps::read(folder.path(), &owner()), Err(Error { fault: Fault::InUse, .. })));
+    drop(store);
+    let files = || [FILE, LOG_FILE].map(|name| fs::read(folder.path().join(name)).expect("it is there"));
+    let before = files();
+    assert_eq!(Maps::read(folder.path(), &owner()).expect("it is intact"), Some(value(3)));
+    assert!(files() == before);
 }
 
 #[test]

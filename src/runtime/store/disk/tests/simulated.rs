@@ -14,6 +14,9 @@ const NAMES: [&str; 3] = [FILE, PIECES_FILE, LOG_FILE];
 /// The length of the log that is there from the beginning: so short that few saves fill it.
 const LOG: usize = 128 << 10;
 
+/// The physical sector size: a loss of power may destroy all of a sector that is being written.
+const SECTOR: usize = 4096;
+
 /// One of the files of a disk. Clones are the same file.
 #[derive(Clone, Debug)]
 pub struct Simulated(Arc<Mutex<State>>, usize);
@@ -124,11 +127,25 @@ impl Simulated {
         again
     }
 
-    /// Returns the disk after a loss of power, in which each unsynced sector may be lost.
+    /// Returns the disk after a loss of power, in which each unsynced write may be lost in part. In the log and the
+    /// pieces, each sector that was being written may be destroyed.
     pub fn after_power_loss(&self, random: &mut Random) -> Self {
+        self.after_tearing(&[PIECES_FILE, LOG_FILE], random)
+    }
+
+    /// Returns the disk after a loss of power that may destroy sectors of these files.
+    pub fn after_tearing(&self, names: &[&str], random: &mut Random) -> Self {
         let state = self.state();
         let boot = if state.boot == Boot::UNNAMED { Boot::UNNAMED } else { Boot(state.boot.0 + 1) };
-        Self::of_files(boot, state.files.each_ref().map(|file| file.with(file.reached(random))))
+        let files = NAMES.map(|name| {
+            let file = &state.files[place(name)];
+            let mut image = file.reached(random);
+            if names.contains(&name) && random.below(2) == 0 {
+                file.tear(&mut image, random);
+            }
+            file.with(image)
+        });
+        Self::of_files(boot, files)
     }
 }
 
@@ -171,6 +188,18 @@ impl Content {
             }
         }
         image
+    }
+
+    /// Destroys some of the sectors that an unsynced write touches, including their bytes outside the write.
+    fn tear(&self, image: &mut [u8], random: &mut Random) {
+        for change in &self.unsynced {
+            let Change::Write(at, bytes) = change else { continue };
+            for sector in at / SECTOR..(at + bytes.len()).div_ceil(SECTOR) {
+                if random.below(2) == 0 {
+                    write(image, sector * SECTOR, &[[0, 0xa5][random.below(2)]; SECTOR]);
+                }
+            }
+        }
     }
 }
 
