@@ -2,6 +2,7 @@
 
 use super::form::Head;
 use super::settings::Settings;
+use crate::runtime::store::disk::private_file;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -63,7 +64,7 @@ impl Parts {
 /// A new part, with its head, and how long that is.
 fn part(folder: &Path, head: &Head) -> io::Result<(File, u64)> {
     let name = format!("node-{}.life-{}.part-{}.ndjson", head.node, head.incarnation, head.part);
-    let mut file = File::options().append(true).create_new(true).open(folder.join(name))?;
+    let mut file = private_file().append(true).create_new(true).open(folder.join(name))?;
     let mut line = serde_json::to_vec(head)?;
     line.push(b'\n');
     file.write_all(&line)?;

@@ -10,11 +10,12 @@ use super::members::Roster;
 use super::{Error, Options};
 use crate::quorum::majority;
 use crate::runtime::store::Moment;
+use crate::runtime::store::disk::private_file;
 use crate::runtime::transport::tcp::{Acquaintances, StoreNumber};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::fs;
 use std::hash::{BuildHasher, RandomState};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -188,7 +189,7 @@ impl Directory {
         }
         let (file, new) = (self.path.join(FILE), self.path.join("replica.json.new"));
         let write = || {
-            let mut written = File::create(&new)?;
+            let mut written = private_file().write(true).create(true).truncate(true).open(&new)?;
             written.write_all(&serde_json::to_vec_pretty(&content)?)?;
             written.sync_all()?;
             fs::rename(&new, &file)?;

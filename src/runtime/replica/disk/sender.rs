@@ -4,6 +4,7 @@ use crate::quorum::ProcessSet;
 use crate::runtime::replica::MachineError;
 use crate::runtime::replica::encoding::Blob;
 use crate::runtime::replica::transfer::{Cursor, Item};
+use crate::runtime::store::disk::private_file;
 use stateright::actor::Id;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read, Write};
@@ -93,7 +94,7 @@ struct Spool {
 
 impl Spool {
     fn create(path: PathBuf) -> io::Result<Self> {
-        let writer = BufWriter::new(File::create(&path)?);
+        let writer = BufWriter::new(private_file().write(true).create(true).truncate(true).open(&path)?);
         Ok(Spool { writer, reader: BufReader::new(File::open(&path)?), path, unread: 0 })
     }
 
