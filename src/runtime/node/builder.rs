@@ -65,6 +65,7 @@ struct Parts<A: Module> {
     expected: usize,
     allows_restart: bool,
     request_limit: u64,
+    save_timeout: Option<Duration>,
 }
 
 impl<A: Module> Builder<A> {
@@ -80,6 +81,7 @@ impl<A: Module> Builder<A> {
             expected: 0,
             allows_restart: false,
             request_limit: REQUEST_LIMIT,
+            save_timeout: None,
         };
         Builder { parts, transport: OverTcp, store: Volatile }
     }
@@ -161,6 +163,16 @@ impl<A: Module, T, S> Builder<A, T, S> {
     /// heartbeats, so timeouts must exceed the transfer time of the largest request on the slowest link.
     pub fn request_limit(mut self, bytes: u64) -> Self {
         self.parts.request_limit = bytes;
+        self
+    }
+
+    /// Treats the disk as hung once a save has taken longer than `timeout`. The node is then
+    /// [suspended](Handle::suspended) until the save completes. A [shutdown](Handle::shutdown) waits at most this long
+    /// for the save, and as long again for the storage to close; after that it fails, and the storage stays open.
+    ///
+    /// By default there is no timeout, and a node waits for its disk without reporting anything.
+    pub fn save_timeout(mut self, timeout: Duration) -> Self {
+        self.parts.save_timeout = Some(timeout);
         self
     }
 
@@ -270,7 +282,8 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
         let transport = transport.open(&config).await?;
         let id = Id::from(config.id);
         let guards_restart = store.counts_starts() && !parts.allows_restart;
-        let (committer, (incarnation, durable)) = Committer::start(format!("synod-store-{}", config.id), store).await?;
+        let thread = format!("synod-store-{}", config.id);
+        let (committer, (incarnation, durable)) = Committer::start(thread, store, parts.save_timeout).await?;
         let identity = Identity { cluster: config.cluster.clone(), node: id, incarnation };
         let early = parts.early.map(|may_precede_save| Early { may_precede_save, durable: durable.clone() });
         let started = if guards_restart && incarnation > 1 { can_restart(&actor, id) } else { Ok(()) }

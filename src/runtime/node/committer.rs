@@ -6,7 +6,7 @@
 //! that is a crash, but it would fail pending requests that only need disk space.
 
 use super::error::{Cause, Error, said};
-use super::suspension::{Failing, Trouble};
+use super::suspension::{Failing, Trouble, Unresponsive};
 use crate::event::Module;
 use crate::runtime::record::Tape;
 use crate::runtime::{Batch, Store};
@@ -15,6 +15,7 @@ use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
+use tokio::time::timeout;
 
 /// The time before a save that has failed is tried again, the first time. It doubles each time.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -26,7 +27,9 @@ const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// under way.
 pub(super) struct Committer<A: Module> {
     commits: mpsc::Sender<Commit<A>>,
-    trouble: watch::Receiver<Trouble>,
+    trouble: watch::Sender<Trouble>,
+    /// The time after which a store that has not responded counts as unresponsive.
+    save_timeout: Option<Duration>,
     thread: Option<thread::JoinHandle<()>>,
     /// Never sent: dropped when the store is closed.
     closed: oneshot::Receiver<()>,
@@ -46,11 +49,16 @@ pub(super) type Past<A> = (u64, Option<<A as stateright::actor::Actor>::Storage>
 
 impl<A: Module> Committer<A> {
     /// Moves the store to a thread and counts a start of the process.
-    pub async fn start(name: String, store: impl Store<A::Storage>) -> Result<(Self, Past<A>), Error> {
+    pub async fn start(
+        name: String,
+        store: impl Store<A::Storage>,
+        save_timeout: Option<Duration>,
+    ) -> Result<(Self, Past<A>), Error> {
         let (commits, work) = mpsc::channel();
         let (started, start) = oneshot::channel();
         let (closing, closed) = oneshot::channel();
-        let (tell, trouble) = watch::channel(None);
+        let trouble = watch::Sender::new(None);
+        let tell = trouble.clone();
         let serve = move || {
             // Declared before the store, so that the store can be opened anew as soon as this is dropped.
             let _closing: oneshot::Sender<()> = closing;
@@ -62,7 +70,7 @@ impl<A: Module> Committer<A> {
         };
         let spawned = thread::Builder::new().name(name).spawn(serve);
         let thread = spawned.map_err(|error| Error::Store(Arc::new(error)))?;
-        let mut committer = Committer { commits, trouble, thread: Some(thread), closed };
+        let mut committer = Committer { commits, trouble, save_timeout, thread: Some(thread), closed };
         match start.await {
             Ok(Ok(past)) => Ok((committer, past)),
             Ok(Err(error)) => committer.close().await.and(Err(error)),
@@ -72,7 +80,7 @@ impl<A: Module> Committer<A> {
 
     /// Returns a channel that reports whether the current save has failed so far.
     pub fn trouble(&self) -> watch::Receiver<Trouble> {
-        self.trouble.clone()
+        self.trouble.subscribe()
     }
 
     /// Returns the batch once it is recorded and durable. A caller that does not wait for it has to
@@ -81,17 +89,33 @@ impl<A: Module> Committer<A> {
         let (durable, done) = oneshot::channel();
         // When the thread is gone, `durable` is gone too.
         let _ = self.commits.send(Commit { work, durable });
-        match done.await {
+        match self.reporting_delay(done).await {
             Ok(outcome) => outcome,
             Err(_) => Err(self.ended()),
         }
     }
 
-    /// Closes the store, and waits until that is done.
+    /// Waits for a save, and reports trouble for as long as it is overdue.
+    async fn reporting_delay<T>(&self, mut done: impl Future<Output = T> + Unpin) -> T {
+        let Some(limit) = self.save_timeout else { return done.await };
+        if let Ok(outcome) = timeout(limit, &mut done).await {
+            return outcome;
+        }
+        self.trouble.send_modify(|trouble| _ = trouble.get_or_insert_with(|| Failing::overdue(limit)));
+        let outcome = done.await;
+        // The thread may have cleared the report just before it was made.
+        self.trouble.send_replace(None);
+        outcome
+    }
+
+    /// Closes the store, and waits until that is done or overdue.
     pub async fn close(self) -> Result<(), Error> {
-        let Committer { commits, thread, closed, .. } = self;
+        let Committer { commits, thread, closed, save_timeout, .. } = self;
         drop(commits);
-        let _ = closed.await;
+        match save_timeout {
+            Some(limit) => _ = timeout(limit, closed).await.map_err(|_| failed(Unresponsive(limit)))?,
+            None => _ = closed.await,
+        }
         thread.map_or(Ok(()), outcome)
     }
 

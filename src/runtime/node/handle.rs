@@ -6,7 +6,7 @@ use super::indications::{Indications, Queue};
 use super::peers::Peers;
 use super::run::{Ask, Reply};
 use super::status::{Status, Told, Waiting};
-use super::suspension::{Failing, Suspension, Trouble};
+use super::suspension::{self, Failing, Suspension, Trouble};
 use crate::runtime::transport::Counters;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -271,7 +271,8 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// Returns the details of the suspension if the storage is temporarily unable to save, and `None` otherwise.
+    /// Returns the details of the suspension if the storage is temporarily unable to save or a save is
+    /// [overdue](super::Builder::save_timeout), and `None` otherwise.
     ///
     /// A suspended node handles no input and releases no output, and retries the save automatically. New requests fail
     /// with [`Error::Suspended`]; requests that it has already accepted wait.
@@ -280,6 +281,21 @@ impl<R, I> Handle<R, I> {
             return None;
         }
         self.shared.trouble.borrow().as_ref().map(Failing::told)
+    }
+
+    /// Waits until the node is [suspended](Handle::suspended), and returns `true`; or until it has stopped, and returns
+    /// `false`.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
+    pub async fn until_suspended(&self) -> bool {
+        let mut trouble = self.shared.trouble.clone();
+        tokio::select! {
+            biased;
+            _ = self.why() => false,
+            _ = suspension::failing(&mut trouble) => true,
+        }
     }
 
     /// Waits until the node is no longer [suspended](Handle::suspended), or has stopped.

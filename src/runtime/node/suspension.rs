@@ -3,10 +3,13 @@
 use super::error::Cause;
 use super::meters::Meters;
 use serde::{Deserialize, Serialize};
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::fmt::{self, Display, Formatter};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::watch;
 
-/// The details of a suspension: the node is paused because a transient failure prevents its storage from saving.
+/// The details of a suspension: the node is paused because a transient failure prevents its storage from saving, or
+/// because a save is [overdue](super::Builder::save_timeout).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Suspension {
@@ -37,6 +40,11 @@ impl Failing {
         Failing { since, attempts: attempts + 1, cause }
     }
 
+    /// A save that has been running for this long, without failing.
+    pub fn overdue(limit: Duration) -> Self {
+        Failing { since: SystemTime::now(), attempts: 0, cause: Arc::new(Unresponsive(limit)) }
+    }
+
     pub fn told(&self) -> Suspension {
         let since = self.since.duration_since(UNIX_EPOCH).unwrap_or_default();
         let since = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
@@ -44,7 +52,19 @@ impl Failing {
     }
 }
 
-/// Waits until a save has failed and is going to be tried again; for ever, if the store's thread has ended.
+/// The error of a store that has not responded within this time.
+#[derive(Debug)]
+pub(super) struct Unresponsive(pub Duration);
+
+impl Display for Unresponsive {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "the disk is unresponsive: a write has not completed within {:?}", self.0)
+    }
+}
+
+impl std::error::Error for Unresponsive {}
+
+/// Waits until a save is overdue, or has failed and is going to be tried again.
 pub(super) async fn failing(trouble: &mut watch::Receiver<Trouble>) -> Cause {
     let known = match trouble.wait_for(Option::is_some).await {
         Ok(failing) => failing.as_ref().map(|failing| failing.cause.clone()),
