@@ -30,13 +30,29 @@ const LIMIT: usize = 256;
 /// The bit that is set in every byte of an encoded number but the last.
 const CONTINUES: u8 = 0x80;
 
+/// The character between the cluster name and the [origin](super::fingerprints) in a [`Hello`].
+const BEFORE_ORIGIN: char = '\0';
+
 /// The message of the node that dials.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Hello {
+    /// The cluster name, followed by the node's origin if it has one.
     pub cluster: String,
     pub from: u64,
     pub to: u64,
     pub incarnation: u64,
+}
+
+impl Hello {
+    /// Returns `true` if the node only asks whether its storage ID is known.
+    pub(super) fn is_query(&self) -> bool {
+        self.incarnation > 0 && life(self.incarnation) == 0
+    }
+}
+
+/// Returns the cluster field of a node with this origin.
+pub(super) fn with_origin(cluster: &str, origin: Option<u64>) -> String {
+    origin.map_or_else(|| cluster.to_owned(), |origin| format!("{cluster}{BEFORE_ORIGIN}{origin:016x}"))
 }
 
 /// What the node says that is dialled.
@@ -95,7 +111,7 @@ pub async fn present<S>(stream: &mut S, identity: &Identity, peer: Id) -> Result
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    present_to(stream, identity, (peer, number(peer))).await.map(|(incarnation, _)| incarnation)
+    present_to(stream, identity, (peer, number(peer)), None).await.map(|(incarnation, _)| incarnation)
 }
 
 /// As [`present`], to a peer that is looked for under this number. Also returns whether it knows control frames.
@@ -103,11 +119,12 @@ pub(super) async fn present_to<S>(
     stream: &mut S,
     identity: &Identity,
     (peer, to): (Id, u64),
+    origin: Option<u64>,
 ) -> Result<(u64, bool), Failure>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    let (cluster, from) = (identity.cluster.clone(), number(identity.node));
+    let (cluster, from) = (with_origin(&identity.cluster, origin), number(identity.node));
     say(stream, &Hello { cluster, from, to, incarnation: identity.incarnation }).await?;
     let answer = hear_bytes(stream).await?;
     match parse(&answer)? {
@@ -121,13 +138,14 @@ where
 }
 
 /// Reads, on the dialled side, the message of a node that wants to talk to `identity`. The node is of the same cluster
-/// and looks for this node; the caller decides whether to accept it.
+/// and looks for this node; the caller checks its origin, and decides whether to accept it.
 pub async fn listen<S>(stream: &mut S, identity: &Identity) -> Result<Hello, Failure>
 where
     S: AsyncRead + Unpin,
 {
     let hello: Hello = hear(stream).await?;
-    if hello.cluster != identity.cluster {
+    let origin = hello.cluster.strip_prefix(&identity.cluster);
+    if !origin.is_some_and(|origin| origin.is_empty() || origin.starts_with(BEFORE_ORIGIN)) {
         Err(Failure::Refused(Refusal::Cluster))
     } else if life(hello.to) != number(identity.node) || hello.from == number(identity.node) {
         let names_store = life(hello.incarnation) != hello.incarnation;
