@@ -69,7 +69,7 @@ impl Display for Refusal {
         f.write_str(match self {
             Refusal::Garbage => "not a Synod node",
             Refusal::Version => "protocol version mismatch",
-            Refusal::Cluster => "cluster name mismatch",
+            Refusal::Cluster => "cluster name mismatch, or a different initial state",
             Refusal::Node => "node ID mismatch",
             Refusal::Stranger => "node ID is not in the list of peers",
             Refusal::Incarnation => "a later incarnation of the node has been seen",

@@ -9,7 +9,7 @@
 //! Likewise, the peer's storage ID, if the peer has sent one before, occupies the bits above the expected node ID.
 
 use super::handshake::{self, BELOW, Failure, life, number};
-use super::{Error, Tcp};
+use super::{Error, Fingerprints, Tcp};
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -54,6 +54,7 @@ pub(super) struct Known {
     pub(super) store: StoreNumber,
     pub(super) history: History,
     pub(super) others: Arc<dyn Acquaintances>,
+    pub(super) fingerprints: Fingerprints,
     /// Whether anybody refuses this node.
     is_refused: watch::Sender<bool>,
 }
@@ -75,7 +76,7 @@ pub(super) fn store(number: u64) -> Option<StoreNumber> {
 
 impl Known {
     fn new(store: StoreNumber, history: History, others: Arc<dyn Acquaintances>) -> Self {
-        Known { store, history, others, is_refused: watch::Sender::new(false) }
+        Known { store, history, others, fingerprints: Fingerprints::default(), is_refused: watch::Sender::new(false) }
     }
 
     /// A peer refuses this node, because of its store.

@@ -134,7 +134,8 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
     let mut channel = shared.protection.connect(stream, &shared.identity, peer.id).await?;
     let known = shared.known.as_ref().and_then(|known| known.others.store_of(peer.id));
     let looked_for = (peer.id, addressee(peer.id, known));
-    let (incarnation, knows_control) = handshake::present_to(&mut channel.stream, &shared.identity, looked_for).await?;
+    let (incarnation, knows_control) =
+        handshake::present_to(&mut channel.stream, &shared.identity, looked_for, shared.origin()).await?;
     if !shared.recognises(peer.id, incarnation).await {
         return Err(Failure::Refused(Refusal::Store));
     }

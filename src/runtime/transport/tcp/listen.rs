@@ -110,11 +110,12 @@ struct Known {
 
 /// Whether the other side is a peer, in its latest incarnation, and needs a connection.
 async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Known, Failure> {
-    let Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
+    let hello @ Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
     if !proof.allows(&shared.identity, id) {
         return Err(Failure::Refused(Refusal::Identity));
     }
+    shared.check_origin(id, &hello)?;
     let peer = shared.peer(id).ok_or(Failure::Refused(Refusal::Stranger))?;
     if shared.is_refused() {
         // Whoever were refused by this node would take itself for the one that has lost something.

@@ -65,6 +65,7 @@ mod control;
 mod dial;
 mod ended;
 mod error;
+mod fingerprints;
 pub mod frame;
 mod half_open;
 // Public for `proofs/fuzz` alone.
@@ -85,6 +86,7 @@ pub mod tls;
 
 pub use acquaintances::{Acquaintances, StoreNumber};
 pub use error::Error;
+pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub use settings::{Settings, TlsFiles};
 

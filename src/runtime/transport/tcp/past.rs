@@ -69,6 +69,9 @@ impl Known {
         if let Some((MOMENT, now)) = is_news.then(|| frame::decode(frame).ok()).flatten() {
             self.others.see(peer, now);
         }
+        if is_news {
+            self.fingerprints.hear(peer, frame);
+        }
         is_news
     }
 }

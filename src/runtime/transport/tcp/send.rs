@@ -65,7 +65,7 @@ pub(super) async fn messages(
             () = peer.queue.ready() => Vec::new(),
             _ = beat.tick() => {
                 peer.queue.remind();
-                known.and_then(|known| known.news(&mut told)).unwrap_or(SIGN_OF_LIFE.into())
+                known.and_then(|known| known.keepalive(&mut told)).unwrap_or(SIGN_OF_LIFE.into())
             }
         };
         let (taken_back, cut) = peer.queue.take_back();
