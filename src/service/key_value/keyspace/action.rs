@@ -54,6 +54,11 @@ pub enum Action {
         /// If set, the lease ends only if its renewal count equals this value.
         renewals: Option<u64>,
     },
+    /// Raises the version of a [restored](super::Keyspace::restored) store, once. Has no effect on any other store.
+    Advance {
+        /// The new version, which should exceed every version that the old cluster issued.
+        to: u64,
+    },
 }
 
 /// An atomic if-then-else: executes one branch if all conditions hold, and the other if any fails.

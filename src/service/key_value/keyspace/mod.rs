@@ -6,6 +6,7 @@ mod answers;
 mod history;
 mod leases;
 mod portion;
+mod restored;
 #[cfg(test)]
 mod tests;
 
@@ -57,6 +58,7 @@ pub struct Keyspace {
     leases: Leases,
     /// Whether an action was applied that earlier versions of synod cannot read.
     is_extended: bool,
+    awaits_advance: bool,
     history: History,
 }
 
@@ -219,6 +221,7 @@ impl Keyspace {
         beside.extend(answers.chunks(CHUNK).map(|some| Beside::Answers(some.to_vec())));
         beside.extend(leases.chunks(CHUNK).map(|some| Beside::Leases(some.to_vec())));
         beside.extend(ends.chunks(CHUNK).map(|some| Beside::Ends(some.to_vec())));
+        beside.extend(self.awaits_advance.then_some(Beside::Restored));
         beside
     }
 
@@ -232,6 +235,7 @@ impl Keyspace {
             }
             Beside::Leases(some) => some.iter().for_each(|term| self.leases.add(*term)),
             Beside::Ends(some) => some.iter().for_each(|(key, lease)| self.leases.attach(key, Some(*lease))),
+            Beside::Restored => self.awaits_advance = true,
         }
     }
 }
@@ -252,6 +256,7 @@ impl StateMachine for Keyspace {
             Action::Grant { identity, ttl } => self.once(identity.as_ref(), |store| store.grant(*ttl)),
             Action::Renew { lease } => self.once(None, |store| store.leases.renew(*lease)),
             Action::End { lease, renewals } => self.once(None, |store| store.end(*lease, *renewals)),
+            Action::Advance { to } => self.advance(*to),
         }
     }
 
@@ -283,7 +288,7 @@ impl StateMachine for Keyspace {
                 gets.chain(changes).chain(conditions).sum::<u64>() + identity(&transaction.identity) + 1
             }
             Action::Grant { identity: name, .. } => identity(name) + 1,
-            Action::Renew { .. } | Action::End { .. } => 1,
+            Action::Renew { .. } | Action::End { .. } | Action::Advance { .. } => 1,
         }
     }
 

@@ -35,6 +35,8 @@ pub enum Beside {
     Leases(Vec<Term>),
     /// Keys with the IDs of the leases that they are attached to. In a snapshot, these parts follow the leases.
     Ends(Vec<(Key, u64)>),
+    /// The store [awaits](super::Keyspace::awaits_advance) a new version.
+    Restored,
 }
 
 /// The number of writes in a part without keys, which no store reaches.
