@@ -5,16 +5,20 @@
 //! communicate with it.
 
 use super::args::{Backup, Restore};
-use super::backend::{Backend, Engine, PaxosLog, RaftLog};
+use super::backend::{Backend, Engine, PaxosLog, RaftLog, first_version};
 use super::backup_file::{self, Copy};
 use super::config::Settings;
-use super::init::create;
-use super::members::{Changes, KEY};
+use super::init::{create, found};
+use super::members::KEY;
+use super::origin::Origin;
+use super::salvage::{self, Salvaged};
+use super::staging::sync_directory;
 use super::{ask, block_on, end};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
+use std::fmt::Display;
 use std::fs::File;
-use std::io::{Read, Write};
+use std::io::{self, Read, Write};
 use std::path::Path;
 use std::sync::Arc;
 use synod::consensus::raft::snapshot::Header;
@@ -22,30 +26,45 @@ use synod::consensus::raft::{
     Ballot, Configuration, Durable, Log as Entries, Piece, Position, Sessions, Snapshot, StateMachine,
 };
 use synod::event::processes;
-use synod::service::key_value::keyspace::Portion;
+use synod::service::key_value::keyspace::Keyspace;
 use synod::service::key_value::{Command, Condition, KeyValue};
 use tempfile::NamedTempFile;
 
-/// Asks a node for all that the cluster holds, and keeps it in a new file.
+/// Saves the keys of a running cluster, or of a stopped node, in a new file.
 pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    end::outlive_file_limits()?;
     let file = &args.file;
-    let wrong = |error: &dyn std::fmt::Display| Refusal(format!("{}: {error}", file.display()));
+    let wrong = |error: &dyn Display| Refusal(format!("{}: {error}", file.display()));
     if file.exists() {
         return Err(wrong(&"the file already exists; choose another name"));
     }
-    let bytes = block_on(ask::backup(&args.at))?;
-    let copy = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
-    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let written = || -> std::io::Result<()> {
-        let mut new = NamedTempFile::new_in(folder)?;
-        new.write_all(&bytes)?;
-        new.as_file().sync_all()?;
-        new.persist_noclobber(file)?;
-        Ok(())
+    let (Copy { cluster, store }, source) = match (&args.at, &args.config) {
+        (Some(at), _) => {
+            let bytes = block_on(ask::backup(at))?;
+            let copy = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
+            write(file, [bytes]).map_err(|error| wrong(&error))?;
+            (copy, String::new())
+        }
+        (None, Some(config)) => {
+            let settings = Settings::load(config)?;
+            let (Salvaged { store, position }, node) = (salvage::read(&settings)?, settings.node);
+            write(file, backup_file::sections(&node.cluster, &store)).map_err(|error| wrong(&error))?;
+            (Copy { cluster: node.cluster, store }, format!("; the log of node {} ends at {position}", node.id))
+        }
+        (None, None) => return Err(Refusal("pass --at HOST:PORT or --config FILE".to_string())),
     };
-    written().map_err(|error| wrong(&error))?;
-    out.line(format_args!("saved {} keys of cluster {:?} to {}", keys(&copy.store), copy.cluster, file.display()));
+    out.line(format_args!("saved {} keys of cluster {cluster:?} to {}{source}", keys(&store), file.display()));
     Ok(Exit::Fine)
+}
+
+/// Creates a file atomically and durably. Only its owner can read it.
+fn write(file: &Path, sections: impl IntoIterator<Item = Vec<u8>>) -> io::Result<()> {
+    let directory = file.parent().filter(|directory| !directory.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let mut new = NamedTempFile::new_in(directory)?;
+    sections.into_iter().try_for_each(|section| new.write_all(&section))?;
+    new.as_file().sync_all()?;
+    new.persist_noclobber(file)?;
+    sync_directory(directory)
 }
 
 /// Makes the store of one node of a new cluster, which begins with what the file holds. Each of its nodes does the
@@ -53,7 +72,7 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     end::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
-    let wrong = |error: &dyn std::fmt::Display| Refusal(format!("{}: {error}", args.file.display()));
+    let wrong = |error: &dyn Display| Refusal(format!("{}: {error}", args.file.display()));
     let mut bytes = Vec::new();
     File::open(&args.file).and_then(|mut file| file.read_to_end(&mut bytes)).map_err(|error| wrong(&error))?;
     let Copy { cluster, store } = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
@@ -70,8 +89,11 @@ pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
             args.config.display()
         )));
     }
-    let (keys, founders) = (keys(&store), settings.node.addresses.len());
-    let (beginning, members) = (beginning(store, founders), || Ok((founders, Changes::default())));
+    if store.version() >= first_version() {
+        return Err(wrong(&"this machine's clock is earlier than the backup, so versions would repeat; set the clock"));
+    }
+    let (keys, founders, origin) = (keys(&store), settings.node.addresses.len(), Origin::of(&store));
+    let (beginning, members) = (beginning(store, founders), || Ok((block_on(found(&settings))?, Some(origin))));
     if settings.engine == Engine::Paxos {
         create::<PaxosLog>(&settings, Some(&beginning.into()), members)?;
     } else {
@@ -95,7 +117,7 @@ fn beginning(
     let configuration = Configuration::new(processes(founders).collect()).expect("a configuration names its own node");
     let last = Position { term: 1, index: 1 };
     let header = Header { last, configuration, sessions: Sessions::default() };
-    let snapshot = Snapshot::new(header, store.snapshot().into_iter().map(|part| Piece::Machine(Portion::Keys(part))));
+    let snapshot = Snapshot::new(header, Keyspace::restored(store).parts().map(Piece::Machine));
     Durable {
         incarnation: 0,
         ballot: Ballot { term: last.term, vote: None },

@@ -6,10 +6,12 @@ use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
 use super::member::{Store, is_known};
 use super::members::{Changes, Members, present};
+use super::origin::Origin;
+use super::staging::Staging;
 use super::{block_on, end, refusal};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
-use std::fs;
+use serde::Deserialize;
 use synod::runtime::Store as _;
 use synod::runtime::transport::tcp::StoreNumber;
 use synod::stateright::actor::Actor;
@@ -19,8 +21,8 @@ pub fn run(args: &Init, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     end::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
     let members = || match &args.join {
-        Some(place) => block_on(join(&settings, place)),
-        None => block_on(found(&settings)),
+        Some(place) => block_on(async { Ok((join(&settings, place).await?, origin(place).await?)) }),
+        None => Ok((block_on(found(&settings))?, None)),
     };
     match settings.engine {
         Engine::Raft => create::<RaftLog>(&settings, None, members)?,
@@ -35,34 +37,38 @@ pub fn run(args: &Init, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     Ok(Exit::Fine)
 }
 
-/// Makes the store of a node, which begins with this if it is said, and notes how many have founded the cluster and
-/// what has changed since. Where one of these fails nothing is left behind.
+/// Creates a node's data directory, with an initial value if there is one. `cluster` is called once the store is known
+/// to be creatable, and returns the number of founders, the membership changes since, and the origin. After a failure
+/// or an interruption there is no store.
 pub fn create<K: Backend>(
     settings: &Settings,
     beginning: Option<&<K::Actor as Actor>::Storage>,
-    members: impl FnOnce() -> Result<(usize, Changes), Refusal>,
+    cluster: impl FnOnce() -> Result<((usize, Changes), Option<Origin>), Refusal>,
 ) -> Result<(), Refusal> {
-    let (data, addresses) = (&settings.data, &settings.node.addresses);
-    let was_there = data.exists();
-    let mut store = Store::<K>::create(data, &settings.owner()).map_err(refusal)?;
-    let saved = beginning.map_or(Ok(()), |beginning| store.save(beginning).map_err(refusal));
+    let staging = Staging::begin(&settings.data)?;
+    let directory = staging.path();
+    let mut store = Store::<K>::create(&directory, &settings.owner()).map_err(refusal)?;
+    beginning.map_or(Ok(()), |beginning| store.save(beginning).map_err(refusal))?;
     drop(store);
-    let noted = saved.and_then(|()| members()).and_then(|(founders, changes)| {
-        Members::create(data, founders, addresses, changes).map(drop).map_err(|refused| Refusal(refused.0))
-    });
-    noted.inspect_err(|_| {
-        // The folder itself stays where somebody has made it: it may have an owner of its own.
-        for made in fs::read_dir(data).into_iter().flatten().flatten() {
-            fs::remove_file(made.path()).ok();
-        }
-        if !was_there {
-            fs::remove_dir(data).ok();
-        }
-    })
+    let ((founders, changes), origin) = cluster()?;
+    Members::create(&directory, founders, &settings.node.addresses, changes).map_err(|refused| Refusal(refused.0))?;
+    origin.map_or(Ok(()), |origin| origin.write(&directory))?;
+    staging.commit()
+}
+
+/// Returns the origin of the cluster that serves at `place`. Earlier versions report none, and have none.
+async fn origin(place: &str) -> Result<Option<Origin>, Refusal> {
+    #[derive(Deserialize)]
+    struct Status {
+        origin: Option<Origin>,
+    }
+    let status = serde_json::from_slice::<Status>(&ask::status(place).await?);
+    let unexpected = |error| Refusal(format!("{place} is not a key-value store node: unexpected response: {error}"));
+    Ok(status.map_err(unexpected)?.origin)
 }
 
 /// Whether the node may found the cluster with an empty store: not if it had one.
-async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
+pub async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
     if !is_known(settings, StoreNumber::MIN).await? {
         return Ok((settings.node.addresses.len(), Changes::default()));
     }

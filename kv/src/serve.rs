@@ -5,7 +5,7 @@ use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
 use super::member::{Member, Store, is_known, unopened};
 use super::members::Members;
-use super::{block_on, end, log, machine, refusal};
+use super::{block_on, end, log, machine, refusal, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use synod::runtime::store::disk::Fault;
@@ -29,6 +29,7 @@ fn serve<K: Backend>(args: &Serve, settings: Settings, out: &mut Output<'_>) -> 
         Err(error) if matches!(error.fault, Fault::Vanished) => return Err(block_on(vanished(args, &settings))?),
         Err(error) => return Err(unopened::<K>(error)),
     };
+    staging::tidy(&settings.data);
     let members = Members::open(&settings.data, &settings.node.addresses);
     let members = members.map_err(|refused| Refusal(format!("{}: {}", args.config.display(), refused.0)))?;
     block_on(run_until_told::<K>(settings, (store, members), out))

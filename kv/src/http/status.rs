@@ -2,6 +2,7 @@
 
 use super::Context;
 use crate::backend::Backend;
+use crate::digest::Integrity;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -11,7 +12,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// A snapshot. A store without a leader has no term and no log.
-pub async fn status<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Json<Value> {
+pub async fn status<K: Backend>(State(Context { backend, integrity, .. }): State<Context<K>>) -> Json<Value> {
     let status = backend.node().status();
     let standing = backend.standing();
     let peers: BTreeMap<usize, Value> = status
@@ -31,6 +32,9 @@ pub async fn status<K: Backend>(State(Context { backend, .. }): State<Context<K>
         "commit": standing.commit,
         "applied": standing.applied,
         "compacted": standing.compacted,
+        "origin": integrity.origin,
+        "other_origin": foreign(&integrity),
+        "comparison": *integrity.comparison(),
         "peers": peers,
         "queue": { "clients": backend.pending(), "node": status.waiting },
         "done": status.done,
@@ -47,13 +51,27 @@ pub async fn metrics<K: Backend>(State(Context { metrics, .. }): State<Context<K
 }
 
 /// 200 when requests can be answered, 503 when they cannot.
-pub async fn healthz<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> (StatusCode, String) {
+pub async fn healthz<K: Backend>(State(Context { backend, integrity, .. }): State<Context<K>>) -> (StatusCode, String) {
     let status = backend.node().status();
     let unhealthy = |why: String| (StatusCode::SERVICE_UNAVAILABLE, format!("{why}\n"));
+    let (foreign, comparison) = (foreign(&integrity), integrity.comparison().clone());
     match (status.stopped, status.suspended, backend.hindrance()) {
         (Some(why), ..) => unhealthy(format!("the node has stopped: {why}")),
         (None, Some(suspension), _) => unhealthy(format!("the node cannot write to disk: {}", suspension.why)),
-        (None, None, Some(hindrance)) => unhealthy(hindrance.to_string()),
+        (None, None, Some(hindrance)) if foreign.is_empty() => unhealthy(hindrance.to_string()),
+        (None, None, Some(hindrance)) => unhealthy(format!(
+            "{hindrance}; this node and nodes {foreign:?} did not start from the same backup: restore the same file on \
+             every node"
+        )),
+        (None, None, None) if comparison.is_outvoted => unhealthy(format!(
+            "this node's data differs from that of nodes {:?}, a majority: replace this node",
+            Vec::from_iter(comparison.different)
+        )),
         (None, None, None) => (StatusCode::OK, "a majority of the nodes is reachable\n".to_string()),
     }
+}
+
+/// Returns the peers that were rejected because they have another origin.
+fn foreign(integrity: &Integrity) -> Vec<usize> {
+    integrity.fingerprints.foreign().into_iter().map(usize::from).collect()
 }
