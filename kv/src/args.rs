@@ -77,14 +77,18 @@ pub enum MemberChange {
 #[command(after_help = "\
 Examples:
   synod backup --at 10.0.0.1:8000 shop.backup
+  synod backup --config node.toml shop.backup      from a stopped node, if the majority is lost
   synod restore --config node.toml shop.backup     on each machine of a new cluster
 
 The file is a point-in-time copy of all keys, including every write acknowledged before the backup.
-Its checksums are verified before it is saved.")]
+Its checksums are verified before it is saved. A stopped node may lack the latest writes.")]
 pub struct Backup {
     /// HTTP address of any node of the cluster
-    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
-    pub at: String,
+    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT", required_unless_present = "config")]
+    pub at: Option<String>,
+    /// Read the data directory of the stopped node with this configuration file instead
+    #[arg(long, value_name = "FILE", conflicts_with = "at")]
+    pub config: Option<PathBuf>,
     /// The backup file to create
     pub file: PathBuf,
 }

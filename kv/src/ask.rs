@@ -78,6 +78,11 @@ pub async fn relocate(place: &str, id: usize, address: &str) -> Result<String, R
     tell(place, Method::PUT, &format!("/members/{id}"), Some(address)).await
 }
 
+/// The `/status` of the node that serves at `place`.
+pub async fn status(place: &str) -> Result<Vec<u8>, Refusal> {
+    ask(place, Method::GET, "/status", None).await
+}
+
 /// A copy of the store, as [`backup`](super::backup) writes it.
 pub async fn backup(place: &str) -> Result<Vec<u8>, Refusal> {
     ask(place, Method::GET, "/backup", None).await

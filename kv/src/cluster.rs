@@ -8,7 +8,8 @@ use super::members::{Changes, Members};
 use super::{block_on, end, log, refusal};
 use crate::exit::{Exit, Refusal};
 use crate::output::Output;
-use std::fs;
+use std::fs::{self, DirEntry};
+use std::io;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -108,11 +109,13 @@ async fn open_ports(args: &Cluster, id: usize) -> Result<(Tcp, TcpListener), Ref
 fn is_new(data: &Path, nodes: usize) -> Result<bool, Refusal> {
     let wrong = |what: String| Err(Refusal(format!("{}: {what}", data.display())));
     let there = |id: &usize| folder(data, *id).exists();
+    let is_lost_and_found =
+        |entry: &io::Result<DirEntry>| entry.as_ref().is_ok_and(|it| it.file_name() == "lost+found");
     if there(&nodes) {
         return wrong(format!("contains more than the {nodes} nodes of --nodes; pass the cluster's original size"));
     }
     match (0..nodes).filter(there).count() {
-        0 if fs::read_dir(data).is_ok_and(|mut entries| entries.next().is_some()) => {
+        0 if fs::read_dir(data).is_ok_and(|mut entries| entries.any(|entry| !is_lost_and_found(&entry))) => {
             wrong("the directory is not empty and contains no cluster; choose another --data".to_string())
         }
         0 => Ok(true),

@@ -18,16 +18,21 @@ mod backup;
 mod backup_file;
 mod cluster;
 mod config;
+mod digest;
 mod end;
 mod events;
 mod http;
+mod hung;
 mod init;
 mod log;
 mod machine;
 mod member;
 mod members;
 mod membership;
+mod origin;
+mod salvage;
 mod serve;
+mod staging;
 mod tally;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
@@ -57,7 +62,7 @@ pub enum Command {
     Cluster(args::Cluster),
     /// List or change the members of a running cluster
     Members(args::Members),
-    /// Back up a running cluster to a file
+    /// Back up a running cluster, or a stopped node, to a file
     Backup(args::Backup),
     /// Initialize a node of a new cluster from a backup
     Restore(args::Restore),

@@ -2,9 +2,10 @@
 
 use super::backend::{Backend, Engine, Standing};
 use super::config::Settings;
+use super::digest::Integrity;
 use super::events::EventLog;
 use super::members::{Members, Refused};
-use super::{events, http, machine, refusal};
+use super::{events, http, hung, machine, refusal};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::PrometheusHandle;
 use std::net::SocketAddr;
@@ -68,14 +69,18 @@ impl<K: Backend> Member<K> {
             store.history(),
             members.clone(),
         );
+        let integrity = Integrity::open(settings)?;
+        let peers = peers.with_fingerprints(integrity.fingerprints.clone());
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
+        let withdraw = tell.clone();
         let mut event_log = EventLog::default();
         let node = Node::builder(K::actor(members.founders()))
             .config(settings.node.clone())
             .addresses(members.addresses())
             .expecting(K::NODES_MAX)
             .store(store)
+            .save_timeout(hung::save_timeout(settings))
             .transport(peers)
             .recorded_with(K::ENGINE.algorithm(), Saving::changes())
             .watched_by(move |state| {
@@ -88,12 +93,14 @@ impl<K: Backend> Member<K> {
             None => node,
         };
         let node = node.start().await.map_err(refusal)?;
+        tokio::spawn(hung::withdraw_while_suspended(node.clone(), withdraw));
+        tokio::spawn(integrity.clone().compare(standing.clone()));
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
         let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
         let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
-        let serving = tokio::spawn(http::serve(web, settings.limits, backend.clone(), metrics, ending));
+        let serving = tokio::spawn(http::serve(web, settings.limits, (backend.clone(), integrity), metrics, ending));
         let noting = tokio::spawn(note_from_time_to_time(members.clone()));
         Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
     }

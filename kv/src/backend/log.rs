@@ -12,7 +12,7 @@ use super::{
     Answer, Backend, CROWDED, Changed, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, Replicated, SUSPENDED, Standing,
     VALUE_MAX,
 };
-use super::{clock, readers};
+use super::{clock, readers, versions};
 use crate::members::{Change, Changes, KEY, Members, Refused};
 use std::marker::PhantomData;
 use std::sync::Arc;
@@ -112,6 +112,7 @@ impl<A: Consensus> Backend for Log<A> {
         }
         tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone()));
         tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone()));
+        tokio::spawn(versions::advance(node.clone(), standing.clone(), requests.clone()));
         let (waiting, started) = (AtomicUsize::new(0), Instant::now());
         Log { consensus: PhantomData, node, standing, reach, members, requests, waiting, room, timeout, started }
     }
@@ -229,6 +230,8 @@ impl<A: Consensus> Backend for Log<A> {
             Some(NO_MEMBER)
         } else if standing.leader.is_none() {
             Some("there is no leader")
+        } else if standing.replicated.as_ref().is_some_and(|now| now.machine.awaits_advance()) {
+            Some(versions::ADVANCING)
         } else {
             None
         }

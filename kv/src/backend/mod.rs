@@ -8,8 +8,10 @@ mod quorum;
 mod raft;
 mod readers;
 mod reconciler;
+mod versions;
 
 pub use abd::Registers;
+pub use versions::first_version;
 
 use super::members::{Change, Members};
 use serde::{Deserialize, Serialize};
@@ -157,7 +159,7 @@ pub struct Changed {
 /// What a node is in its cluster. Where there is no leader, there is nothing more to say.
 #[derive(Clone, Debug)]
 pub struct Standing {
-    /// "leader", "follower", "candidate", or "replica" where there is no leader.
+    /// "leader", "follower", "candidate", "suspended", or "replica" where there is no leader.
     pub role: &'static str,
     /// The term that it is in.
     pub term: Option<u64>,

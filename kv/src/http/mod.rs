@@ -23,6 +23,7 @@ pub use connections::Limits;
 
 use super::backend::{Backend, VALUE_MAX};
 use super::backup_file;
+use super::digest::Integrity;
 use super::events::Answers;
 use axum::Router;
 use axum::body::Body;
@@ -48,6 +49,7 @@ const NOT_KEPT: &str = "no-store";
 /// What handlers work with.
 struct Context<K> {
     backend: Arc<K>,
+    integrity: Arc<Integrity>,
     metrics: PrometheusHandle,
     /// How long a client may take to send a body.
     patience: Duration,
@@ -55,7 +57,8 @@ struct Context<K> {
 
 impl<K> Clone for Context<K> {
     fn clone(&self) -> Self {
-        Context { backend: self.backend.clone(), metrics: self.metrics.clone(), patience: self.patience }
+        let integrity = self.integrity.clone();
+        Context { backend: self.backend.clone(), integrity, metrics: self.metrics.clone(), patience: self.patience }
     }
 }
 
@@ -63,7 +66,7 @@ impl<K> Clone for Context<K> {
 pub async fn serve<K: Backend>(
     web: TcpListener,
     limits: Limits,
-    backend: Arc<K>,
+    (backend, integrity): (Arc<K>, Arc<Integrity>),
     metrics: PrometheusHandle,
     mut ending: Receiver<bool>,
 ) {
@@ -71,7 +74,7 @@ pub async fn serve<K: Backend>(
     let end = async move { _ = ending.wait_for(|end| *end).await };
     let status = backend.node().status();
     let answers = Arc::new(Answers::new(&status.cluster, status.id, limits.timeout));
-    let router = router(Context { backend, metrics, patience: limits.patience });
+    let router = router(Context { backend, integrity, metrics, patience: limits.patience });
     connections::serve(web, (router, answers), limits, end).await;
     upkeep.abort();
 }

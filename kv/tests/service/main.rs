@@ -8,6 +8,10 @@ mod cuts;
 #[cfg(target_os = "linux")]
 mod full;
 mod http;
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod hung;
+#[cfg(target_os = "linux")]
+mod interrupted;
 mod kills;
 mod leases;
 mod limits;
@@ -20,6 +24,7 @@ mod refusals;
 mod repeated;
 mod requests;
 mod restarts;
+mod restores;
 mod script;
 mod store;
 mod tls;
