@@ -25,3 +25,7 @@ groups:
         for: 1m
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is {{ $value }} log entries behind."
+      - alert: SynodStateDiffers
+        expr: synod_state_differs > 0
+        annotations:
+          summary: "The data of node {{ $labels.node }} of {{ $labels.cluster }} differs from a peer's; see its /status."
