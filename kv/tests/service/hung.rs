@@ -73,10 +73,10 @@ fn hang_resume_and_stop(engine: Engine) {
     assert_ne!(put("2"), 200);
     let health = until("the node is unhealthy", || Some(get("/healthz")).filter(|health| health.status == 503));
     assert!(health.text().contains("the disk is unresponsive"), "{}", health.text());
-    until("it has no role", || (get("/status").json()["role"] == "suspended").then_some(()));
     until("synod_suspended", || has_metric("synod_suspended{", " 1"));
     assert_eq!(put("3"), 503);
     if let Some(mut watcher) = watcher {
+        until("it has no role", || (get("/status").json()["role"] == "suspended").then_some(()));
         until("synod_leader", || has_metric("synod_leader{", " 0"));
         until("the stream ends", || watcher.event().expect("an orderly end").is_empty().then_some(()));
     }

@@ -2,7 +2,7 @@
 
 use crate::nodes::{Engine, Nodes, done, refused, synod};
 use crate::restores::{backup_with, blank, create, single};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
@@ -35,14 +35,15 @@ fn writes(command: &Command, directory: &Path) -> Vec<(String, usize)> {
 }
 
 fn names(directory: &Path) -> Vec<String> {
-    let names = fs::read_dir(directory).expect("it is there").flatten();
+    let names = fs::read_dir(directory).into_iter().flatten().flatten();
     let mut names: Vec<_> = names.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
     names.sort();
     names
 }
 
 /// Kills `command` at each of its writes, each time in a directory that `prepare` has made. Either the store is
-/// complete, or `serve` refuses it and the command can be repeated.
+/// complete, or `serve` refuses it and the command can be repeated. Without `synod.store`, those two depend only on
+/// which files exist, so they are tried once for each set of files.
 fn kill_at_each_write(nodes: &Nodes, id: usize, mut command: Command, prepare: impl Fn(&Path), check: impl Fn()) {
     let data = nodes.data(id);
     let reset = || {
@@ -52,7 +53,7 @@ fn kill_at_each_write(nodes: &Nodes, id: usize, mut command: Command, prepare: i
     reset();
     let calls = writes(&command, data.parent().expect("it is in the test's directory"));
     let expected = names(&data);
-    let (mut complete, mut absent) = (0, 0);
+    let (mut complete, mut absent, mut tried) = (0, 0, BTreeSet::new());
     for (name, number) in calls {
         reset();
         let (status, trace) = traced(&command, &["-e", &format!("inject={name}:signal=KILL:when={number}")]);
@@ -61,16 +62,19 @@ fn kill_at_each_write(nodes: &Nodes, id: usize, mut command: Command, prepare: i
             fs::remove_dir(data.join("synod.staging")).ok();
             complete += 1;
         } else {
+            absent += 1;
+            if !tried.insert([names(&data), names(&data.join("synod.staging"))]) {
+                continue;
+            }
             let said = refused(synod(["serve", "--config"]).arg(nodes.config(id)));
             assert!(said.contains("no store found"), "{name} {number}: {said}");
             done(&mut command);
-            absent += 1;
         }
         assert_eq!(names(&data), expected, "{name} {number}");
         check();
     }
     println!("{absent} kills left no store, and {complete} a complete one");
-    assert!(absent > 20 && complete > 0);
+    assert!(tried.len() > 5 && complete > 0, "{tried:?}");
 }
 
 #[test]
