@@ -31,8 +31,8 @@ pub fn read(input: &[u8]) {
     let failure = if side % 2 == 0 {
         match within(BUDGET, || now(listen(&mut tokio::io::join(&mut left, tokio::io::empty()), &me))) {
             Ok(Hello { cluster, from, to, .. }) => {
-                // Above the id may stand the number of its store.
-                assert_eq!((cluster.as_str(), to as u32), ("kitchen", 1));
+                // Above the id may stand the number of its store, and after the name its origin.
+                assert_eq!((cluster.split('\0').next(), to as u32), (Some("kitchen"), 1));
                 assert_ne!(from, 1);
                 None
             }
