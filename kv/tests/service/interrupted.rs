@@ -21,6 +21,8 @@ fn traced(command: &Command, options: &[&str]) -> (ExitStatus, String) {
 }
 
 /// Returns each call of a command that concerns `directory`, as its name and its number among those of that name.
+///
+/// The runtime also wakes its threads with `write`, a varying number of times. So every `write` is returned.
 fn writes(command: &Command, directory: &Path) -> Vec<(String, usize)> {
     let (status, trace) = traced(command, &[]);
     assert!(status.success(), "{trace}");
@@ -29,7 +31,8 @@ fn writes(command: &Command, directory: &Path) -> Vec<(String, usize)> {
         let (name, arguments) = line.split_once('(')?;
         let number = *counts.entry(name).and_modify(|count| *count += 1).or_insert(1);
         let only_reads = name.starts_with("open") && !arguments.contains("O_CREAT");
-        (arguments.contains(directory.to_str()?) && !only_reads).then(|| (name.to_string(), number))
+        let concerns = name == "write" || arguments.contains(directory.to_str()?) && !only_reads;
+        concerns.then(|| (name.to_string(), number))
     });
     calls.collect()
 }
@@ -57,7 +60,8 @@ fn kill_at_each_write(nodes: &Nodes, id: usize, mut command: Command, prepare: i
     for (name, number) in calls {
         reset();
         let (status, trace) = traced(&command, &["-e", &format!("inject={name}:signal=KILL:when={number}")]);
-        assert_eq!(status.signal(), Some(9), "{name} {number}: {trace}");
+        let had_fewer_writes = name == "write" && status.success();
+        assert!(status.signal() == Some(9) || had_fewer_writes, "{name} {number}: {trace}");
         if data.join("synod.store").exists() {
             fs::remove_dir(data.join("synod.staging")).ok();
             complete += 1;
