@@ -1,7 +1,7 @@
 //! Physical clocks with bounded uncertainty: a reading is an interval that contains the true time.
 //!
 //! Handlers never read a clock. An actor that needs the time accepts a [`Reading`] as one of its requests. On a node,
-//! the application builds that request from the system clock and [its error bound](super::ntp). In model checking and
+//! `runtime::clock::ClockSource` supplies it, from [NTP](super::ntp) or the system clock. In model checking and
 //! simulation, the [`Clock`] layer supplies it.
 //!
 //! **Guarantees** of the layer: the true time lies within the latest reading until the next one arrives.
@@ -32,6 +32,36 @@ pub struct Reading {
     pub earliest: Duration,
     /// The inclusive upper bound.
     pub latest: Duration,
+}
+
+impl Reading {
+    /// The reading of a clock that does not know the time.
+    pub const UNKNOWN: Reading = Reading { earliest: Duration::ZERO, latest: Duration::MAX };
+
+    /// Returns the reading of a clock that shows `time`, and is off by at most `error`.
+    pub fn around(time: Duration, error: Duration) -> Self {
+        Reading { earliest: time.saturating_sub(error), latest: time.saturating_add(error) }
+    }
+
+    /// Returns the middle of the interval, rounded down.
+    pub fn midpoint(self) -> Duration {
+        self.earliest + self.latest.saturating_sub(self.earliest) / 2
+    }
+
+    /// Returns the maximum distance of the true time from the [midpoint](Self::midpoint).
+    pub fn error(self) -> Duration {
+        self.latest.saturating_sub(self.midpoint())
+    }
+
+    /// Returns `true` if `time` is within the bounds.
+    pub fn contains(self, time: Duration) -> bool {
+        self.earliest <= time && time <= self.latest
+    }
+
+    /// Returns `true` if both readings can be right at the same moment.
+    pub fn overlaps(self, other: Reading) -> bool {
+        self.earliest.max(other.earliest) <= self.latest.min(other.latest)
+    }
 }
 
 /// Converts a reading into a request for an actor that also accepts other requests.

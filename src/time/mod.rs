@@ -9,8 +9,9 @@
 //! | [`vector`] | vector clocks: whether two events are causally ordered or concurrent |
 //! | [`hybrid`] | hybrid logical clocks: causally consistent timestamps that stay close to physical time |
 //! | [`execution`] | the happens-before relation of a recorded execution |
-//! | [`clock`] | physical time with bounded uncertainty, for deadlines and leases |
-//! | [`ntp`] | NTP's estimate of a clock's skew from a server, and its correction |
+//! | [`clock`] | physical time with bounded uncertainty |
+//! | [`ntp`] | NTP: bounds on the true time from several servers, some of which may be wrong |
+//! | [`lease`] | leases and fencing tokens: locks that expire |
 //! | [`leap`] | leap seconds and smearing: conversions between TAI, UTC and Unix time |
 //!
 //! Source: Kleppmann, *Distributed Systems* (Cambridge 2021/22), sections 3.1 to 4.1; lecture notes after Cachin,
@@ -23,6 +24,7 @@ pub mod execution;
 pub mod hybrid;
 pub mod lamport;
 pub mod leap;
+pub mod lease;
 pub mod ntp;
 pub mod stamping;
 pub mod vector;

@@ -40,6 +40,7 @@ mod tests;
 
 pub use table::Error;
 
+use crate::time::clock::Reading;
 use std::time::Duration;
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -111,9 +112,7 @@ impl LeapSeconds {
     ///
     /// Fails unless `window` is between 2 seconds and 24 hours, and the table covers `tai` and half a window after it.
     pub fn smeared(&self, tai: Duration, window: Duration) -> Result<Duration, Error> {
-        if !(2 * SECOND..=Duration::from_secs(DAY)).contains(&window) {
-            return Err(Error::Window { window });
-        }
+        check_window(window)?;
         let unix = self.unix(tai)?;
         self.covered(unix + window / 2)?;
         let smeared = self.eras.windows(2).find_map(|pair| {
@@ -126,6 +125,36 @@ impl LeapSeconds {
         Ok(smeared.unwrap_or(unix))
     }
 
+    /// Returns the bounds on TAI at the moment when an exact clock shows `shown`. The clock shows Unix time, or
+    /// [smeared time](Self::smeared) if `smear` is a window. A second that Unix time repeats has bounds a second apart.
+    ///
+    /// # Errors
+    ///
+    /// Fails as [`tai`](Self::tai) does, or with a window as [`smeared`](Self::smeared) does.
+    pub fn reading(&self, shown: Duration, smear: Option<Duration>) -> Result<Reading, Error> {
+        if let Some(window) = smear {
+            check_window(window)?;
+            self.covered(shown.saturating_add(window / 2))?;
+        }
+        for pair in self.eras.windows(2) {
+            let (before, Era { midnight, offset: after }) = (pair[0].offset, pair[1]);
+            match smear {
+                Some(window) if (midnight - window / 2..midnight + window / 2).contains(&shown) => {
+                    let (start, length) = (midnight - window / 2, window + after - before);
+                    let elapsed = (shown - start).as_nanos() * length.as_nanos() / window.as_nanos();
+                    let tai = start + before + Duration::from_nanos(elapsed as u64);
+                    // Each direction of the conversion rounds.
+                    return Ok(Reading::around(tai, Duration::from_nanos(2)));
+                }
+                None if before < after && (midnight - SECOND..midnight).contains(&shown) => {
+                    return Ok(Reading { earliest: shown + before, latest: shown + after });
+                }
+                _ => {}
+            }
+        }
+        Ok(Reading::around(self.tai(shown)?, Duration::ZERO))
+    }
+
     /// Returns the era whose offset applies at `tai`. A positive leap second has the offset of the era after it.
     fn era(&self, tai: Duration) -> Era {
         let has_begun = |pair: &&[Era]| pair[1].midnight + pair[0].offset.min(pair[1].offset) <= tai;
@@ -136,6 +165,10 @@ impl LeapSeconds {
         let (first, expires) = (self.eras[0].midnight, self.expires);
         if (first..expires).contains(&unix) { Ok(unix) } else { Err(Error::NotCovered { unix, first, expires }) }
     }
+}
+
+fn check_window(window: Duration) -> Result<(), Error> {
+    if (2 * SECOND..=Duration::from_secs(DAY)).contains(&window) { Ok(()) } else { Err(Error::Window { window }) }
 }
 
 /// Returns the Gregorian year, month and day that is `days` days after 1 January 1970.

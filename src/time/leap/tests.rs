@@ -74,6 +74,23 @@ fn smears_distort_durations_and_disagree_with_each_other() {
 }
 
 #[test]
+fn a_reading_of_a_unix_or_smeared_clock_contains_tai() {
+    let (table, window) = (table(), 10 * SECOND);
+    for midnight in [POSITIVE, NEGATIVE] {
+        for now in (0..2_000).map(|step| tai(midnight) - 8 * SECOND + step * SECOND / 128) {
+            let smeared = table.reading(table.smeared(now, window).unwrap(), Some(window)).unwrap();
+            assert!(smeared.contains(now) && smeared.error().as_nanos() <= 2, "{now:?}: {smeared:?}");
+            let shown = table.unix(now).unwrap();
+            let (unix, is_repeated) = (table.reading(shown, None).unwrap(), shown.as_secs() + 1 == POSITIVE.as_secs());
+            assert!(unix.contains(now), "{now:?}: {unix:?}");
+            assert_eq!(unix.error(), if is_repeated { SECOND / 2 } else { Duration::ZERO });
+        }
+    }
+    assert_eq!(table.reading(POSITIVE, Some(SECOND)), Err(Error::Window { window: SECOND }));
+    assert!(matches!(table.reading(table.expires - SECOND, Some(FULL_DAY)), Err(Error::NotCovered { .. })));
+}
+
+#[test]
 fn times_outside_the_table_are_refused() {
     let table = table();
     for time in [Duration::ZERO, table.expires + 36 * SECOND, Duration::MAX] {

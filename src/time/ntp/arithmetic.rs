@@ -1,18 +1,6 @@
-//! The arithmetic of the Network Time Protocol (NTP): a clock's skew from a server, the error bound of that estimate,
-//! and the correction to apply.
-//!
-//! **Guarantees.** The estimated skew is off by at most half the round-trip network delay ([`Estimate::error`]), plus
-//! any drift during the exchange, provided that neither clock was stepped during it. A clock that is [slewed] never
-//! runs backward.
-//!
-//! **Source**: Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 3.2, slides 54 to 57, exercise 7.
-//!
-//! **Not here**: NTP's packet format and server selection. This module never reads or sets a clock.
-//!
-//! **Bad input**: an exchange with inconsistent timestamps is rejected with an error.
+//! NTP's arithmetic: a clock's skew from a server, the error bound of that estimate, and the correction to apply.
 
-#![doc(alias("clock synchronization"))]
-
+use crate::time::clock::Reading;
 use std::fmt;
 use std::time::Duration;
 
@@ -39,12 +27,33 @@ pub struct Exchange {
 }
 
 /// The estimated skew (offset) between the local clock and a server's.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Estimate {
     /// How far the server's clock is ahead, in nanoseconds. Negative if it is behind.
     pub skew: i128,
     /// The maximum difference between the estimate and the true skew.
     pub error: Duration,
+}
+
+impl Estimate {
+    /// Turns a skew from a server's clock into a skew from the true time, by adding the server's own error: half its
+    /// round-trip delay to the reference clock, plus its dispersion.
+    pub fn with_root(self, root_delay: Duration, root_dispersion: Duration) -> Self {
+        Estimate { error: self.error.saturating_add(half(root_delay)).saturating_add(root_dispersion), ..self }
+    }
+
+    /// Adds what a clock with a rate error of `drift_ppm` may have drifted in `age`, counted from sending the request.
+    pub fn aged(self, age: Duration, drift_ppm: u32) -> Self {
+        let drifted = (age.as_nanos() * u128::from(drift_ppm)).div_ceil(1_000_000);
+        Estimate { error: self.error.saturating_add(duration(drifted as i128)), ..self }
+    }
+
+    /// Returns the bounds on the other clock when the local clock shows `local`.
+    pub fn reading(self, local: Duration) -> Reading {
+        let time = self.skew.saturating_add(local.as_nanos() as i128);
+        let error = self.error.as_nanos() as i128;
+        Reading { earliest: duration(time.saturating_sub(error)), latest: duration(time.saturating_add(error)) }
+    }
 }
 
 /// The error returned when the timestamps of an exchange imply a negative processing time or network delay.
@@ -60,6 +69,9 @@ impl fmt::Display for Impossible {
 impl std::error::Error for Impossible {}
 
 /// Estimates the skew, assuming that the request and the response had the same network delay.
+///
+/// The error is half the round-trip delay, and bounds only the skew from this server's clock during the exchange. A
+/// bound on the true time also needs [`Estimate::with_root`] and [`Estimate::aged`].
 ///
 /// ```
 /// use std::time::Duration;
@@ -80,18 +92,37 @@ pub fn estimate(exchange: Exchange) -> Result<Estimate, Impossible> {
     let server = answered.checked_sub(received).ok_or(Impossible)?;
     let under_way = heard.checked_sub(asked).and_then(|all| all.checked_sub(server)).ok_or(Impossible)?;
     let [least, most] = [difference(answered, heard), difference(received, asked)];
-    Ok(Estimate { skew: (least + most).div_euclid(2), error: under_way.saturating_add(Duration::from_nanos(1)) / 2 })
+    Ok(Estimate { skew: (least + most).div_euclid(2), error: half(under_way) })
+}
+
+/// Returns half of `whole`, rounded up.
+fn half(whole: Duration) -> Duration {
+    whole - whole / 2
+}
+
+/// Returns the duration that is nearest to a number of nanoseconds.
+pub(super) fn duration(nanoseconds: i128) -> Duration {
+    let nanoseconds = nanoseconds.clamp(0, Duration::MAX.as_nanos() as i128);
+    Duration::new((nanoseconds / 1_000_000_000) as u64, (nanoseconds % 1_000_000_000) as u32)
 }
 
 /// By how many nanoseconds one reading is later than another.
-fn difference(one: Duration, other: Duration) -> i128 {
+pub(super) fn difference(one: Duration, other: Duration) -> i128 {
     one.as_nanos() as i128 - other.as_nanos() as i128
 }
 
 /// Returns the stratum of a clock that synchronizes to a clock of stratum `source`. Stratum 0 is a reference clock,
 /// such as an atomic clock, and each hop adds 1, up to `UNSYNCHRONISED`.
+///
+/// A reference clock is attached locally. A stratum that was received from a server must first pass [`is_usable`].
 pub fn stratum(source: Option<u8>) -> u8 {
     source.map_or(UNSYNCHRONISED, |source| source.saturating_add(1).min(UNSYNCHRONISED))
+}
+
+/// Returns `true` if a client can synchronize to a server that reports this stratum. In a packet, stratum 0 means
+/// "unspecified or invalid", and the client of a server of stratum 15 would be unsynchronized itself.
+pub fn is_usable(received: u8) -> bool {
+    received != 0 && stratum(Some(received)) < UNSYNCHRONISED
 }
 
 /// How to correct a clock's skew.
@@ -176,5 +207,16 @@ mod tests {
     fn a_clock_is_one_stratum_further_than_its_source() {
         let sources = [None, Some(0), Some(1), Some(14), Some(15), Some(16), Some(u8::MAX)];
         assert_eq!(sources.map(stratum), [16, 1, 2, 15, 16, 16, 16]);
+        assert_eq!([0, 1, 14, 15, 16].map(is_usable), [false, true, true, false, false]);
+    }
+
+    #[test]
+    fn the_bound_on_true_time_includes_root_delay_root_dispersion_and_age() {
+        let ms = Duration::from_millis;
+        let estimate = Estimate { skew: -200 * MILLISECOND, error: ms(50) }.with_root(ms(30), ms(4));
+        assert_eq!(estimate.error, ms(50 + 15 + 4));
+        // TrueTime's figures: 200 ppm for 30 s.
+        assert_eq!(estimate.aged(ms(30_000), 200).reading(ms(1_000)), Reading { earliest: ms(725), latest: ms(875) });
+        assert_eq!(estimate.aged(Duration::MAX, u32::MAX).reading(ms(1_000)), Reading::UNKNOWN);
     }
 }
