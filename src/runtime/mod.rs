@@ -10,6 +10,7 @@
 //! | [`node`] | one process as a tokio task, with its configuration and handle |
 //! | [`replica`] | state machine replication behind one handle |
 //! | [`map_reduce`] | MapReduce jobs on files |
+//! | [`clock`] | a node's clock with an error bound, from NTP servers or the system clock |
 //! | [`store`] | node storage: the state of one process that survives a crash (not the key-value store) |
 //! | [`transport`] | message transport between nodes, over TCP or in memory |
 //! | [`core`] | the sans-I/O core of a process, for your own event loop |
@@ -20,6 +21,7 @@
 //! | `simulation` | deterministic simulation of a whole system in virtual time |
 
 pub mod batch;
+pub mod clock;
 pub mod core;
 pub mod map_reduce;
 pub mod node;
