@@ -6,7 +6,7 @@ use super::{Error, LONGEST_SLEEP, NtpConfig, Status};
 use crate::runtime::Core;
 use crate::step::Input;
 use crate::time::clock::Reading;
-use crate::time::ntp::{Client, Message, Origin, ServerTime, Time, Unsynchronized};
+use crate::time::ntp::{Arrival, Client, Indication, Message, Origin, Request, ServerTime, Time, Unsynchronized};
 use stateright::actor::Id;
 use std::fmt;
 use std::net::SocketAddr;
@@ -68,7 +68,7 @@ impl Synchronizer {
     }
 
     pub fn status(&self) -> Result<Status, Error> {
-        let time = self.tick(&mut lock(&self.process))?;
+        let time = self.tick(&mut lock(&self.process), None)?;
         let Time { reading, clock, stratum, falsetickers, .. } =
             time.map_err(|why| Error::Unsynchronized { why, servers: self.problems() })?;
         let falsetickers = falsetickers.into_iter().map(|server| self.config.servers[usize::from(server)]).collect();
@@ -81,8 +81,8 @@ impl Synchronizer {
         servers.filter_map(|(server, problem)| Some((*server, problem.as_ref()?.to_string()))).collect()
     }
 
-    /// Gives the actor the local time. It is read under the lock, and so after every response that the actor has.
-    fn tick(&self, process: &mut Process) -> Result<Result<Time, Unsynchronized>, Error> {
+    /// Gives the actor the local time. It is read under the lock, so the actor sees local times in order.
+    fn tick(&self, process: &mut Process, arrival: Option<Arrival>) -> Result<Result<Time, Unsynchronized>, Error> {
         let now = (self.read_clocks)();
         if !now.continue_from(process.last) {
             *process = Process::start(process.core.actor().clone(), &self.config, process.storage, now)?;
@@ -90,13 +90,14 @@ impl Synchronizer {
         }
         process.last = now;
         let local = process.epoch + (now.monotonic - process.started.monotonic);
-        let mut effects = process.core.react(Input::Request(local)).expect(CONTRACT);
+        let request = arrival.map_or(Request::Read(local), |arrival| Request::Timestamp(arrival, local));
+        let mut effects = process.core.react(Input::Request(request)).expect(CONTRACT);
         for (server, message) in effects.sent {
             if let Message::Query(origin) = message {
                 self.queries[usize::from(server)].send_replace(Some(origin));
             }
         }
-        let time = effects.indications.pop().expect(CONTRACT);
+        let Some(Indication::Time(time)) = effects.indications.pop() else { unreachable!("{CONTRACT}") };
         if time.as_ref().is_ok_and(|time| time.stepped) {
             tracing::info!("stepped the node's clock to the time of the NTP servers");
         }
@@ -106,9 +107,10 @@ impl Synchronizer {
     fn receive(&self, index: usize, origin: Origin, time: ServerTime) {
         let mut process = lock(&self.process);
         let response = Input::Wire { from: Id::from(index), message: Message::Response(origin, time) };
-        process.core.react(response).expect(CONTRACT);
-        // The next caller of `status` gets any error.
-        _ = self.tick(&mut process);
+        if let Some(Indication::Arrived(arrival)) = process.core.react(response).expect(CONTRACT).indications.pop() {
+            // The next caller of `status` gets any error.
+            _ = self.tick(&mut process, Some(arrival));
+        }
     }
 
     fn report(&self, index: usize, problem: Option<Problem>) {

@@ -1,15 +1,13 @@
 //! The client: polling, the filter, the selection and the clock discipline.
 
 use super::arithmetic::{difference, duration};
-use super::{Correction, Estimate, Exchange, Message, Origin, ServerTime};
-use super::{PANIC, correction, estimate, intersection, is_usable, slewed, stratum};
+use super::{Arrival, Correction, Estimate, Exchange, Indication, Message, Origin, Request, Time, Unsynchronized};
+use super::{correction, estimate, intersection, is_usable, slewed, stratum};
 use crate::event::{Emit, Event};
 use crate::time::clock::Reading;
-use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::time::Duration;
 
 /// The first interval between polls. It doubles up to the configured one, so a lost first query is soon repeated.
@@ -17,71 +15,13 @@ const FIRST_INTERVAL: Duration = Duration::from_secs(2);
 /// The number of poll intervals after which a sample is replaced even by a worse one.
 const FILTER_POLLS: u32 = 8;
 
-/// An NTP client. Its request is the time on the local clock, and each is answered with the [`Time`].
-///
-/// The local clock must be monotonic, and should start near the true time. The client takes the first request after a
-/// response as that response's time of arrival, so the application must read its clock after the response has arrived.
-/// The sooner it does, the smaller the error.
+/// An NTP client. Its [`Request`]s supply the local clock, which must be monotonic and should start near the true time.
 #[derive(Clone, Debug)]
 pub struct Client {
     servers: BTreeSet<Id>,
     poll: Duration,
     drift_ppm: u32,
 }
-
-/// The time of a synchronized client.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Time {
-    /// The bounds on the true time.
-    pub reading: Reading,
-    /// The disciplined clock, for display and logs. While it slews, it may be outside the bounds.
-    pub clock: Duration,
-    /// Whether the clock was stepped just now.
-    pub stepped: bool,
-    /// One more than the lowest stratum of the servers that agree.
-    pub stratum: u8,
-    /// The servers that the majority has outvoted.
-    pub falsetickers: Vec<Id>,
-}
-
-/// The reason why a client does not know the time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
-pub enum Unsynchronized {
-    /// No majority of the servers agrees on a time.
-    NoMajority {
-        /// The number of servers that have sent a valid response.
-        responded: usize,
-        /// The size of a majority.
-        needed: usize,
-    },
-    /// The client's clock is off by this much, which is at least [`PANIC`].
-    Panic(Duration),
-    /// The local time is below that of an earlier request.
-    ClockWentBack,
-}
-
-impl fmt::Display for Unsynchronized {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Unsynchronized::NoMajority { responded, needed } if responded < needed => {
-                write!(f, "too few NTP servers have responded ({responded}, but {needed} must agree)")
-            }
-            Unsynchronized::NoMajority { responded, needed } => {
-                write!(f, "the NTP servers disagree ({responded} have responded, and {needed} must agree)")
-            }
-            Unsynchronized::Panic(skew) => write!(
-                f,
-                "the local clock is {skew:.0?} off the NTP servers, and the limit is {PANIC:?}; check the servers, or \
-                 set the machine's clock"
-            ),
-            Unsynchronized::ClockWentBack => f.write_str("the local clock went back; it must be monotonic"),
-        }
-    }
-}
-
-impl std::error::Error for Unsynchronized {}
 
 /// The outcome of an exchange with a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -103,8 +43,6 @@ pub struct State {
     pub incarnation: u64,
     /// The local time of the last request.
     pub local: Duration,
-    /// Each server's last response since that request.
-    pub arrived: BTreeMap<Id, (Duration, ServerTime)>,
     /// Each server's best sample.
     pub samples: BTreeMap<Id, Sample>,
     next_poll: Duration,
@@ -133,7 +71,7 @@ impl Disciplined {
 }
 
 impl Actor for Client {
-    type Msg = Event<Duration, Result<Time, Unsynchronized>, Message>;
+    type Msg = Event<Request, Indication, Message>;
     type State = State;
     /// The incarnation.
     type Storage = u64;
@@ -147,26 +85,24 @@ impl Actor for Client {
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
-        match event {
-            Event::Request(local) if local < state.local => out.indicate(id, Err(Unsynchronized::ClockWentBack)),
-            Event::Request(local) => {
-                let state = state.to_mut();
-                state.local = local;
-                let has_news = !state.arrived.is_empty();
-                for (server, (asked, time)) in std::mem::take(&mut state.arrived) {
-                    self.filter(state, server, asked, time);
-                }
-                self.poll_if_due(state, out);
-                out.indicate(id, self.select(state, has_news));
+        let (local, arrival) = match event {
+            Event::Request(Request::Read(local)) => (local, None),
+            Event::Request(Request::Timestamp(arrival, local)) => (local, Some(arrival)),
+            Event::Wire(Message::Response(origin, time)) => {
+                return out.indicate(id, Indication::Arrived(Arrival { server: from, origin, time }));
             }
-            Event::Wire(Message::Response(origin, time)) if self.servers.contains(&from) => {
-                // Without this: mutants accepts_earlier_incarnation, accepts_stratum_zero.
-                if origin.incarnation == state.incarnation && is_usable(time.stratum) {
-                    state.to_mut().arrived.insert(from, (origin.asked, time));
-                }
-            }
-            _ => {}
+            _ => return,
+        };
+        if local < state.local {
+            return out.indicate(id, Indication::Time(Err(Unsynchronized::ClockWentBack)));
         }
+        let state = state.to_mut();
+        state.local = local;
+        if let Some(arrival) = arrival {
+            self.filter(state, arrival);
+        }
+        self.poll_if_due(state, out);
+        out.indicate(id, Indication::Time(self.select(state, arrival.is_some())));
     }
 
     fn name(&self) -> String {
@@ -205,7 +141,12 @@ impl Client {
     }
 
     /// Takes a response as the server's sample, unless the previous one is recent, consistent with it and tighter.
-    fn filter(&self, state: &mut State, server: Id, asked: Duration, time: ServerTime) {
+    fn filter(&self, state: &mut State, Arrival { server, origin, time }: Arrival) {
+        // Without this: mutants accepts_earlier_incarnation, accepts_stratum_zero.
+        if !self.servers.contains(&server) || origin.incarnation != state.incarnation || !is_usable(time.stratum) {
+            return;
+        }
+        let asked = origin.asked;
         let exchange = Exchange { asked, received: time.time, answered: time.time, heard: state.local };
         let Ok(estimate) = estimate(exchange) else { return };
         let estimate = estimate.with_root(time.root_delay, time.root_dispersion);

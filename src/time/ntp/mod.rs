@@ -35,6 +35,7 @@
 
 mod arithmetic;
 pub mod client;
+mod interface;
 mod selection;
 mod server;
 #[cfg(test)]
@@ -44,9 +45,10 @@ pub use arithmetic::{
     Correction, Estimate, Exchange, Impossible, PANIC, SLEW, STEP, UNSYNCHRONISED, correction, estimate, is_usable,
     slewed, stratum,
 };
-pub use client::{Client, Time, Unsynchronized};
+pub use client::Client;
+pub use interface::{Arrival, Indication, Request, Time, Unsynchronized};
 pub use selection::intersection;
-pub use server::{Queried, Server};
+pub use server::{Query, Server};
 
 use serde::{Deserialize, Serialize};
 use std::time::Duration;

@@ -5,42 +5,35 @@ use crate::event::{Emit, Event};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 
-/// An NTP server. It holds each client's last query until the application supplies the time as a request.
-///
-/// The application must read its clock after the [`Queried`] indication of every query that the request may answer. A
-/// time that waited in a queue for longer is too early, unless its root dispersion covers the wait.
+/// An NTP server. It indicates each [`Query`], and the application returns it as a request, with the time on its clock.
+/// So the clock is read between the query and the response, however long either waits in a queue.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Server;
 
-/// The indication that a query waits for the server's time.
+/// A query that waits for the server's time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Queried;
+#[non_exhaustive]
+pub struct Query {
+    /// The sender.
+    pub client: Id,
+    /// The sender's identification of the query.
+    pub origin: Origin,
+}
 
 impl Actor for Server {
-    type Msg = Event<ServerTime, Queried, Message>;
-    /// The queries that wait for the time.
-    type State = BTreeMap<Id, Origin>;
+    type Msg = Event<(Query, ServerTime), Query, Message>;
+    type State = ();
     type Storage = ();
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) -> Self::State {
-        BTreeMap::new()
-    }
+    fn on_start(&self, _id: Id, _storage: &Option<()>, _out: &mut Out<Self>) {}
 
-    fn on_msg(&self, id: Id, waiting: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+    fn on_msg(&self, id: Id, _state: &mut Cow<()>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {
-            Event::Wire(Message::Query(origin)) => {
-                waiting.to_mut().insert(from, origin);
-                out.indicate(id, Queried);
-            }
-            Event::Request(time) => {
-                for (client, origin) in std::mem::take(waiting.to_mut()) {
-                    out.wire(client, Message::Response(origin, time));
-                }
-            }
+            Event::Wire(Message::Query(origin)) => out.indicate(id, Query { client: from, origin }),
+            Event::Request((query, time)) => out.wire(query.client, Message::Response(query.origin, time)),
             _ => {}
         }
     }

@@ -20,12 +20,29 @@ fn client(servers: usize) -> Process<Client> {
     Process::new(Client::new(processes(servers)).drift(0), 8, 10)
 }
 
+fn answer(client: &mut Process<Client>, request: Request) -> Result<Time, Unsynchronized> {
+    let [Indication::Time(time)] = &client.request(request).indications[..] else { panic!("no single answer") };
+    time.clone()
+}
+
 fn time(client: &mut Process<Client>, local: u64) -> Result<Time, Unsynchronized> {
-    client.request(ms(START + local)).indications.pop().unwrap()
+    answer(client, Request::Read(ms(START + local)))
+}
+
+/// Delivers the response to a query of the first incarnation, and returns the answer to its timestamp.
+fn exchange(
+    client: &mut Process<Client>,
+    server: usize,
+    [asked, heard]: [u64; 2],
+    time: ServerTime,
+) -> Result<Time, Unsynchronized> {
+    let effects = client.receive(server, Message::Response(Origin::new(0, ms(START + asked)), time));
+    let [Indication::Arrived(arrival)] = effects.indications[..] else { panic!("no single arrival") };
+    answer(client, Request::Timestamp(arrival, ms(START + heard)))
 }
 
 fn respond(client: &mut Process<Client>, server: usize, asked: u64, time: ServerTime) {
-    client.receive(server, Message::Response(Origin::new(0, ms(START + asked)), time));
+    _ = exchange(client, server, [asked; 2], time);
 }
 
 fn showing(time: u64, dispersion: u64) -> ServerTime {
@@ -35,7 +52,7 @@ fn showing(time: u64, dispersion: u64) -> ServerTime {
 #[test]
 fn the_bounds_cover_delay_root_distance_and_drift() {
     let mut client = Process::new(Client::new(processes(1)), 1, 2);
-    respond(&mut client, 0, 0, ServerTime::new(ms(START + 50), 1).with_root(ms(6), ms(2)));
+    exchange(&mut client, 0, [0, 20], ServerTime::new(ms(START + 50), 1).with_root(ms(6), ms(2))).unwrap();
     let drift = Duration::from_micros(4);
     assert_eq!(time(&mut client, 20).unwrap().reading, Reading::around(ms(START + 60), ms(10 + 3 + 2) + drift));
     assert_eq!(time(&mut client, 30_000).unwrap().reading, bounds(30_040 - 21, 30_040 + 21));
@@ -83,7 +100,7 @@ fn invalid_responses_are_ignored() {
         respond(&mut client, 0, 0, ServerTime { stratum, ..showing(0, 0) });
         assert!(time(&mut client, 0).is_err(), "stratum {stratum}");
     }
-    respond(&mut client, 0, 1, showing(0, 0));
+    _ = exchange(&mut client, 0, [1, 0], showing(0, 0));
     respond(&mut client, 1, 0, showing(0, 0));
     assert!(time(&mut client, 0).is_err(), "a query from the future, and a process that is no server");
     client.restart();
@@ -121,7 +138,7 @@ fn frequent_requests_do_not_stall_a_slew() {
     let mut client = client(1);
     respond(&mut client, 0, 0, showing(100, 0));
     for microseconds in 0..2_000 {
-        client.request(ms(START) + Duration::from_micros(microseconds));
+        client.request(Request::Read(ms(START) + Duration::from_micros(microseconds)));
     }
     assert_eq!(time(&mut client, 2).unwrap().clock, ms(START + 2) + Duration::from_micros(1));
 }
@@ -133,14 +150,13 @@ fn a_large_skew_is_stepped_and_a_very_large_one_refused() {
     let refusal = time(&mut client, 0).unwrap_err();
     assert_eq!(refusal, Unsynchronized::Panic(PANIC));
     assert!(refusal.to_string().starts_with("the local clock is 1000s off the NTP servers"), "{refusal}");
-    respond(&mut client, 0, 0, showing(125, 0));
-    let times = [0, 10].map(|local| time(&mut client, local).map(|time| (time.clock, time.stepped)));
-    assert_eq!(times, [Ok((ms(START + 125), true)), Ok((ms(START + 135), false))]);
+    let times = [exchange(&mut client, 0, [0, 0], showing(125, 0)).unwrap(), time(&mut client, 10).unwrap()];
+    assert_eq!(times.map(|time| (time.clock, time.stepped)), [(ms(START + 125), true), (ms(START + 135), false)]);
 }
 
 #[test]
 fn polls_begin_quickly_and_then_keep_the_interval() {
     let mut client = client(2);
-    let polls = (0..100).filter(|seconds| client.request(ms(START + seconds * 1_000)).sent.len() == 2);
+    let polls = (0..100).filter(|seconds| client.request(Request::Read(ms(START + seconds * 1_000))).sent.len() == 2);
     assert_eq!(Vec::from_iter(polls), [0, 2, 6, 14, 30, 60, 90]);
 }
