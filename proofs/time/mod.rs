@@ -6,6 +6,7 @@ use synod::time::execution::Execution;
 
 mod hybrid;
 mod lamport;
+mod lease;
 mod ntp;
 mod vector;
 

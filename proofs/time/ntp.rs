@@ -1,10 +1,12 @@
-//! The Network Time Protocol: an estimate is within its error bound, and a slewed clock never runs backward.
+//! The Network Time Protocol: an estimate is within its error bound, an intersection contains the true time, and a
+//! slewed clock never runs backward.
 //!
 //! Each law takes the function under test as a parameter, so that `ntp/mutants.rs` can apply it to mutants.
 
 use crate::choices::any_within;
 use std::time::Duration;
-use synod::time::ntp::{Estimate, Exchange, Impossible, estimate, slewed};
+use synod::time::clock::Reading;
+use synod::time::ntp::{Estimate, Exchange, Impossible, estimate, intersection, slewed};
 
 #[cfg(all(test, not(kani)))]
 mod mutants;
@@ -39,6 +41,50 @@ fn slewed_clocks_do_not_run_backwards(slewed: fn(i128, Duration) -> i128) {
     assert!(at(elapsed + 1) + 1 >= at(elapsed), "a clock runs backwards");
     assert!((skew - at(elapsed + 1)).abs() <= (skew - at(elapsed)).abs(), "a clock gets worse");
     assert!(elapsed < skew.unsigned_abs() as u64 * 2_000 || at(elapsed) == skew, "a clock does not get right");
+}
+
+/// The server is off by what it states, and the client's clock drifts by up to half of what it measures.
+fn bounds_contain_the_true_time(bound: fn(Estimate, Duration, Duration, Duration) -> Estimate) {
+    let any = |name, most| any_within(name, 0..=most) as u64;
+    let nanos = Duration::from_nanos;
+    let (root_delay, root_dispersion) = (any("root delay", 3), any("root dispersion", 1));
+    let stated = root_delay / 2 + root_dispersion;
+    // The client asks at true time 10 and local time 0. It measures `rate` for each 2 units of true time.
+    let (question, answer, later) = (2 * any("question", 2), 2 * any("answer", 2), 2 * any("later", 3));
+    let (rate, shown) = (2 + any("rate", 2), nanos(10 + question + any("error", 2 * stated as usize) - stated));
+    let local = |elapsed: u64| nanos(elapsed * rate / 2);
+    let exchange = Exchange { asked: nanos(0), received: shown, answered: shown, heard: local(question + answer) };
+    let Ok(estimate) = estimate(exchange) else { panic!("an exchange that happened is refused") };
+    let elapsed = question + answer + later;
+    let reading = bound(estimate, nanos(root_delay), nanos(root_dispersion), local(elapsed)).reading(local(elapsed));
+    let now = nanos(10 + elapsed);
+    assert!(reading.earliest <= now && now <= reading.latest, "the bounds miss the true time");
+}
+
+/// The intersection of three intervals contains every time that enough of them contain, and ends at such times.
+fn intersections_are_exact(intersection: fn(&[Reading], usize) -> Option<Reading>) {
+    let any = |name| Duration::from_nanos(any_within(name, 0..=3) as u64);
+    let readings = [(); 3].map(|()| Reading { earliest: any("earliest"), latest: any("latest") });
+    let (votes, now) = (any_within("votes", 1..=3), any("true time"));
+    let is_agreed = |time| readings.iter().filter(|one| one.earliest <= time && time <= one.latest).count() >= votes;
+    let found = intersection(&readings, votes);
+    let has_now = found.is_some_and(|found| found.earliest <= now && now <= found.latest);
+    assert!(has_now || !is_agreed(now), "an intersection misses the true time");
+    assert!(found.is_none_or(|found| is_agreed(found.earliest) && is_agreed(found.latest)), "an intersection is loose");
+}
+
+#[kani::proof]
+#[kani::unwind(8)]
+fn the_bounds_contain_the_true_time() {
+    bounds_contain_the_true_time(|estimate, delay, dispersion, age| {
+        estimate.with_root(delay, dispersion).aged(age, 500_000)
+    });
+}
+
+#[kani::proof]
+#[kani::unwind(8)]
+fn an_intersection_is_exact() {
+    intersections_are_exact(intersection);
 }
 
 #[kani::proof]

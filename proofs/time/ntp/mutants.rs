@@ -55,3 +55,23 @@ fn slewing_ends() {
 fn slewing_does_something() {
     assert_refuted("a clock does not get right", || slewed_clocks_do_not_run_backwards(|_, _| 0));
 }
+
+#[test]
+fn root_delay_root_dispersion_and_age_all_count() {
+    const ZERO: Duration = Duration::ZERO;
+    let mutants: [fn(Estimate, Duration, Duration, Duration) -> Estimate; 3] = [
+        |estimate, _, dispersion, age| estimate.with_root(ZERO, dispersion).aged(age, 500_000),
+        |estimate, delay, _, age| estimate.with_root(delay, ZERO).aged(age, 500_000),
+        |estimate, delay, dispersion, _| estimate.with_root(delay, dispersion),
+    ];
+    for mutant in mutants {
+        assert_refuted("the bounds miss the true time", move || bounds_contain_the_true_time(mutant));
+    }
+}
+
+#[test]
+fn the_time_with_the_most_votes_may_be_wrong() {
+    assert_refuted("an intersection misses the true time", || {
+        intersections_are_exact(|readings, votes| intersection(readings, 3).or(intersection(readings, votes)));
+    });
+}

@@ -2,7 +2,9 @@
 
 use super::machine::{Clocks, system_time};
 use super::*;
+use crate::runtime::{Node, store::Memory};
 use crate::time::leap;
+use crate::time::lease::{self, Leases};
 use std::cell::Cell;
 use std::sync::Mutex;
 use tokio::net::UdpSocket;
@@ -134,6 +136,27 @@ async fn work_is_refused_while_the_error_exceeds_the_limit() {
     server.behavior.lock().unwrap().root_delay_seconds = 0;
     clock.ready().await;
     assert_follows(&clock, Duration::ZERO);
+}
+
+#[tokio::test]
+async fn a_node_gives_up_its_lease_while_its_clock_is_inaccurate() {
+    let server = mock(Behavior::default()).await;
+    let clock = ClockSource::ntp(config([&server])).unwrap().max_error(10 * SECOND);
+    let builder = Node::builder(Leases::new(0.into(), 3_600 * SECOND)).addresses(["127.0.0.1:0"]);
+    let node = builder.store(Memory::new()).start().await.unwrap();
+    let supplier = tokio::spawn({
+        let node = node.clone();
+        async move { clock.supply(&node, MS).await }
+    });
+    node.request(lease::Request::Acquire).await.unwrap();
+    let mut indications = node.indications();
+    for (root_delay_seconds, is_held) in [(0, true), (20, false), (0, true)] {
+        server.behavior.lock().unwrap().root_delay_seconds = root_delay_seconds;
+        let indication = until(|| indications.try_next()).await;
+        assert_eq!(matches!(indication, lease::Indication::Held(_)), is_held, "{indication:?}");
+    }
+    node.shutdown().await.unwrap();
+    supplier.await.unwrap();
 }
 
 #[tokio::test]

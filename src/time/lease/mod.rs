@@ -24,7 +24,7 @@
 //!
 //! **Bad input**: a reading that ends before it begins is taken as unknown. A repeated request has no effect.
 //!
-//! **Checked by** systems of a grantor and two holders, with clocks that tick; conformance to `tla/time/Lease.tla`; the
+//! **Checked by** systems of two or three processes, with clocks that tick; conformance to `tla/time/Lease.tla`; the
 //! harness `proofs/time/lease.rs`; and mutation testing. `docs/runs/lease.md` has counterexamples for the properties
 //! that it does not guarantee.
 

@@ -27,7 +27,7 @@
 //! **Bad input**: a response is ignored if its stratum is not [usable](is_usable), or if it answers a query of another
 //! incarnation or from the future. A local time below an earlier one is [refused](Unsynchronized::ClockWentBack).
 //!
-//! **Checked by** systems of one client and up to three servers, with clocks that tick; conformance to
+//! **Checked by** systems of one client and up to five servers, with clocks that tick; conformance to
 //! `tla/time/Ntp.tla`; the harness `proofs/time/ntp.rs`; and mutation testing. `docs/runs/ntp.md` has counterexamples
 //! for the properties that it does not guarantee.
 
