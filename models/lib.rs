@@ -30,6 +30,7 @@ pub mod service;
 pub mod share;
 pub mod shared_memory;
 pub mod snapshot;
+pub mod time;
 pub mod transaction;
 
 pub use algorithm::Algorithm;
@@ -55,6 +56,7 @@ pub fn algorithms() -> Vec<Algorithm> {
         replication::algorithms(),
         crdt::algorithms(),
         snapshot::algorithms(),
+        time::algorithms(),
         batch::algorithms(),
         service::algorithms(),
     ];

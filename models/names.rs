@@ -79,6 +79,8 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("text", "text (sequence) CRDT", "text-crdt sequence-crdt"),
     ("transformation", "operational transformation (OT)", "ot operational-transformation"),
     ("chandy_lamport", "Chandy-Lamport distributed snapshot", "distributed-snapshot"),
+    ("ntp", "Network Time Protocol (NTP)", "network-time-protocol clock-synchronization"),
+    ("lease", "leases with fencing tokens", "leases fencing"),
     ("map_reduce", "MapReduce", "mapreduce"),
     ("job_handler", "job handler", "jobs"),
 ];
