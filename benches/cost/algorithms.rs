@@ -3,7 +3,7 @@
 use crate::workloads::{
     Broadcasts, Bytes, Commits, CriticalSections, InTurn, Keys, Requests, Stream, TimedWrites, Transfers,
 };
-use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, whole};
+use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, time, whole};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
@@ -73,7 +73,7 @@ impl Algorithm {
 
 /// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
 pub fn all() -> Vec<Algorithm> {
-    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, services]
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, services, clocks]
         .iter()
         .flat_map(|family| family())
         .collect()
@@ -323,6 +323,15 @@ fn transactions() -> Vec<Algorithm> {
             let clock = || Clock::new(Duration::from_millis(1)..Duration::from_millis(1), u32::MAX);
             run(|_| Stack::new(clock(), over_links(CommitWait::new(placement(), INTERVAL))), TimedWrites, whole, load)
         }),
+    ]
+}
+
+fn clocks() -> Vec<Algorithm> {
+    vec![
+        Algorithm::new("ntp", |load| run(time::ntp_process, time::Polls::default(), whole, load))
+            .one_at_a_time()
+            .needing_all(),
+        Algorithm::new("lease", |load| run(time::lease_process, time::Renewals, whole, load)).one_at_a_time(),
     ]
 }
 

@@ -59,6 +59,10 @@ pub enum Problem {
     },
     /// Mutual exclusion.
     Mutex,
+    /// Clock synchronization. The first [`TIME_CLIENTS`] processes are clients, and the others are servers.
+    Time,
+    /// A lease, which process [`SERVER`] grants.
+    Lease,
     /// A key-value store whose concurrent writes become siblings.
     Siblings {
         /// Whether a read sees every completed write.
@@ -113,6 +117,9 @@ pub enum Machine {
 
 /// The process that has a special role where there is one: the server, the primary, or the only writer.
 pub const SERVER: usize = 0;
+
+/// The number of clients in [`Problem::Time`].
+pub const TIME_CLIENTS: usize = 2;
 
 /// The shape and the interface of a memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use crate::application::{Counting, Head, Ledger};
 use crate::deployment::{AsWhole, ByChanges, Probe};
-use crate::problem::{Cells, Consistency, Crdt, Machine, Order, Problem, Reach, SERVER};
+use crate::problem::{Cells, Consistency, Crdt, Machine, Order, Problem, Reach, SERVER, TIME_CLIENTS};
 use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
 use std::time::Duration;
@@ -45,6 +45,7 @@ use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyReleas
 use synod::signature::Ed25519;
 use synod::snapshot::chandy_lamport::ChandyLamport;
 use synod::stack::{Both, Many, Role, Stack, linked};
+use synod::time::{lease::Leases, ntp};
 use synod::transaction::locking::{Locking, Sharded};
 use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
 
@@ -252,6 +253,9 @@ pub fn deployments() -> Vec<Deployment> {
         chandy_lamport: Problem::Snapshot, Transport, Faults { stops: Tolerance::None, stopped: 0, ..STOPS } =>
             Stack::new(ChandyLamport::new(n, Counting(n)), PerfectLinks::new().in_order());
 
+        ntp: Problem::Time, Transport, Faults { stopped: 1, ..RECOVERS } => ntp_process(n, id);
+        lease: Problem::Lease, Transport, RECOVERS => Leases::new(Id::from(SERVER), DELAY);
+
         map_reduce: Problem::Batch, Transport, RECOVERS => map_reduce(id);
 
         job_handler: Problem::Jobs, Transport, RECOVERS => JobHandler::asynchronous(|job: P| job, 1 << 14);
@@ -268,6 +272,11 @@ fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {
         SERVER => Role::First(Coordinator::new(3 * DELAY, 2 * DELAY)),
         _ => Role::Second(Worker::new(Id::from(SERVER), DELAY / 2)),
     }
+}
+
+fn ntp_process(n: usize, id: usize) -> Role<ntp::Client, ntp::Server> {
+    let client = ntp::Client::new(processes(n).skip(TIME_CLIENTS)).poll(DELAY);
+    if id < TIME_CLIENTS { Role::First(client) } else { Role::Second(ntp::Server) }
 }
 
 fn voters(n: usize) -> Configuration {

@@ -16,6 +16,7 @@
 //! | commit | `Commit.tla`, for each transaction | |
 //! | transactions | `Transactions.tla` | after 14 transactions, or 6 concurrent ones |
 //! | detectors, elections, mutexes | `Detector.tla`, `Election.tla`, `Mutex.tla` | at a restart |
+//! | NTP, leases | `Readings.tla`, `Tenures.tla` | at a restart |
 //! | stores with siblings | `Siblings.tla` | at a restart |
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
 //! | batch jobs | `Batch.tla` | |
@@ -39,6 +40,7 @@ pub mod mutex;
 pub mod release;
 pub mod siblings;
 pub mod stream;
+pub mod time;
 pub mod transaction;
 
 use std::any::Any;
@@ -158,6 +160,8 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Detector { perfect } => detector::map(n, perfect, &typed(history)),
         Problem::Election { orderly } => election::map(n, orderly, &typed(history)),
         Problem::Mutex => mutex::map(n, &typed(history)),
+        Problem::Time => time::map_readings(n, &typed(history)),
+        Problem::Lease => time::map_leases(n, &typed(history)),
         Problem::Siblings { fresh } => siblings::map(fresh, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
         Problem::Batch => batch::map(&typed(history)),

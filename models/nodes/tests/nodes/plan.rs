@@ -34,6 +34,10 @@ pub fn long(row: &Deployment, kind: Long) -> Vec<Vec<Phase>> {
     if matches!(row.algorithm, "full_history" | "mailbox") {
         return Vec::new();
     }
+    // These carry no payloads and have no backlog, and an operation waits for a clock.
+    if matches!(row.problem, Problem::Time | Problem::Lease) {
+        return Vec::new();
+    }
     let is_sequential =
         matches!(row.problem, Problem::Memory(..) | Problem::ReleaseConsistency | Problem::Mutex | Problem::Handshake);
     let has_stream = !is_one_shot(row) && !matches!(row.problem, Problem::Detector { .. } | Problem::Election { .. });

@@ -26,6 +26,7 @@ mod release;
 mod siblings;
 mod snapshot;
 mod stream;
+mod time;
 mod transaction;
 
 use crate::clients::Clients;
@@ -77,6 +78,8 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
         Problem::Election { orderly } => Box::new(election::Leaders { orderly, named: Default::default() }),
         Problem::Mutex => Box::<mutex::Visits>::default(),
+        Problem::Time => Box::new(time::Synchronizations(std::time::Instant::now())),
+        Problem::Lease => Box::<time::Tenures>::default(),
         Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
@@ -84,7 +87,7 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
     }
 }
 
-pub const ORACLES: [(&str, fn()); 20] = [
+pub const ORACLES: [(&str, fn()); 22] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("stream", stream::rejects),
@@ -101,6 +104,8 @@ pub const ORACLES: [(&str, fn()); 20] = [
     ("detector", detector::rejects),
     ("election", election::rejects),
     ("mutex", mutex::rejects),
+    ("time", time::rejects_readings),
+    ("lease", time::rejects_leases),
     ("siblings", siblings::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
