@@ -22,6 +22,8 @@ pub(super) enum Problem {
     RateLimited,
     /// The response is usable, but its error is a second larger.
     LeapSecond,
+    /// The server is a falseticker.
+    Outvoted,
     Other(String),
 }
 
@@ -31,6 +33,7 @@ impl fmt::Display for Problem {
             Problem::Denied => "denies access, and is no longer polled",
             Problem::RateLimited => "limits the rate; raise the poll interval",
             Problem::LeapSecond => "announces a leap second, which adds 1 s to the error; configure NtpConfig::in_tai",
+            Problem::Outvoted => "disagrees with the majority, and is outvoted",
             Problem::Other(problem) => problem,
         })
     }

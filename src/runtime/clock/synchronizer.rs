@@ -15,7 +15,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-const CONTRACT: &str = "the NTP client answers each request, and sends only to its servers";
+const CONTRACT: &str = "the NTP client indicates each request and response, and sends only to its servers";
 /// The longest pause after a server has limited the rate.
 const MAX_BACKOFF: Duration = Duration::from_secs(1_024);
 
@@ -104,13 +104,16 @@ impl Synchronizer {
         Ok(time)
     }
 
-    fn receive(&self, index: usize, origin: Origin, time: ServerTime) {
-        let mut process = lock(&self.process);
-        let response = Input::Wire { from: Id::from(index), message: Message::Response(origin, time) };
-        if let Some(Indication::Arrived(arrival)) = process.core.react(response).expect(CONTRACT).indications.pop() {
-            // The next caller of `status` gets any error.
-            _ = self.tick(&mut process, Some(arrival));
-        }
+    /// Gives the actor a response, and returns a problem if the other servers outvote it.
+    fn receive(&self, index: usize, origin: Origin, time: ServerTime) -> Option<Problem> {
+        let (mut process, server) = (lock(&self.process), Id::from(index));
+        let response = Input::Wire { from: server, message: Message::Response(origin, time) };
+        let Some(Indication::Arrived(arrival)) = process.core.react(response).expect(CONTRACT).indications.pop() else {
+            unreachable!("{CONTRACT}")
+        };
+        // The next caller of `status` gets any error.
+        let time = self.tick(&mut process, Some(arrival)).ok()?.ok()?;
+        time.falsetickers.contains(&server).then_some(Problem::Outvoted)
     }
 
     fn report(&self, index: usize, problem: Option<Problem>) {
@@ -144,10 +147,7 @@ async fn forward_queries(
         let response = packets::exchange(server).await;
         let Some(synchronizer) = synchronizer.upgrade() else { return };
         let problem = match response.and_then(|packet| packets::server_time(&packet, &synchronizer.config.timescale)) {
-            Ok((time, warning)) => {
-                synchronizer.receive(index, origin, time);
-                warning
-            }
+            Ok((time, warning)) => synchronizer.receive(index, origin, time).or(warning),
             Err(problem) => Some(problem),
         };
         synchronizer.report(index, problem.clone());

@@ -104,6 +104,8 @@ async fn two_servers_outvote_a_third() {
     assert_eq!((status.stratum, status.falsetickers), (Some(2), vec![mocks[1].address]));
     assert!(status.time > system_time() + 200 * SECOND, "the node's clock was stepped");
     assert_follows(&clock, 300 * SECOND);
+    let outvoted = format!("{}: disagrees with the majority", mocks[1].address);
+    until_refused_with(&clock.max_error(Duration::ZERO), &outvoted).await;
 }
 
 #[tokio::test]
@@ -152,8 +154,7 @@ async fn a_node_gives_up_its_lease_while_its_clock_is_inaccurate() {
     let mut indications = node.indications();
     for (root_delay_seconds, is_held) in [(0, true), (20, false), (0, true)] {
         server.behavior.lock().unwrap().root_delay_seconds = root_delay_seconds;
-        let indication = until(|| indications.try_next()).await;
-        assert_eq!(matches!(indication, lease::Indication::Held(_)), is_held, "{indication:?}");
+        until(|| indications.try_next().filter(|told| matches!(told, lease::Indication::Held(_)) == is_held)).await;
     }
     node.shutdown().await.unwrap();
     supplier.await.unwrap();

@@ -64,6 +64,16 @@ fn an_unknown_or_inverted_reading_suspends_the_lease_and_expires_nothing() {
 }
 
 #[test]
+fn only_the_grantor_grants_and_an_exact_clock_suffices() {
+    let mut cluster = cluster();
+    let exact = Reading::around(100 * SECOND, Duration::ZERO);
+    cluster.processes[1].receive(2, Message::Ask);
+    assert!(cluster.processes[1].request(exact.into()).is_empty());
+    cluster.request(2, Request::Acquire);
+    assert_eq!(tick(&mut cluster, 2, exact), [held(1, 160)]);
+}
+
+#[test]
 fn a_renewal_never_shortens_a_lease() {
     let lease = Lease::starting(at(101), 60 * SECOND);
     assert_eq!(lease.renewed(Reading::UNKNOWN, 60 * SECOND), lease);

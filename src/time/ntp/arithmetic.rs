@@ -217,6 +217,9 @@ mod tests {
         assert_eq!(estimate.error, ms(50 + 15 + 4));
         // TrueTime's figures: 200 ppm for 30 s.
         assert_eq!(estimate.aged(ms(30_000), 200).reading(ms(1_000)), Reading { earliest: ms(725), latest: ms(875) });
+        // Slide 45: 1 ppm is 86 ms a day, and about 32 s a year.
+        let drifted = |days: u64| Estimate { skew: 0, error: ms(0) }.aged(ms(days * 86_400_000), 1).error.as_millis();
+        assert_eq!([1, 365].map(drifted), [86, 31_536]);
         assert_eq!(estimate.aged(Duration::MAX, u32::MAX).reading(ms(1_000)), Reading::UNKNOWN);
     }
 }
