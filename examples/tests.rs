@@ -36,6 +36,20 @@ fn protocols_are_checked() {
 }
 
 #[test]
+fn a_lease_outlives_its_holder_and_its_grantor_despite_wrong_clocks() {
+    let output = run(env!("CARGO_BIN_EXE_clocks"));
+    assert!(output.starts_with("process 1 has outvoted server 5"), "{output}");
+    assert!(output.ends_with("a fence admits the new token: true; then the old one: false\n"), "{output}");
+}
+
+#[test]
+fn ntp_has_no_default_server() {
+    let ended = Command::new(env!("CARGO_BIN_EXE_ntp")).output().expect("it starts");
+    let error = String::from_utf8_lossy(&ended.stderr);
+    assert!(!ended.status.success() && error.contains("the number of NTP servers (0) must be 1 to 16"), "{error}");
+}
+
+#[test]
 fn a_ticket_office_goes_on_where_it_was() {
     let said = run(env!("CARGO_BIN_EXE_ticket_office"));
     assert!(said.ends_with("start 1: ticket 0\nstart 2: ticket 1\nstart 3: ticket 2\n"), "{said}");
