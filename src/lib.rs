@@ -47,7 +47,7 @@
 //! | [`crdt`] | CRDTs and operational transformation |
 //! | [`snapshot`] | consistent global snapshots |
 //! | [`batch`] | MapReduce |
-//! | [`time`] | logical, vector and hybrid clocks; clocks with an error bound |
+//! | [`time`] | logical, vector and hybrid clocks; clocks with an error bound; NTP; leases |
 //!
 //! Some textbook topics are part of [`register::abd`] and [`consensus::paxos`]:
 //!
