@@ -6,7 +6,7 @@
 //! grant carries a fencing token, and the resource rejects older tokens with a [`Fence`].
 //!
 //! **Guarantees.** At any true time, at most one process has a valid grant. Tokens increase from holder to holder. A
-//! holder that keeps renewing keeps the lease; once it stops, the longest-waiting process gets it within a term.
+//! holder that keeps renewing keeps the lease; once it stops, the longest-waiting process gets it at the expiry.
 //!
 //! **Model**: crash-recovery processes, and fair-loss links. [Readings](crate::time::clock) must contain the true time,
 //! and the application must supply them frequently. For progress, the grantor must be up, and the term must exceed a
@@ -22,7 +22,8 @@
 //! **Deviations.** The source leaves open whose clock measures the term. Here the expiry is a true time. A lease is not
 //! returned early, and a waiting process that crashes or withdraws delays the next one by a term.
 //!
-//! **Bad input**: a reading that ends before it begins is taken as unknown. A repeated request has no effect.
+//! **Bad input**: a reading that ends before it begins is taken as unknown. While its time is unknown, the grantor
+//! grants nothing. A repeated request has no effect.
 //!
 //! **Checked by** systems of two or three processes, with clocks that tick; conformance to `tla/time/Lease.tla`; the
 //! harness `proofs/time/lease.rs`; and mutation testing. `docs/runs/lease.md` has counterexamples for the properties
@@ -139,7 +140,9 @@ impl Actor for Leases {
             }
             Event::Request(Request::Time(now)) => {
                 let now = if now.earliest <= now.latest { now } else { Reading::UNKNOWN };
-                self.grant(state, now, out);
+                if now != Reading::UNKNOWN {
+                    self.grant(state, now, out);
+                }
                 self.ask(id, state, now, out);
             }
             Event::Wire(Message::Ask) if id == self.grantor && !state.waiting.contains(&from) => {

@@ -57,6 +57,7 @@ fn an_unknown_or_inverted_reading_suspends_the_lease_and_expires_nothing() {
         let mut cluster = cluster();
         cluster.request(1, Request::Acquire);
         cluster.request(2, Request::Acquire);
+        assert_eq!((tick(&mut cluster, 1, wrong), cluster.processes[0].storage), (vec![], None));
         assert_eq!([1, 2].map(|process| tick(&mut cluster, process, at(101))), [vec![held(1, 160)], vec![]]);
         assert_eq!(tick(&mut cluster, 1, wrong), [Indication::Lost]);
         assert_eq!([2, 1].map(|process| tick(&mut cluster, process, at(102))), [vec![], vec![held(1, 160)]]);
