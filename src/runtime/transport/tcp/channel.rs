@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 use tokio::net::tcp::OwnedWriteHalf;
 
 #[cfg(feature = "nodes-tls")]
-use super::tls::{Authenticated, Secured};
+use super::tls::{Authenticated, Reloading, Secured};
 
 /// Bytes both ways.
 pub(super) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {
@@ -58,7 +58,7 @@ pub(super) enum Protection {
     None,
     /// By TLS with certificates on both sides.
     #[cfg(feature = "nodes-tls")]
-    Tls(Secured),
+    Tls(Reloading<Secured>),
 }
 
 /// A connection, and what its other side has proved.
@@ -89,7 +89,7 @@ impl Protection {
         match self {
             Protection::None => Ok(Channel { stream: Box::new(stream), proof: Proof::None }),
             #[cfg(feature = "nodes-tls")]
-            Protection::Tls(secured) => secured.accept(stream).await.map(Channel::secured),
+            Protection::Tls(secured) => secured.current().accept(stream).await.map(Channel::secured),
         }
     }
 
@@ -101,7 +101,7 @@ impl Protection {
                 Ok(Channel { stream: Box::new(stream), proof: Proof::None })
             }
             #[cfg(feature = "nodes-tls")]
-            Protection::Tls(secured) => secured.connect(stream, identity, peer).await.map(Channel::secured),
+            Protection::Tls(secured) => secured.current().connect(stream, identity, peer).await.map(Channel::secured),
         }
     }
 }

@@ -65,6 +65,8 @@ mod control;
 mod dial;
 mod ended;
 mod error;
+#[cfg(feature = "nodes-tls")]
+mod expiry;
 pub mod frame;
 mod half_open;
 // Public for `proofs/fuzz` alone.
@@ -78,6 +80,8 @@ mod past;
 mod peers;
 mod queue;
 mod receive;
+#[cfg(feature = "nodes-tls")]
+mod reloading;
 mod send;
 mod settings;
 #[cfg(feature = "nodes-tls")]
@@ -151,7 +155,7 @@ impl Tcp {
         self
     }
 
-    /// Requires TLS, with these certificates instead of any that the [`Settings`] name.
+    /// Requires TLS, with these certificates instead of any that the [`Settings`] name. They are not reloaded.
     #[cfg(feature = "nodes-tls")]
     #[must_use]
     pub fn with_tls(mut self, tls: tls::Tls) -> Self {
@@ -162,7 +166,7 @@ impl Tcp {
     fn protection(&self, identity: &Identity) -> Result<Protection, Error> {
         #[cfg(feature = "nodes-tls")]
         if let Some(tls) = &self.tls {
-            return Ok(Protection::Tls(tls.secure(identity)?));
+            return Ok(Protection::Tls(tls::Reloading::fixed(tls.secure(identity)?)));
         }
         protection(&self.settings, identity)
     }
@@ -171,8 +175,10 @@ impl Tcp {
 /// How connections are protected, as the settings say.
 fn protection(settings: &Settings, identity: &Identity) -> Result<Protection, Error> {
     #[cfg(feature = "nodes-tls")]
-    if let Some(TlsFiles { authorities, certificate, key }) = &settings.tls {
-        return Ok(Protection::Tls(tls::Tls::load(authorities, certificate, key)?.secure(identity)?));
+    if let Some(TlsFiles { authorities, certificate, key }) = settings.tls.clone() {
+        let (files, identity) = (vec![authorities.clone(), certificate.clone(), key.clone()], identity.clone());
+        let load = move || tls::Tls::load(&authorities, &certificate, &key)?.secure(&identity);
+        return Ok(Protection::Tls(tls::Reloading::start(files, load)?));
     }
     let _ = (settings, identity);
     Ok(Protection::None)

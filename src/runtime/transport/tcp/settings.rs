@@ -51,8 +51,8 @@ pub struct Settings {
     pub tls: Option<TlsFiles>,
 }
 
-/// The paths of a node's PEM files, which are read when the transport starts. The `tls` module describes their
-/// contents.
+/// The paths of a node's PEM files, which are read when the transport starts and whenever they change. The `tls`
+/// module describes their contents.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsFiles {

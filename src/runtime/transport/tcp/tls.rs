@@ -6,8 +6,16 @@
 //! or accept connections as node 3. Do not issue a wildcard certificate: it would be valid for every node.
 //!
 //! Session resumption and early data (0-RTT) are disabled, so a captured connection cannot be replayed.
+//!
+//! The files that the [`Settings`](super::Settings) name are [reloaded](Reloading) when they change. New connections
+//! use the new certificates, and established ones stay open. Their expiry is [exported](export_expiry) under the labels
+//! `peer` (the node's chain) and `peer_ca` (the CA certificate that lasts longest).
+
+pub use super::expiry::export_expiry;
+pub use super::reloading::Reloading;
 
 use super::Error;
+use super::expiry::{expiry, export};
 use super::handshake::{Failure, number};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -108,6 +116,10 @@ impl Tls {
         }
         let authorities = Arc::new(authorities);
         let (server, client) = (self.server(authorities.clone())?, self.client(authorities)?);
+        let (cluster, node) = (&identity.cluster, usize::from(identity.node));
+        export_expiry(cluster, node, "peer", &self.chain);
+        // During a rotation, the file also holds the CA that is being retired.
+        export(cluster, node, "peer_ca", self.authorities.iter().filter_map(expiry).max());
         Ok(Secured { acceptor: TlsAcceptor::from(Arc::new(server)), connector: TlsConnector::from(Arc::new(client)) })
     }
 
