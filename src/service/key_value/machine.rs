@@ -1,10 +1,10 @@
 //! The key-value store as a state machine for replication by consensus.
 
 use super::held::{Held, weight};
+use super::packed_map::PackedMap;
 use super::parts::{Part, Parts};
 use super::{Bytes, Key};
 use crate::consensus::replicated_log::StateMachine;
-use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
 
@@ -27,7 +27,7 @@ use std::ops::Bound;
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct KeyValue {
-    entries: OrdMap<Key, Held>,
+    entries: PackedMap<Key, Held>,
     /// The number of writes.
     writes: u64,
     /// The weight of all keys with their values, in bytes.
@@ -133,7 +133,7 @@ impl KeyValue {
             Some(after) => Bound::Excluded(after),
             None => Bound::Included(prefix),
         };
-        let entries = self.entries.range::<_, str>((first, Bound::Unbounded));
+        let entries = self.entries.range(first).map(|(key, held)| (key, held));
         entries.take_while(move |(key, _)| key.starts_with(prefix))
     }
 
@@ -219,7 +219,7 @@ impl StateMachine for KeyValue {
         for part in parts {
             self.writes = self.writes.max(part.writes);
             self.size += part.entries.iter().map(|(key, held)| weight(key, &held.value)).sum::<u64>();
-            self.entries.extend(part.entries.iter().cloned());
+            self.entries.append(&part.entries);
         }
     }
 }

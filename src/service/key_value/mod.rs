@@ -16,6 +16,7 @@ mod desk;
 mod held;
 pub mod keyspace;
 mod machine;
+mod packed_map;
 mod parts;
 mod server;
 #[cfg(test)]
@@ -27,7 +28,10 @@ pub use desk::{Answer, Desk, Operation, Outcome, Ticket, Withdrawn};
 pub use held::Held;
 pub use machine::{Command, Condition, KeyValue, Output};
 pub use parts::{PART, Part};
-pub use server::{KeyspaceServer, PaxosServer, Server, keyspace_server, paxos_server, server};
+pub use server::{
+    KeyspaceServer, PaxosServer, Server, keyspace_server, keyspace_server_with_history, paxos_server,
+    paxos_server_with_history, server,
+};
 pub use version::Version;
 
 use crate::quorum::Majority;

@@ -5,8 +5,8 @@
 //! disk again.
 
 use super::held::weight;
+use super::packed_map::PackedMap;
 use super::{Held, Key};
-use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Bound;
@@ -23,12 +23,12 @@ pub struct Part {
     /// The number of writes, if this is the last part. Earlier versions of synod have it in all parts, and read that of
     /// the last.
     pub(super) writes: u64,
-    pub(super) entries: Vec<(Key, Held)>,
+    pub(super) entries: PackedMap<Key, Held>,
 }
 
 /// Creates the parts.
 pub(super) struct Parts {
-    entries: OrdMap<Key, Held>,
+    entries: PackedMap<Key, Held>,
     /// The number of writes; `None` once the last part is created.
     writes: Option<u64>,
     /// The last key of the part before.
@@ -37,7 +37,7 @@ pub(super) struct Parts {
 
 impl Parts {
     /// Creates the parts of a store with these entries, which are shared, and this number of writes.
-    pub fn of(entries: OrdMap<Key, Held>, writes: u64) -> Self {
+    pub fn of(entries: PackedMap<Key, Held>, writes: u64) -> Self {
         Parts { entries, writes: Some(writes), last: None }
     }
 }
@@ -48,18 +48,19 @@ impl Iterator for Parts {
     /// Returns the next part. Copies no value.
     fn next(&mut self) -> Option<Part> {
         let writes = self.writes?;
-        let (mut entries, mut size) = (Vec::new(), 0);
-        let after = self.last.take().map_or(Bound::Unbounded, Bound::Excluded);
-        for (key, held) in self.entries.range((after, Bound::Unbounded)) {
+        let (mut count, mut size) = (0, 0);
+        let after = self.last.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
+        for (key, held) in self.entries.range(after) {
             size += weight(key, &held.value);
-            if size > PART && !entries.is_empty() {
+            if size > PART && count > 0 {
                 break;
             }
-            entries.push((key.clone(), held.clone()));
+            count += 1;
             if size > PART / 2 && is_last(key) {
                 break;
             }
         }
+        let entries = self.entries.slice(after, count);
         self.last = entries.last().map(|(key, _)| key.clone());
         if self.last.is_some() {
             return Some(Part { writes: 0, entries });

@@ -1,6 +1,6 @@
 //! Constructors for key-value servers with production settings.
 
-use super::keyspace::Keyspace;
+use super::keyspace::{HISTORY, Keyspace};
 use super::{KeyValue, PART};
 use crate::consensus::multi_paxos::MultiPaxos;
 use crate::consensus::raft::compaction::Compaction;
@@ -75,7 +75,16 @@ pub fn server(count: usize) -> Server {
 ///
 /// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
 pub fn keyspace_server(count: usize) -> KeyspaceServer {
-    with_settings(count, Keyspace::default())
+    keyspace_server_with_history(count, HISTORY)
+}
+
+/// Creates a [`keyspace_server`] that [retains](Keyspace::with_history) `bytes` of recent changes.
+///
+/// # Panics
+///
+/// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
+pub fn keyspace_server_with_history(count: usize, bytes: u64) -> KeyspaceServer {
+    with_settings(count, Keyspace::with_history(bytes))
 }
 
 /// Creates a Multi-Paxos server with the same timeouts and size limits as [`keyspace_server`].
@@ -84,7 +93,16 @@ pub fn keyspace_server(count: usize) -> KeyspaceServer {
 ///
 /// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
 pub fn paxos_server(count: usize) -> PaxosServer {
-    MultiPaxos::new(Majority::new(count), Keyspace::default())
+    paxos_server_with_history(count, HISTORY)
+}
+
+/// Creates a [`paxos_server`] that [retains](Keyspace::with_history) `bytes` of recent changes.
+///
+/// # Panics
+///
+/// Panics if `count` is 0 or exceeds [`ProcessSet::LIMIT`](crate::quorum::ProcessSet::LIMIT).
+pub fn paxos_server_with_history(count: usize, bytes: u64) -> PaxosServer {
+    MultiPaxos::new(Majority::new(count), Keyspace::with_history(bytes))
         .election_timeout(ELECTION_TIMEOUT)
         .heartbeat_interval(HEARTBEAT_INTERVAL)
         .batch_weight(MESSAGE)

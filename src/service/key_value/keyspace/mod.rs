@@ -61,6 +61,12 @@ pub struct Keyspace {
 }
 
 impl Keyspace {
+    /// Creates an empty store that retains `bytes` of recent changes, instead of [`HISTORY`]. The limit is local: the
+    /// replicas of a store may have different ones.
+    pub fn with_history(bytes: u64) -> Self {
+        Keyspace { history: History::new(bytes, 0), ..Keyspace::default() }
+    }
+
     /// Returns the current keys and values.
     pub fn map(&self) -> &KeyValue {
         &self.map
@@ -97,6 +103,43 @@ impl Keyspace {
     /// Returns [`Gone`] if the history does not reach back to `version`.
     pub fn changes_since(&self, version: u64) -> Result<impl DoubleEndedIterator<Item = (u64, &Changes)>, Gone> {
         self.history.since(version)
+    }
+
+    /// Returns the store with the keys that begin with `prefix` as they were at `version`; other keys are current.
+    /// Unlike [`at`](Self::at), this succeeds if the history has discarded only large values of other keys.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Gone`] if a later change to such a key may have been discarded.
+    pub fn prefix_at(&self, prefix: &str, version: u64) -> Result<KeyValue, Gone> {
+        let mut map = self.map.clone();
+        for changes in self.history.under(prefix, version)?.rev() {
+            for change in changes?.1.into_iter().rev() {
+                map.hold(&change.key, change.before.clone());
+            }
+        }
+        Ok(map.with_version(version))
+    }
+
+    /// Returns the first version after `version` that changes keys with `prefix`, together with those changes. Unlike
+    /// [`changes_since`](Self::changes_since), this succeeds if the history has discarded only large values of other
+    /// keys.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Gone`] if that version may have been discarded.
+    pub fn next_changes<'a>(&'a self, prefix: &'a str, version: u64) -> Result<Option<(u64, Vec<&'a Changed>)>, Gone> {
+        self.history.under(prefix, version)?.next().transpose()
+    }
+
+    /// Returns the keys that were changed after `version`, in the order of the changes and with their versions.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Gone`] if the history does not reach back to `version`. It retains keys longer than large values.
+    pub fn keys_changed_since(&self, version: u64) -> Result<impl Iterator<Item = (u64, &Key)>, Gone> {
+        let versions = self.history.retained_since(version)?;
+        Ok(versions.flat_map(|(version, changes)| changes.iter().map(move |change| (version, &change.key))))
     }
 
     /// Returns the active leases with their IDs, in the order in which they were granted.
@@ -302,6 +345,7 @@ impl StateMachine for Keyspace {
     }
 
     fn restore<'p>(&mut self, parts: impl Iterator<Item = &'p Portion>) {
+        let limit = self.history.limit();
         *self = Keyspace::default();
         let mut beside = Vec::new();
         self.map.restore(parts.filter_map(|part| match part {
@@ -312,6 +356,6 @@ impl StateMachine for Keyspace {
             }
         }));
         beside.into_iter().for_each(|other| self.take_up(other));
-        self.history = History::after(self.map.version());
+        self.history = History::new(limit, self.map.version());
     }
 }

@@ -115,6 +115,32 @@ fn the_memory_of_changes_is_bounded_and_says_where_it_begins() {
     assert_eq!(other.changes_since(4).map(Iterator::count), Ok(0));
 }
 
+#[test]
+fn large_values_do_not_displace_the_changes_of_other_keys() {
+    let mut store = Keyspace::with_history(100_000);
+    store.apply(&Action::Transact(put("small", "old")));
+    store.apply(&Action::Transact(put("small", "new")));
+    for _ in 0..20 {
+        store.apply(&Action::Transact(put("large", &"x".repeat(200_000))));
+    }
+    let next = |prefix, after| store.next_changes(prefix, after).map(|next| next.map(|(version, _)| version));
+    assert_eq!([next("small", 1), next("small", 2), next("large", 2)], [Ok(Some(2)), Ok(None), Err(Gone(22))]);
+    let old = store.prefix_at("small", 1).expect("its changes are retained");
+    assert_eq!(old.get("small").map(|held| &held.value[..]), Some(&b"old"[..]));
+    assert_eq!([store.at(1).err(), store.prefix_at("", 1).err()], [Some(Gone(22)); 2]);
+    assert_eq!(store.keys_changed_since(0).map(Iterator::count), Ok(22));
+}
+
+#[test]
+fn the_history_limit_survives_a_snapshot() {
+    let mut store = Keyspace::with_history(1000);
+    store.restore(Keyspace::default().snapshot().iter());
+    for key in ["a", "b", "c", "d"] {
+        store.apply(&Action::Transact(put(key, "1")));
+    }
+    assert_eq!([store.next_changes("d", 0).err(), store.next_changes("d", 1).err()], [Some(Gone(1)), None]);
+}
+
 fn requirement() -> impl Strategy<Value = Requirement> {
     let versions = || proptest::collection::vec(proptest::option::of(1..9_u64), 0..3);
     prop_oneof![
