@@ -13,7 +13,9 @@ Examples:
 
 Records the store's owner and the cluster's members. The data directory must be empty, and the other
 nodes must not know this node yet: a node that lost its store and restarts empty has forgotten its
-promises, which no algorithm tolerates.")]
+promises, which no algorithm tolerates.
+
+With --join, SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Init {
     /// The node's configuration file
     #[arg(long, value_name = "FILE")]
@@ -38,7 +40,9 @@ addresses, then run on its machine:
   synod init --config node.toml --join 10.0.0.1:8000
   synod serve --config node.toml
 It starts as a learner and votes once it has caught up. To replace a node that is dead or has lost
-its store, remove it, then add a new one.")]
+its store, remove it, then add a new one.
+
+SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Members {
     /// HTTP address of any node of the cluster
     #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
@@ -80,7 +84,9 @@ Examples:
   synod restore --config node.toml shop.backup     on each machine of a new cluster
 
 The file is a point-in-time copy of all keys, including every write acknowledged before the backup.
-Its checksums are verified before it is saved.")]
+Its checksums are verified before it is saved.
+
+SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Backup {
     /// HTTP address of any node of the cluster
     #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
@@ -156,6 +162,17 @@ Each node has its own configuration file, with its own id:
   timeout = 5.0                     # seconds until a request fails with 503 or 504
   connections = 768                 # maximum client connections; beyond it, clients get 503
   client_timeout = 30.0             # seconds a client may take to send or read (alias: patience)
+  # These keys show examples. Without hosts, origins, tokens or tls, only web pages are refused.
+  quota_bytes = 2147483648          # larger stores reject writes with 507; default: 1/4 of memory
+  history_bytes = 67108864          # changes kept for watches and pages; default: up to this
+  hosts = [\"kv.example.com\"]        # the only public DNS names that Host may have
+  origins = [\"http://example.com\"]  # web pages that may send requests through a proxy
+  token_file = \"client.token\"       # bearer tokens of clients, one per line
+  admin_token_file = \"admin.token\"  # bearer tokens for /members and /backup
+
+  [application.tls]                 # if unset, client traffic is plaintext
+  certificate = \"kv.pem\"
+  key = \"kv.key\"
 
 Prints http://… once it listens: PUT, GET and DELETE /kv/KEY, GET /status, /metrics and /healthz.
 With raft or paxos, also GET /kv and /watch, POST /txn and /leases.

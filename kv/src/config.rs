@@ -2,16 +2,17 @@
 
 use super::backend::{Engine, KEY_MAX, VALUE_MAX};
 use super::http::Limits;
-use super::refusal;
+use super::{memory, refusal};
 use crate::exit::Refusal;
 use serde::Deserialize;
-use std::num::NonZeroUsize;
+use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use synod::quorum::Majority;
 use synod::runtime::Config;
 use synod::runtime::node::ConfigError;
 use synod::runtime::store::Owner;
+use synod::service::key_value::keyspace::HISTORY;
 use synod::stateright::actor::Id;
 
 /// What a node of the service is told.
@@ -27,6 +28,30 @@ pub struct Settings {
     pub limits: Limits,
     /// What keeps the store.
     pub engine: Engine,
+    /// The maximum size of the store, in bytes.
+    pub quota: u64,
+    /// The size of the retained changes, in bytes.
+    pub history: u64,
+    /// Who may send requests.
+    pub security: Security,
+}
+
+/// The keys of `[application]` that restrict access.
+#[derive(Clone, Debug, Default)]
+pub struct Security {
+    pub hosts: Option<Vec<String>>,
+    pub origins: Vec<String>,
+    pub token_file: Option<PathBuf>,
+    pub admin_token_file: Option<PathBuf>,
+    pub tls: Option<ClientTls>,
+}
+
+/// The table `[application.tls]`: the PEM files with which the node serves HTTPS.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ClientTls {
+    pub certificate: PathBuf,
+    pub key: PathBuf,
 }
 
 /// The table `[application]` of the file; times are in seconds.
@@ -42,7 +67,50 @@ struct Application {
     connections: NonZeroUsize,
     #[serde(default = "patience", alias = "patience")]
     client_timeout: f64,
+    quota_bytes: Option<NonZeroU64>,
+    history_bytes: Option<u64>,
+    hosts: Option<Vec<String>>,
+    #[serde(default)]
+    origins: Vec<String>,
+    token_file: Option<PathBuf>,
+    admin_token_file: Option<PathBuf>,
+    tls: Option<ClientTls>,
 }
+
+impl Application {
+    /// Validates the access settings, and resolves their paths relative to the configuration `file`.
+    fn security(&self, file: &Path) -> Result<Security, String> {
+        if let Some(host) = self.hosts.iter().flatten().find(|host| *host != "*" && host.contains([':', '/', '*'])) {
+            return Err(format!("application.hosts: {host:?} must be a DNS name without scheme or port, or \"*\""));
+        }
+        let is_origin = |origin: &str| origin.split_once("://").is_some_and(|(_, host)| !host.contains(['/', '*']));
+        if let Some(origin) = self.origins.iter().find(|origin| !is_origin(origin)) {
+            return Err(format!("application.origins: {origin:?} must have the form https://HOST[:PORT]"));
+        }
+        let path = |path: &PathBuf| at(file, path);
+        Ok(Security {
+            hosts: self.hosts.clone(),
+            origins: self.origins.clone(),
+            token_file: self.token_file.as_ref().map(path),
+            admin_token_file: self.admin_token_file.as_ref().map(path),
+            tls: self.tls.as_ref().map(|tls| ClientTls { certificate: path(&tls.certificate), key: path(&tls.key) }),
+        })
+    }
+}
+
+/// The default quota of a node with this much memory. The rest is for overwritten values, the log, the history, and a
+/// second copy of the store while the node receives a snapshot.
+fn quota(memory: u64) -> u64 {
+    memory / 4
+}
+
+/// The default history of a node with this much memory.
+fn history(memory: u64) -> u64 {
+    (memory / 16).clamp(HISTORY, 64 << 20)
+}
+
+/// The smallest history, which holds the keys of any lease when it expires.
+const HISTORY_MIN: u64 = 4 << 20;
 
 /// The longest value, with its key and what else is said of it, has to fit into a message between nodes.
 const FRAME_MIN: usize = VALUE_MAX + KEY_MAX + 7 * 1024;
@@ -94,15 +162,29 @@ impl Settings {
                 "transport.frame_limit: must be at least {FRAME_MIN} to fit the largest value, not {limit}"
             )));
         }
-        Ok(Settings { limits, ..Settings::new(node, data, application.http, application.engine)? })
+        let (security, memory) = (application.security(file).map_err(wrong)?, memory::limit());
+        let quota = application.quota_bytes.map_or(quota(memory), NonZeroU64::get);
+        let history = application.history_bytes.unwrap_or(history(memory));
+        if history < HISTORY_MIN {
+            return Err(wrong(format!("application.history_bytes: must be at least {HISTORY_MIN}, not {history}")));
+        }
+        let defaults = Settings::new(node, data, application.http, application.engine)?;
+        Ok(Settings { limits, quota, history, security, ..defaults })
     }
 
-    /// All that is not in a file.
+    /// Returns the defaults, for a node that shares its process with the other nodes.
     pub fn new(node: Config, data: PathBuf, http: String, engine: Engine) -> Result<Self, Refusal> {
         Majority::try_from(node.addresses.len()).map_err(refusal)?;
         let [patience, timeout] = [patience(), timeout()].map(Duration::from_secs_f64);
         let limits = Limits { connections: connections(), patience, timeout };
-        Ok(Settings { node, data, http, limits, engine })
+        let memory = memory::limit() / node.addresses.len() as u64;
+        let (quota, history, security) = (quota(memory), history(memory), Security::default());
+        Ok(Settings { node, data, http, limits, engine, quota, history, security })
+    }
+
+    /// Returns the scheme of the node's URL.
+    pub fn scheme(&self) -> &'static str {
+        if self.security.tls.is_some() { "https" } else { "http" }
     }
 
     /// Whose store it is.

@@ -6,7 +6,6 @@ use metrics::{
     Counter, Gauge, Histogram, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram,
 };
 use std::time::Duration;
-use synod::consensus::raft::StateMachine;
 use synod::quorum::ProcessSet;
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -15,7 +14,7 @@ use tokio::time::sleep;
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// The status codes that have a counter of their own; all others share one.
-const STATUSES: [u16; 9] = [200, 304, 400, 404, 409, 412, 413, 503, 504];
+const STATUSES: [u16; 12] = [200, 304, 400, 401, 403, 404, 409, 412, 413, 503, 504, 507];
 
 /// Measures what a node of the cluster is, until the node stops.
 pub async fn measure((cluster, node): (String, usize), mut standing: watch::Receiver<Standing>) {
@@ -97,7 +96,6 @@ struct Gauges {
     committed: Gauge,
     applied: Gauge,
     keys: Gauge,
-    bytes: Gauge,
 }
 
 impl Gauges {
@@ -109,7 +107,6 @@ impl Gauges {
             committed: gauge!("synod_committed_index", &labels),
             applied: gauge!("synod_applied_index", &labels),
             keys: gauge!("synod_keys", &labels),
-            bytes: gauge!("synod_held_bytes", &labels),
         }
     }
 
@@ -120,7 +117,6 @@ impl Gauges {
         self.applied.set(standing.applied.unwrap_or(0) as f64);
         if let Some(Replicated { machine, .. }) = &standing.replicated {
             self.keys.set(machine.map().len() as f64);
-            self.bytes.set(machine.size() as f64);
         }
     }
 }
@@ -178,7 +174,8 @@ pub fn describe() {
     describe_gauge!("synod_committed_index", "Highest log index known to be committed");
     describe_gauge!("synod_applied_index", "Highest log index applied to the store");
     describe_gauge!("synod_keys", "Number of keys in the store");
-    describe_gauge!("synod_held_bytes", "Approximate size of all keys and values, in bytes");
+    describe_gauge!("synod_held_bytes", "Size of all keys and values, plus 256 bytes for each key");
+    describe_gauge!("synod_quota_bytes", "Limit on synod_held_bytes, past which writes are rejected");
     describe_gauge!("synod_client_connections", "Number of open client connections");
     describe_counter!("synod_answers_total", "Responses to client requests, by HTTP status");
     describe_histogram!("synod_answer_seconds", "Time from receiving a request's headers to starting its response");

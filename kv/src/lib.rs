@@ -19,6 +19,7 @@ mod backup_file;
 mod cluster;
 mod config;
 mod end;
+mod endpoint;
 mod events;
 mod http;
 mod init;
@@ -27,6 +28,7 @@ mod machine;
 mod member;
 mod members;
 mod membership;
+mod memory;
 mod serve;
 mod tally;
 

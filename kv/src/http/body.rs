@@ -2,10 +2,11 @@
 
 use super::{Refused, refuse};
 use crate::backend::VALUE_MAX;
-use axum::body::{Bytes, HttpBody};
-use axum::extract::{FromRequest, Request};
+use axum::body::{Body, Bytes, HttpBody};
+use axum::extract::{Request, State};
 use axum::http::header::{CONTENT_ENCODING, CONTENT_RANGE, HeaderName, TRANSFER_ENCODING};
 use axum::http::{HeaderMap, StatusCode};
+use http_body_util::{BodyExt, LengthLimitError, Limited};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -23,6 +24,16 @@ pub async fn text(request: Request, patience: Duration) -> Result<Bytes, Refused
     Ok(if text.starts_with(MARK) { text.slice(MARK.len()..) } else { text })
 }
 
+/// Reads the body ahead of a handler that takes it through an extractor, which has no time limit.
+pub async fn buffered(State(patience): State<Duration>, request: Request) -> Result<Request, Refused> {
+    if request.body().is_end_stream() {
+        return Ok(request);
+    }
+    let (head, body) = request.into_parts();
+    let body = text(Request::from_parts(head.clone(), body), patience).await?;
+    Ok(Request::from_parts(head, Body::from(body)))
+}
+
 async fn whole(what: &str, request: Request, patience: Duration) -> Result<Bytes, Refused> {
     is_whole_and_plain(request.headers())?;
     let too_long = || refuse(StatusCode::PAYLOAD_TOO_LARGE, &format!("the {what} must not exceed {VALUE_MAX} bytes"));
@@ -30,10 +41,10 @@ async fn whole(what: &str, request: Request, patience: Duration) -> Result<Bytes
     if request.body().size_hint().lower() > VALUE_MAX as u64 {
         return Err(too_long());
     }
-    match timeout(patience, Bytes::from_request(request, &())).await {
-        Ok(Ok(value)) => Ok(value),
-        Ok(Err(error)) if error.status() == StatusCode::PAYLOAD_TOO_LARGE => Err(too_long()),
-        Ok(Err(error)) => Err(refuse(error.status(), &error.body_text())),
+    match timeout(patience, Limited::new(request.into_body(), VALUE_MAX).collect()).await {
+        Ok(Ok(value)) => Ok(value.to_bytes()),
+        Ok(Err(error)) if error.is::<LengthLimitError>() => Err(too_long()),
+        Ok(Err(error)) => Err(refuse(StatusCode::BAD_REQUEST, &format!("cannot read the {what}: {error}"))),
         Err(_) => {
             let late = format!("the {what} did not arrive within {} s", patience.as_secs_f64());
             Err(refuse(StatusCode::REQUEST_TIMEOUT, &late))

@@ -6,6 +6,7 @@
 //! precondition again and retry.
 
 use super::{Refused, refuse};
+use axum::http::header::{HeaderName, IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderMap, StatusCode};
 use synod::service::key_value::Condition;
 use synod::service::key_value::keyspace::Requirement;
@@ -42,7 +43,10 @@ const NEVER: Condition = Condition::Version(0);
 impl Wanted {
     /// What a request wants; where that cannot be understood, why not.
     pub fn by(headers: &HeaderMap) -> Result<Self, Refused> {
-        Ok(Wanted { one_of: tags(headers, "If-Match")?, none_of: tags(headers, "If-None-Match")? })
+        Ok(Wanted {
+            one_of: tags(headers, IF_MATCH, "If-Match")?,
+            none_of: tags(headers, IF_NONE_MATCH, "If-None-Match")?,
+        })
     }
 
     /// Whether `If-Match` has nothing against a key that holds this version, or nothing.
@@ -109,8 +113,8 @@ fn number(name: &str) -> Option<u64> {
 }
 
 /// What a header names; several with the same name are one list.
-fn tags(headers: &HeaderMap, name: &str) -> Result<Option<Tags>, Refused> {
-    let lines: Vec<_> = headers.get_all(name).iter().map(|line| String::from_utf8_lossy(line.as_bytes())).collect();
+fn tags(headers: &HeaderMap, header: HeaderName, name: &str) -> Result<Option<Tags>, Refused> {
+    let lines: Vec<_> = headers.get_all(header).iter().map(|line| String::from_utf8_lossy(line.as_bytes())).collect();
     if lines.is_empty() {
         return Ok(None);
     }
@@ -143,7 +147,6 @@ fn parse(text: &str) -> Option<Tags> {
 mod tests {
     use super::*;
     use axum::http::HeaderValue;
-    use axum::http::header::{HeaderName, IF_MATCH, IF_NONE_MATCH};
     use synod::service::key_value::Held;
 
     fn of(headers: &[(HeaderName, &'static str)]) -> Result<Wanted, StatusCode> {

@@ -5,14 +5,17 @@
 //! rejected immediately, except requests for the node's status.
 
 use super::acceptor::Acceptor;
+use super::access::Access;
 use super::places::{GRACE, Places, ROOM, Seat};
 use super::stream::Stream;
 use super::turn::Turn;
-use super::{not_kept, refuse};
+use super::watch::{accepts_events, retry_if_transient};
+use super::{NOT_KEPT, refuse};
+use crate::endpoint::Connection;
 use crate::events::Answers;
 use axum::Router;
 use axum::http::StatusCode;
-use axum::http::header::{CONNECTION, HeaderValue};
+use axum::http::header::{CACHE_CONTROL, CONNECTION, HeaderValue, WWW_AUTHENTICATE};
 use axum::response::IntoResponse;
 use futures_util::FutureExt;
 use hyper::server::conn::http1;
@@ -24,10 +27,12 @@ use std::num::NonZeroUsize;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use synod::runtime::transport::tcp::tls::Reloading;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
+use tokio_rustls::TlsAcceptor;
 
 /// What is answered in any case: those who look after a node ask for it when something is wrong.
 const ALWAYS: [&str; 3] = ["/healthz", "/metrics", "/status"];
@@ -59,21 +64,27 @@ impl Limits {
     }
 }
 
+/// The state that all connections share.
+pub struct Server {
+    pub router: Router,
+    pub access: Access,
+    pub tls: Option<Reloading<TlsAcceptor>>,
+    pub answers: Answers,
+    pub limits: Limits,
+}
+
 /// Serves until `end`; then accepts nobody any more, answers what is on its way, and returns when all clients have
 /// left. When this is dropped, every connection is cut.
-pub async fn serve(
-    web: TcpListener,
-    (router, answers): (Router, Arc<Answers>),
-    limits: Limits,
-    end: impl Future<Output = ()>,
-) {
+pub async fn serve(web: TcpListener, server: Server, end: impl Future<Output = ()>) {
+    let server = Arc::new(server);
     let (ending, ends) = watch::channel(false);
     let mut connections = JoinSet::new();
-    let (acceptor, places) = (Acceptor::new(web), Places::new(limits.connections));
+    let (acceptor, places) = (Acceptor::new(web), Places::new(server.limits.connections));
     let mut accept = async || {
         let room = places.room().await;
-        let client = Client::new(acceptor.next().await, places.enter(room), limits.patience, ends.clone());
-        connections.spawn(client.converse(router.clone(), answers.clone()));
+        let stream = acceptor.next().await;
+        let client = Client { server: server.clone(), seat: Arc::new(places.enter(room)), ends: ends.clone() };
+        connections.spawn(client.converse(stream));
         // Forgets those that have ended.
         while connections.try_join_next().is_some() {}
     };
@@ -87,7 +98,7 @@ pub async fn serve(
         () = end => {}
         () = accepting => {}
         () = acceptor.tell_of_failures() => {}
-        () = answers.tell_of_timeouts() => {}
+        () = server.answers.tell_of_timeouts() => {}
     }
     // Those that the system has let in already would be cut.
     while accept().now_or_never().is_some() {}
@@ -133,42 +144,70 @@ impl Drop for Connected<'_> {
 
 /// A client.
 struct Client {
-    stream: Stream,
+    server: Arc<Server>,
     seat: Arc<Seat>,
-    turn: Turn,
-    patience: Duration,
     ends: watch::Receiver<bool>,
 }
 
 impl Client {
-    fn new(stream: TcpStream, seat: Seat, patience: Duration, ends: watch::Receiver<bool>) -> Self {
-        let seat = Arc::new(seat);
-        let turn = Turn::new(seat.clone());
-        Client { stream: Stream::new(stream, turn.clone(), patience), seat, turn, patience, ends }
+    /// Performs the TLS handshake, if TLS is configured. It has the same time limit as the headers of a request.
+    async fn secure(&self, stream: TcpStream) -> Option<Box<dyn Connection>> {
+        let Some(tls) = &self.server.tls else { return Some(Box::new(stream)) };
+        let mut ends = self.ends.clone();
+        let node_ends = async {
+            let _ = ends.wait_for(|ends| *ends).await;
+            sleep(GRACE).await;
+        };
+        tokio::select! {
+            // Boxed, so that plaintext connections do not reserve its memory.
+            done = timeout(self.server.limits.patience, Box::pin(tls.current().accept(stream))) => {
+                let stream = done.ok()?.inspect_err(|error| tracing::debug!("client TLS handshake failed: {error}"));
+                Some(Box::new(stream.ok()?))
+            }
+            () = self.seat.is_over() => None,
+            () = node_ends => None,
+        }
     }
 
     /// Serves the client from beginning to end.
-    async fn converse(self, router: Router, answers: Arc<Answers>) {
-        let _connected = Connected::new(&answers);
-        let Client { stream, seat, turn, patience, ends } = self;
-        let router = TowerToHyperService::new(router);
+    async fn converse(self, stream: TcpStream) {
+        let Client { server, seat, ends } = &self;
+        let _connected = Connected::new(&server.answers);
+        let Some(stream) = self.secure(stream).await else { return };
+        let (turn, patience) = (Turn::new(seat.clone()), server.limits.patience);
+        let stream = Stream::new(stream, turn.clone(), patience);
+        let router = TowerToHyperService::new(server.router.clone());
         let (leave, leaves) = watch::channel(false);
         let service = service_fn(|request| {
-            let is_client = !ALWAYS.contains(&request.uri().path());
-            let is_heard = !is_client || seat.take_place();
+            let (begun, path) = (Instant::now(), request.uri().path());
+            let (is_client, is_watch) = (!ALWAYS.contains(&path), path == "/watch");
+            let is_event_source = is_watch && accepts_events(request.headers());
+            let admitted = server.access.check(&request).and_then(|()| match !is_client || seat.take_place() {
+                true => Ok(()),
+                false => Err(refuse(StatusCode::SERVICE_UNAVAILABLE, NO_PLACE)),
+            });
             let (answering, mut request) = turn.begin(request);
-            request.extensions_mut().insert(Leave { told: leaves.clone(), seat: seat.clone() });
-            let answer = is_heard.then(|| router.call(request));
-            let (seat, answers, ends, begun) = (seat.clone(), answers.clone(), ends.clone(), Instant::now());
+            if is_watch {
+                request.extensions_mut().insert(Leave { told: leaves.clone(), seat: seat.clone() });
+            }
+            let answer = admitted.map(|()| router.call(request));
             async move {
+                let is_admitted = answer.is_ok();
                 let mut answer = match answer {
-                    Some(answer) => answer.await?,
-                    None => not_kept(refuse(StatusCode::SERVICE_UNAVAILABLE, NO_PLACE).into_response()).await,
+                    Ok(answer) => answer.await?,
+                    Err(refused) => refused.into_response(),
                 };
                 if is_client {
-                    answers.count(answer.status().as_u16(), begun.elapsed());
+                    server.answers.count(answer.status().as_u16(), begun.elapsed());
                 }
-                if !seat.has_place() || *ends.borrow() {
+                if is_event_source {
+                    answer = retry_if_transient(answer).await;
+                }
+                if answer.status() == StatusCode::UNAUTHORIZED {
+                    answer.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+                }
+                answer.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(NOT_KEPT));
+                if !is_admitted || !seat.has_place() || *ends.borrow() {
                     answer.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
                 }
                 Ok::<_, Infallible>(answering.with(answer))

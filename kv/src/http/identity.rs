@@ -1,7 +1,7 @@
 //! The `Idempotency-Key` header, which identifies a retried request.
 //!
-//! The value is a string, quoted or unquoted. A quoted string may be followed by `;since=17`: a version that the client
-//! had seen before its first attempt.
+//! The value is a string, quoted or unquoted. It may be followed by `;since=17`: a version that the client had seen
+//! before its first attempt.
 
 use super::query::number;
 use super::{Refused, refuse};
@@ -33,7 +33,11 @@ impl Named {
         let text = std::str::from_utf8(line.as_bytes()).map_err(|_| wrong("must be valid UTF-8"))?.trim();
         let (name, rest) = match text.strip_prefix('"') {
             Some(quoted) => unquoted(quoted).ok_or_else(|| wrong("missing closing quote"))?,
-            None => (text.to_string(), ""),
+            None => {
+                let parameter = text.rfind(';').filter(|start| text[start + 1..].trim_start().starts_with("since="));
+                let (name, rest) = text.split_at(parameter.unwrap_or(text.len()));
+                (name.trim_end().to_string(), rest)
+            }
         };
         if name.is_empty() || name.len() > NAME_MAX {
             return Err(wrong(&format!("must be 1 to {NAME_MAX} bytes long")));
@@ -87,10 +91,21 @@ mod tests {
         let named = |name: &str, since| Ok(Some((name.to_string(), since)));
         assert_eq!(by(&[]), Ok(None));
         assert_eq!([by(&["a-1"]), by(&[" \"a-1\" "])], [named("a-1", None), named("a-1", None)]);
-        assert_eq!(by(&["a;since=1"]), named("a;since=1", None));
+        assert_eq!([by(&["a;since=1"]), by(&["a ; since=\"1\""])], [named("a", Some(1)), named("a", Some(1))]);
+        assert_eq!(by(&["a;b"]), named("a;b", None));
         assert_eq!(by(&[r#""a\"\\b"; since="17""#]), named(r#"a"\b"#, Some(17)));
         let long = "x".repeat(NAME_MAX + 1);
-        for wrong in [&["a", "b"][..], &[""], &["\"\""], &["\"a"], &["\"a\" b"], &["\"a\";since=x"], &[&long]] {
+        for wrong in [
+            &["a", "b"][..],
+            &[""],
+            &["\"\""],
+            &["\"a"],
+            &["\"a\" b"],
+            &["\"a\";since=x"],
+            &["a;since=x"],
+            &[";since=1"],
+            &[&long],
+        ] {
             assert_eq!(by(wrong), Err(StatusCode::BAD_REQUEST), "{wrong:?}");
         }
     }

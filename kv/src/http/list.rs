@@ -52,7 +52,7 @@ pub async fn list<K: Backend>(
         if at > now {
             return Err(wrong(&format!("version {at} does not exist yet")));
         }
-        let store = store.at(at).map_err(|Gone(_)| {
+        let store = store.prefix_at(&wanted.prefix, at).map_err(|Gone(_)| {
             let why = format!("version {at} is no longer retained: restart the listing without at and after");
             refuse(StatusCode::GONE, &why)
         })?;

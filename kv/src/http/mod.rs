@@ -1,6 +1,8 @@
 //! The HTTP API of a node.
 
 mod acceptor;
+mod access;
+mod api;
 mod body;
 mod condition;
 mod connections;
@@ -12,32 +14,37 @@ mod list;
 mod members;
 mod places;
 mod query;
+mod quota;
 mod status;
 mod store;
 mod stream;
 mod transaction;
 mod turn;
 mod watch;
+mod watchers;
 
+pub use api::Api;
 pub use connections::Limits;
 
-use super::backend::{Backend, VALUE_MAX};
+use super::backend::Backend;
 use super::backup_file;
 use super::events::Answers;
 use axum::Router;
 use axum::body::Body;
-use axum::extract::{DefaultBodyLimit, State};
+use axum::extract::State;
 use axum::http::StatusCode;
-use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderValue};
-use axum::middleware::map_response;
+use axum::http::header::CONTENT_TYPE;
+use axum::middleware::map_request_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
 use metrics_exporter_prometheus::PrometheusHandle;
+use quota::Quota;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::watch::Receiver;
+use watchers::Watchers;
 
 /// How often what was measured is put together, so that it does not pile up while nobody asks for it.
 const UPKEEP: Duration = Duration::from_secs(5);
@@ -51,18 +58,26 @@ struct Context<K> {
     metrics: PrometheusHandle,
     /// How long a client may take to send a body.
     patience: Duration,
+    quota: Arc<Quota>,
+    watchers: Arc<Watchers>,
 }
 
 impl<K> Clone for Context<K> {
     fn clone(&self) -> Self {
-        Context { backend: self.backend.clone(), metrics: self.metrics.clone(), patience: self.patience }
+        Context {
+            backend: self.backend.clone(),
+            metrics: self.metrics.clone(),
+            patience: self.patience,
+            quota: self.quota.clone(),
+            watchers: self.watchers.clone(),
+        }
     }
 }
 
 /// Serves until it is told to end; requests that have begun are answered.
 pub async fn serve<K: Backend>(
     web: TcpListener,
-    limits: Limits,
+    Api { limits, access, tls, quota, watchers }: Api,
     backend: Arc<K>,
     metrics: PrometheusHandle,
     mut ending: Receiver<bool>,
@@ -70,13 +85,18 @@ pub async fn serve<K: Backend>(
     let upkeep = tokio::spawn(keep_up(metrics.clone()));
     let end = async move { _ = ending.wait_for(|end| *end).await };
     let status = backend.node().status();
-    let answers = Arc::new(Answers::new(&status.cluster, status.id, limits.timeout));
-    let router = router(Context { backend, metrics, patience: limits.patience });
-    connections::serve(web, (router, answers), limits, end).await;
+    let answers = Answers::new(&status.cluster, status.id, limits.timeout);
+    let context = Context { backend, metrics, patience: limits.patience, quota, watchers };
+    let server = connections::Server { router: router(context.clone()), access, tls, answers, limits };
+    tokio::select! {
+        () = connections::serve(web, server, end) => {}
+        () = watch::end_during_outages(&*context.backend, &context.watchers) => {}
+    }
     upkeep.abort();
 }
 
 fn router<K: Backend>(context: Context<K>) -> Router {
+    let buffered = map_request_with_state(context.patience, body::buffered);
     Router::new()
         .route("/kv/{*key}", get(store::get::<K>).put(store::put::<K>).delete(store::delete::<K>))
         .route("/kv", get(list::list::<K>))
@@ -84,8 +104,8 @@ fn router<K: Backend>(context: Context<K>) -> Router {
         .route("/watch", get(watch::watch::<K>))
         .route("/leases", post(leases::grant::<K>))
         .route("/leases/{lease}", get(leases::look::<K>).post(leases::renew::<K>).delete(leases::end::<K>))
-        .route("/members", get(members::list::<K>).post(members::add::<K>))
-        .route("/members/{node}", put(members::relocate::<K>).delete(members::remove::<K>))
+        .route("/members", get(members::list::<K>).post(members::add::<K>).route_layer(buffered.clone()))
+        .route("/members/{node}", put(members::relocate::<K>).delete(members::remove::<K>).route_layer(buffered))
         .route("/backup", get(copy::<K>))
         .route("/status", get(status::status::<K>))
         .route("/metrics", get(status::metrics::<K>))
@@ -97,15 +117,7 @@ fn router<K: Backend>(context: Context<K>) -> Router {
         .method_not_allowed_fallback(|| async {
             (StatusCode::METHOD_NOT_ALLOWED, "method not allowed; see the Allow header\n")
         })
-        .layer(DefaultBodyLimit::max(VALUE_MAX))
-        .layer(map_response(not_kept))
         .with_state(context)
-}
-
-/// Says that nobody on the way may keep the answer: it would be given to others when it is no longer true.
-async fn not_kept(mut answer: Response) -> Response {
-    answer.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(NOT_KEPT));
-    answer
 }
 
 /// What a client is told whose request comes to nothing: a sentence.

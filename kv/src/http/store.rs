@@ -10,7 +10,7 @@ use super::{Context, Refused, refuse};
 use crate::backend::{Answer, Backend, KEY_MAX};
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Request, State};
-use axum::http::header::{CONNECTION, CONTENT_TYPE, ETAG};
+use axum::http::header::{CONNECTION, ETAG};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use synod::service::key_value::keyspace::{Branch, Change, Transaction};
@@ -28,14 +28,18 @@ struct Special {
     lease: Option<u64>,
 }
 
+/// Lends a stored value to a response without copying it.
+struct Shared(Bytes);
+
+impl AsRef<[u8]> for Shared {
+    fn as_ref(&self) -> &[u8] {
+        &self.0
+    }
+}
+
 /// The value of a key: 200 and its version, 304 if the client has that, 412 if it wants another, or 404.
-pub async fn get<K: Backend>(
-    State(context): State<Context<K>>,
-    key: KeyOfPath,
-    uri: Uri,
-    headers: HeaderMap,
-) -> Response {
-    let (key, wanted) = match asked(key, &uri, &headers) {
+pub async fn get<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
+    let (key, wanted) = match asked(key, request.uri(), request.headers()) {
         Ok(asked) => asked,
         Err(refused) => return refused.into_response(),
     };
@@ -69,15 +73,11 @@ pub async fn put<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, 
 }
 
 /// Takes the value of a key away, if it has one: 200, or 412 if it holds something else than it should.
-pub async fn delete<K: Backend>(
-    State(context): State<Context<K>>,
-    key: KeyOfPath,
-    uri: Uri,
-    headers: HeaderMap,
-) -> Response {
+pub async fn delete<K: Backend>(State(context): State<Context<K>>, key: KeyOfPath, request: Request) -> Response {
+    let (head, _) = request.into_parts();
     let done = async {
-        let (key, wanted) = asked(key, &uri, &headers)?;
-        match Special::by(&headers)? {
+        let (key, wanted) = asked(key, &head.uri, &head.headers)?;
+        match Special::by(&head.headers)? {
             Some(Special { lease: Some(_), .. }) => {
                 return Err(refuse(StatusCode::BAD_REQUEST, "the Lease header is valid only with PUT"));
             }
@@ -157,14 +157,18 @@ async fn write<K: Backend>(
 }
 
 async fn perform<K: Backend>(context: &Context<K>, command: Command) -> Result<Answer, Refused> {
+    let _reservation = match command {
+        Command::Put { .. } => Some(context.quota.admit(&context.backend, &command.clone().into()).await?),
+        Command::Get { .. } | Command::Delete { .. } => None,
+    };
     context.backend.perform(command).await.map_err(refused)
 }
 
 fn answered(answer: Result<Answer, Refused>) -> Response {
     match answer {
         Ok(Answer::Holds(version, value)) => {
-            let headers = [(ETAG, tag(&version)), (CONTENT_TYPE, "application/octet-stream".to_string())];
-            (headers, value.to_vec()).into_response()
+            // axum sends bytes as application/octet-stream.
+            ([(ETAG, tag(&version))], axum::body::Bytes::from_owner(Shared(value))).into_response()
         }
         Ok(Answer::Nothing) => refuse(StatusCode::NOT_FOUND, "key not found").into_response(),
         Ok(Answer::Done(version)) => [(ETAG, tag(&version))].into_response(),

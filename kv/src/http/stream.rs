@@ -5,12 +5,12 @@
 //! discards input, within size and time limits, until the client closes too.
 
 use super::turn::Turn;
+use crate::endpoint::Connection;
 use std::io::{self, IoSlice};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
 use tokio::time::{Sleep, sleep};
 use tokio_io_timeout::TimeoutStream;
 
@@ -19,7 +19,7 @@ const REST_MAX: usize = 64 << 20;
 
 /// The stream of a client.
 pub struct Stream {
-    inner: Pin<Box<TimeoutStream<TcpStream>>>,
+    inner: Pin<Box<TimeoutStream<Box<dyn Connection>>>>,
     turn: Turn,
     /// What is to be written in place of what hyper has said by itself.
     own: Vec<u8>,
@@ -32,7 +32,7 @@ pub struct Stream {
 }
 
 impl Stream {
-    pub fn new(stream: TcpStream, turn: Turn, patience: Duration) -> Self {
+    pub fn new(stream: Box<dyn Connection>, turn: Turn, patience: Duration) -> Self {
         let mut inner = Box::pin(TimeoutStream::new(stream));
         inner.as_mut().set_write_timeout_pinned(Some(patience));
         Stream { inner, turn, own: Vec::new(), patience, closing: None, rest: REST_MAX }

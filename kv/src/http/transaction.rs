@@ -19,7 +19,7 @@ use std::iter::once;
 use synod::service::key_value::keyspace::{
     Action, Branch, Change, KEYS, LEASES, Reply, Requirement, Transacted, Transaction,
 };
-use synod::service::key_value::{Held, Key};
+use synod::service::key_value::{Held, Key, KeyValue};
 
 /// How many conditions and steps a transaction must not exceed, all together.
 const STEPS_MAX: usize = 128;
@@ -111,12 +111,37 @@ pub async fn carry_out<K: Backend>(
     named: Option<Named>,
     mut transaction: Transaction,
 ) -> Result<Transacted, Refused> {
-    let identity = named.map(|named| named.of(&transaction));
-    transaction.identity = identity;
-    match context.backend.act(Action::Transact(transaction)).await.map_err(failure::refused)? {
+    transaction.identity = named.map(|named| named.of(&transaction));
+    let mut reply = submit(context, transaction.clone()).await?;
+    if reply == Reply::Forgotten {
+        let store = context.backend.view().await.map_err(failure::refused)?;
+        if is_unapplied(&transaction, store.map())
+            && let Some(identity) = &mut transaction.identity
+        {
+            // If an earlier attempt is still in flight, its changes get a later version.
+            identity.since = Some(store.map().version() + 1);
+            reply = submit(context, transaction).await?;
+        }
+    }
+    match reply {
         Reply::Transacted(done) => Ok(done),
         other => Err(declined(other)),
     }
+}
+
+async fn submit<K: Backend>(context: &Context<K>, transaction: Transaction) -> Result<Reply, Refused> {
+    let action = Action::Transact(transaction);
+    let _reservation = context.quota.admit(&context.backend, &action).await?;
+    context.backend.act(action).await.map_err(failure::refused)
+}
+
+/// Returns `true` if the keys prove that no earlier attempt changed anything: each branch with changes would have
+/// replaced or deleted a value that is no newer than `since`.
+fn is_unapplied(transaction: &Transaction, keys: &KeyValue) -> bool {
+    let Some(since) = transaction.identity.as_ref().and_then(|identity| identity.since) else { return false };
+    let is_untouched = |change: &Change| keys.get(&change.key).is_some_and(|held| held.version <= since);
+    let branches = [&transaction.then, &transaction.otherwise];
+    branches.iter().all(|branch| branch.changes.is_empty() || branch.changes.iter().any(is_untouched))
 }
 
 /// What a client is told for whom nothing was done.
@@ -138,8 +163,8 @@ pub fn declined(reply: Reply) -> Refused {
             refuse(StatusCode::UNPROCESSABLE_ENTITY, why)
         }
         Reply::Forgotten => {
-            let why = "the result of any earlier attempt is no longer retained: read the key before retrying; this \
-             attempt had no effect";
+            let why = "the result of any earlier attempt is no longer retained: read the key before retrying, and \
+             take since from a current version, such as that of GET /kv?limit=1; this attempt had no effect";
             refuse(StatusCode::GONE, why)
         }
         _ => failure::refused(Failure::Unknown),

@@ -1,126 +1,163 @@
 //! `GET /watch`: streams the changes to keys with a prefix, without gaps, as server-sent events for `EventSource`.
 //!
 //! The server buffers nothing per client except the version that it has reached. A client that reads too slowly or
-//! reconnects too late finds that the changes have been compacted, and gets an error that says how to resume.
+//! reconnects too late finds that the changes have been discarded, and gets an error that says how to resume.
+//!
+//! Every event with an `id` has `data`, because some parsers ignore it otherwise. `EventSource` reconnects after a
+//! stream ends, and never after another status than 200; the responses are chosen accordingly.
 
 use super::connections::Leave;
 use super::json::entry;
 use super::query::{number, said};
+use super::watchers::Watchers;
 use super::{Context, Refused, failure, refuse};
-use crate::backend::{Backend, Standing};
+use crate::backend::Backend;
 use axum::Extension;
-use axum::body::Body;
+use axum::body::{Body, to_bytes};
 use axum::extract::State;
-use axum::http::header::CONTENT_TYPE;
+use axum::http::header::{ACCEPT, CONTENT_TYPE};
 use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use serde_json::{Value, json};
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
-use synod::service::key_value::keyspace::{Changed, Gone};
-use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until};
+use synod::service::key_value::keyspace::Gone;
+use tokio::task::yield_now;
+use tokio::time::sleep;
 
-/// How often a client is told that all is well, and how far it is, where there is nothing else to say.
-const SIGN: Duration = Duration::from_secs(5);
+const EVENT_STREAM: &str = "text/event-stream";
 
-/// How long a client that reads events waits before it comes back, in milliseconds.
+/// The time that a client waits before it reconnects, in milliseconds.
 const RETRY: u32 = 500;
 
-/// Someone who watches.
-struct Watcher<K> {
-    backend: Arc<K>,
-    standing: watch::Receiver<Standing>,
+/// The ID of the event `gone`, by which the reconnect that follows it is recognized.
+const GONE: &str = "gone";
+
+/// Streams end when the node has been unable to serve for this many seconds, which outlasts an election.
+const OUTAGE_SECONDS: u32 = 3;
+
+struct Watcher {
+    watchers: Arc<Watchers>,
     leave: Leave,
     prefix: String,
-    /// Up to here all changes are told.
+    /// The client has been sent all matching changes up to this version.
     version: u64,
     has_begun: bool,
     is_over: bool,
-    /// When there is something to say, if only that all is well.
-    sign: Instant,
 }
 
 /// Begins after the version that the client names, or now.
 pub async fn watch<K: Backend>(
-    State(Context { backend, .. }): State<Context<K>>,
+    State(Context { backend, watchers, .. }): State<Context<K>>,
     Extension(leave): Extension<Leave>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Refused> {
     let [prefix, after] = said(&uri, ["prefix", "after"])?;
-    // A client that comes back says by itself how far it was.
     let last = headers.get("Last-Event-ID").map(|id| String::from_utf8_lossy(id.as_bytes()).into_owned());
+    if last.as_deref() == Some(GONE) {
+        return Ok(StatusCode::NO_CONTENT.into_response());
+    }
     let after = last.filter(|id| !id.is_empty()).or(after).map(|after| number("after", &after)).transpose()?;
     let now = backend.view().await.map_err(failure::refused)?.map().version();
     if let Some(after) = after.filter(|after| *after > now) {
         return Err(refuse(StatusCode::BAD_REQUEST, &format!("version {after} does not exist yet")));
     }
     leave.yields();
-    let (standing, version) = (backend.standings(), after.unwrap_or(now));
-    let prefix = prefix.unwrap_or_default();
-    let (has_begun, is_over, sign) = (false, false, Instant::now());
-    let watcher = Watcher { backend, standing, leave, prefix, version, has_begun, is_over, sign };
-    let events = futures_util::stream::unfold(watcher, Watcher::next);
-    Ok(([(CONTENT_TYPE, "text/event-stream")], Body::from_stream(events)).into_response())
+    let (prefix, version) = (prefix.unwrap_or_default(), after.unwrap_or(now));
+    let watcher = Watcher { watchers, leave, prefix, version, has_begun: false, is_over: false };
+    let events = futures_util::stream::unfold(watcher, |mut watcher| async {
+        let event = watcher.next().await?;
+        Some((Ok::<_, Infallible>(event), watcher))
+    });
+    Ok(([(CONTENT_TYPE, EVENT_STREAM)], Body::from_stream(events)).into_response())
 }
 
-impl<K: Backend> Watcher<K> {
-    /// Waits for the next thing to say; nothing if the client is to come back.
-    async fn next(mut self) -> Option<(Result<String, Infallible>, Self)> {
-        if self.is_over {
-            return None;
+/// Returns `true` if the client asks for an event stream, as `EventSource` does.
+pub fn accepts_events(headers: &HeaderMap) -> bool {
+    headers.get_all(ACCEPT).iter().any(|types| types.to_str().is_ok_and(|types| types.contains(EVENT_STREAM)))
+}
+
+/// Replaces a transient error by a stream that ends at once, with the reason as a comment, so that the client retries.
+pub async fn retry_if_transient(response: Response) -> Response {
+    if !matches!(response.status(), StatusCode::SERVICE_UNAVAILABLE | StatusCode::GATEWAY_TIMEOUT) {
+        return response;
+    }
+    let why = to_bytes(response.into_body(), usize::MAX).await.unwrap_or_default();
+    let why = String::from_utf8_lossy(&why).replace('\n', " ");
+    ([(CONTENT_TYPE, EVENT_STREAM)], format!("retry: {RETRY}\n: {}\n\n", why.trim_end())).into_response()
+}
+
+/// Ends the streams while the node cannot serve, since another node may know of newer changes. Never returns.
+pub async fn end_during_outages<K: Backend>(backend: &K, watchers: &Watchers) {
+    let mut seconds = 0;
+    loop {
+        sleep(Duration::from_secs(1)).await;
+        seconds = if backend.hindrance().is_some() { seconds + 1 } else { 0 };
+        if seconds >= OUTAGE_SECONDS {
+            watchers.disconnect();
         }
-        self.sign = Instant::now() + SIGN;
+    }
+}
+
+impl Watcher {
+    /// Waits for the next event; returns `None` to end the stream.
+    async fn next(&mut self) -> Option<String> {
         if !self.has_begun {
             self.has_begun = true;
-            return Some((Ok(format!("retry: {RETRY}\nid: {}\n\n", self.version)), self));
+            return Some(format!("retry: {RETRY}\n{}", progress(self.version)));
         }
-        loop {
-            if let Some(event) = self.look() {
-                return Some((Ok(event), self));
+        while !self.is_over {
+            if let Some(event) = self.next_retained() {
+                return Some(event);
             }
+            let Some(mut idle) = self.watchers.idle(&self.prefix, self.version) else {
+                yield_now().await;
+                continue;
+            };
+            let interval = idle.progress_interval;
             tokio::select! {
                 biased;
                 () = self.leave.told() => return None,
-                changed = self.standing.changed() => if changed.is_err() { return None },
-                () = sleep_until(self.sign) => {
-                    // Another node may know more.
-                    if self.backend.hindrance().is_some() {
-                        return None;
-                    }
-                    return Some((Ok(format!("id: {}\n\n", self.version)), self));
+                unchanged_until = idle.woken() => self.version = self.version.max(unchanged_until?),
+                () = sleep(interval) => {
+                    self.version = self.version.max(idle.progress()?);
+                    return Some(progress(self.version));
                 }
             }
         }
+        None
     }
 
-    /// The next event, if there is one. What is looked at is not held on to: while a client is slow, the store goes on.
-    fn look(&mut self) -> Option<String> {
-        let store = self.standing.borrow_and_update().replicated.as_ref()?.machine.clone();
-        let since = match store.changes_since(self.version) {
-            Ok(since) => since,
+    /// Returns the next event from the history, if any. The store is not held on to while a slow client reads.
+    fn next_retained(&mut self) -> Option<String> {
+        let store = self.watchers.store();
+        match store.next_changes(&self.prefix, self.version) {
+            Ok(Some((version, changes))) => {
+                self.version = version;
+                let changes: Vec<Value> = changes.iter().map(|new| entry(&new.key, new.after.as_ref())).collect();
+                let data = json!({ "version": version.to_string(), "changes": changes });
+                Some(format!("id: {version}\ndata: {data}\n\n"))
+            }
+            Ok(None) => {
+                self.version = self.version.max(store.map().version());
+                None
+            }
             Err(Gone(gone)) => {
                 self.is_over = true;
                 let why = format!(
                     "changes up to version {gone} are no longer retained: list the keys, then watch after the \
                      listing's version"
                 );
-                return Some(format!("event: gone\ndata: {}\n\n", json!({ "version": gone.to_string(), "why": why })));
-            }
-        };
-        for (version, changes) in since {
-            self.version = version;
-            let concerned = changes.iter().filter(|change| change.key.starts_with(&self.prefix));
-            let concerned: Vec<Value> =
-                concerned.map(|Changed { key, after, .. }| entry(key, after.as_ref())).collect();
-            if !concerned.is_empty() {
-                let data = json!({ "version": version.to_string(), "changes": concerned });
-                return Some(format!("id: {version}\ndata: {data}\n\n"));
+                let data = json!({ "version": gone.to_string(), "why": why });
+                Some(format!("event: gone\nid: {GONE}\ndata: {data}\n\n"))
             }
         }
-        self.version = self.version.max(store.map().version());
-        None
     }
+}
+
+/// The event has the form of a change, so that clients that ignore event types can handle it.
+fn progress(version: u64) -> String {
+    format!("event: progress\nid: {version}\ndata: {{\"changes\":[],\"version\":\"{version}\"}}\n\n")
 }
