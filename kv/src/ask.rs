@@ -1,5 +1,6 @@
 //! The HTTP client with which commands query a running cluster, through any of its nodes.
 
+use super::endpoint::Endpoint;
 use super::members::Changes;
 use super::refusal;
 use crate::exit::Refusal;
@@ -11,7 +12,6 @@ use hyper_util::rt::TokioIo;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::time::Duration;
-use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 
 /// How long to wait for an answer, and for more of one that is long.
@@ -112,15 +112,16 @@ async fn ask_once(
     path: &str,
     address: Option<&str>,
 ) -> Result<(StatusCode, Vec<u8>), Refusal> {
-    let named = place.trim_start_matches("http://").trim_end_matches('/');
+    let endpoint = Endpoint::new(place)?;
+    let named = endpoint.address;
     let failed = |error: &dyn std::fmt::Display| Refusal(format!("cannot reach {named}: {error}"));
     let late = |_| Refusal(format!("{named} did not respond within {} s", PATIENCE.as_secs()));
     let body = address.map_or(Vec::new(), |address| json!({ "address": address }).to_string().into_bytes());
     let request =
         Request::builder().method(method).uri(path).header("host", named).header("content-length", body.len());
-    let request = request.body(Body::from(body)).map_err(refusal)?;
+    let request = endpoint.authorize(request).body(Body::from(body)).map_err(refusal)?;
     let answering = async {
-        let stream = TcpStream::connect(named).await.map_err(|error| failed(&error))?;
+        let stream = endpoint.connect().await.map_err(|error| failed(&error))?;
         let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|error| failed(&error))?;
         tokio::spawn(connection);
         sender.send_request(request).await.map_err(|error| failed(&error))

@@ -70,8 +70,10 @@ impl<K: Backend> Member<K> {
         );
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
+        let api = http::Api::load(settings)?;
+        let mut observer = api.observer();
         let mut event_log = EventLog::default();
-        let node = Node::builder(K::actor(members.founders()))
+        let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
             .addresses(members.addresses())
             .expecting(K::NODES_MAX)
@@ -81,6 +83,7 @@ impl<K: Backend> Member<K> {
             .watched_by(move |state| {
                 let standing = K::standing_in(state);
                 event_log.tell(&standing);
+                observer.observe::<K>(state, &standing);
                 tell.send_replace(standing);
             });
         let node = match K::early() {
@@ -93,7 +96,7 @@ impl<K: Backend> Member<K> {
         let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
         let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
-        let serving = tokio::spawn(http::serve(web, settings.limits, backend.clone(), metrics, ending));
+        let serving = tokio::spawn(http::serve(web, api, backend.clone(), metrics, ending));
         let noting = tokio::spawn(note_from_time_to_time(members.clone()));
         Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
     }

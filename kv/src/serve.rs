@@ -71,7 +71,7 @@ async fn run_until_told<K: Backend>(
     let taken = |error| Refusal(format!("application.http: cannot listen on {}: {error}", settings.http));
     let web = TcpListener::bind(&settings.http).await.map_err(taken)?;
     let member = Member::<K>::start(&settings, store, peers, web, metrics).await?;
-    out.line(format_args!("http://{}", member.address));
+    out.line(format_args!("{}://{}", settings.scheme(), member.address));
     tokio::select! {
         () = end => {
             member.retire().await;

@@ -44,8 +44,12 @@ impl Backend for Registers {
     const NODES_MAX: usize = 0;
     type Actor = Replica;
 
-    fn actor(founders: usize) -> Replica {
+    fn actor(founders: usize, _: u64) -> Replica {
         replica(Majority::new(founders))
+    }
+
+    fn registers(state: &<Replica as Actor>::State) -> Option<&super::RegisterStorage> {
+        Some(&state.stored)
     }
 
     fn standing_in(_: &<Replica as Actor>::State) -> Standing {

@@ -41,7 +41,7 @@ pub trait Consensus:
     const ENGINE: Engine;
     const CHANGES_MEMBERS: bool;
 
-    fn actor(founders: usize) -> Self;
+    fn actor(founders: usize, history: u64) -> Self;
 
     fn early() -> Option<Box<MayPrecedeSave<Self>>> {
         None
@@ -83,8 +83,8 @@ impl<A: Consensus> Backend for Log<A> {
     const NODES_MAX: usize = if A::CHANGES_MEMBERS { ProcessSet::LIMIT } else { 0 };
     type Actor = A;
 
-    fn actor(founders: usize) -> A {
-        A::actor(founders)
+    fn actor(founders: usize, history: u64) -> A {
+        A::actor(founders, history)
     }
 
     fn early() -> Option<Box<MayPrecedeSave<A>>> {

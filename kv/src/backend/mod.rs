@@ -34,6 +34,9 @@ pub type RaftLog = log::Log<KeyspaceServer>;
 /// The backend of the engine `paxos`.
 pub type PaxosLog = log::Log<PaxosServer>;
 
+/// The contents of all registers of the engine `abd`.
+pub type RegisterStorage = <<Registers as Backend>::Actor as Actor>::Storage;
+
 /// How many bytes a key has at most.
 pub const KEY_MAX: usize = 1024;
 
@@ -88,8 +91,13 @@ pub trait Backend: Send + Sync + 'static {
     /// What the node runs.
     type Actor: Runnable<Storage: Patch>;
 
-    /// The actor of a cluster that so many nodes have founded.
-    fn actor(founders: usize) -> Self::Actor;
+    /// The actor of a cluster that so many nodes have founded, which retains `history` bytes of changes.
+    fn actor(founders: usize, history: u64) -> Self::Actor;
+
+    /// Returns the registers in this state, if the backend has registers.
+    fn registers(_: &<Self::Actor as Actor>::State) -> Option<&RegisterStorage> {
+        None
+    }
 
     /// Which messages may leave a node while its disk writes what their step saves, if any may.
     fn early() -> Option<Box<MayPrecedeSave<Self::Actor>>> {

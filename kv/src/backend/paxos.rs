@@ -4,14 +4,14 @@ use super::log::Consensus;
 use super::{Engine, Replicated, Standing};
 use synod::consensus::multi_paxos::{Role, State};
 use synod::service::key_value::keyspace::Keyspace;
-use synod::service::key_value::{PaxosServer, paxos_server};
+use synod::service::key_value::{PaxosServer, paxos_server_with_history};
 
 impl Consensus for PaxosServer {
     const ENGINE: Engine = Engine::Paxos;
     const CHANGES_MEMBERS: bool = false;
 
-    fn actor(founders: usize) -> PaxosServer {
-        paxos_server(founders)
+    fn actor(founders: usize, history: u64) -> PaxosServer {
+        paxos_server_with_history(founders, history)
     }
 
     fn standing_in(state: &State<Keyspace>) -> Standing {

@@ -4,15 +4,15 @@ use super::log::Consensus;
 use super::{Engine, Replicated, Standing, readers};
 use synod::consensus::raft::{Flow, Role, StateOf};
 use synod::service::key_value::keyspace::Keyspace;
-use synod::service::key_value::{KeyspaceServer, keyspace_server};
+use synod::service::key_value::{KeyspaceServer, keyspace_server_with_history};
 use synod::step::MayPrecedeSave;
 
 impl Consensus for KeyspaceServer {
     const ENGINE: Engine = Engine::Raft;
     const CHANGES_MEMBERS: bool = true;
 
-    fn actor(founders: usize) -> KeyspaceServer {
-        keyspace_server(founders)
+    fn actor(founders: usize, history: u64) -> KeyspaceServer {
+        keyspace_server_with_history(founders, history)
     }
 
     fn early() -> Option<Box<MayPrecedeSave<KeyspaceServer>>> {
@@ -62,7 +62,7 @@ mod tests {
     /// Until then it may have applied less than others know, and take an earlier change of the members for the last.
     #[test]
     fn a_leader_leads_once_something_of_its_term_is_committed() {
-        let (server, id) = (keyspace_server(2), Id::from(0));
+        let (server, id) = (KeyspaceServer::actor(2, 0), Id::from(0));
         let (mut state, _) = start(&server, id, 2, &None).expect("no misuse");
         let said = |term, body| Input::Wire { from: Id::from(1), message: Message { term, body } };
         let steps = [
