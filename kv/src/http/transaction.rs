@@ -252,6 +252,9 @@ fn numbered(name: &str, said: &Value) -> Result<u64, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use synod::consensus::raft::StateMachine;
+    use synod::service::key_value::keyspace::Identity;
+    use synod::service::key_value::{Command, Condition};
 
     fn of(body: &str) -> Result<Transaction, String> {
         let asked = serde_json::from_str(body).map_err(|error| error.to_string())?;
@@ -285,6 +288,25 @@ mod tests {
         assert_eq!(transaction.then.changes, [change("a", Some(&[255]), Some(3)), change("b", None, None)]);
         assert_eq!((&transaction.then.gets[..], transaction.otherwise), (&[Key::from("c")][..], Branch::default()));
         assert_eq!(of(EXAMPLE).map(|transaction| transaction.conditions.len()), Ok(1));
+    }
+
+    #[test]
+    fn an_untouched_key_in_every_branch_proves_that_no_attempt_was_applied() {
+        let mut keys = KeyValue::default();
+        for key in ["cold", "hot"] {
+            keys.apply(&Command::Put { key: key.into(), value: "".into(), condition: Condition::Always });
+        }
+        for (body, expected) in [
+            (r#"{"then": [{"put": "cold", "value": ""}]}"#, true),
+            (r#"{"then": [{"delete": "hot"}, {"delete": "cold"}]}"#, true),
+            (r#"{"then": [{"put": "hot", "value": ""}]}"#, false),
+            (r#"{"then": [{"put": "absent", "value": ""}]}"#, false),
+            (r#"{"then": [{"delete": "cold"}], "else": [{"delete": "hot"}]}"#, false),
+        ] {
+            let identity = Some(Identity { name: "a".into(), checksum: 0, since: Some(1) });
+            let transaction = Transaction { identity, ..of(body).expect("a transaction") };
+            assert_eq!(is_unapplied(&transaction, &keys), expected, "{body}");
+        }
     }
 
     #[test]

@@ -39,7 +39,7 @@ fn event(client: &mut Client) -> (String, Value) {
     loop {
         let event = client.event().expect("an event");
         let line = |name: &str| event.lines().find_map(|line| line.strip_prefix(name)).map(str::to_string);
-        if let Some(data) = line("data: ") {
+        if let Some(data) = line("data: ").filter(|_| !event.contains("event: progress")) {
             let name = line("id: ").or(line("event: ")).expect("a name");
             return (name, serde_json::from_str(&data).expect("JSON"));
         }
@@ -137,7 +137,8 @@ fn who_follows_misses_nothing() {
 
 #[test]
 fn who_is_too_late_is_told_how_to_go_on_and_nobody_keeps_a_node_from_ending() {
-    let (mut nodes, address) = Nodes::single(Engine::Raft);
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "history_bytes = 8388608\n".to_string());
+    let address = nodes.addresses()[0];
     // It takes nothing of what it is sent for now, and so it is behind all the same.
     let mut slow = watch(address, "/watch", None);
     for number in 0..20_u8 {

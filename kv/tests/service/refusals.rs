@@ -70,6 +70,10 @@ fn a_configuration_that_is_wrong_is_refused_with_the_key() {
         (format!("{good}connections = 0\n"), "connections"),
         (format!("{good}patience = 0.0\n"), "patience): must be a positive"),
         (format!("{good}client_timeout = 0.0\n"), "client_timeout (alias"),
+        (format!("{good}quota_bytes = 0\n"), "quota_bytes"),
+        (format!("{good}history_bytes = 64\n"), "history_bytes: must be at least"),
+        (format!("{good}hosts = [\"kv.example:8000\"]\n"), "application.hosts"),
+        (format!("{good}origins = [\"https://shop.example/\"]\n"), "application.origins"),
         (format!("{good}tiemout = 1.0\n"), "tiemout"),
         (good.replace("cluster", "clutser"), "clutser"),
     ];

@@ -1,8 +1,10 @@
 //! Requests that come again; and who has to be there before anything is asked for that earlier versions do not know.
 
-use crate::http::{Answer, Headers, ask};
+use crate::http::{Answer, Client, Headers, ask};
 use crate::nodes::{Engine, Nodes, is_healthy};
 use crate::until;
+use std::thread;
+use synod::service::key_value::keyspace::ANSWERS;
 
 fn told(answer: &Answer) -> (u16, Option<&String>) {
     (answer.status, answer.headers.get("etag"))
@@ -40,6 +42,30 @@ fn a_write_that_comes_again_is_answered_as_before_and_not_done_again() {
     for wrong in ["", "\"", "\"a\" b"] {
         assert_eq!(ask(addresses[0], "PUT", "/kv/milk", &[("Idempotency-Key", wrong)], "1").status, 400, "{wrong:?}");
     }
+}
+
+#[test]
+#[ignore = "makes 10,000 writes"]
+fn since_rejects_only_a_write_that_may_have_been_applied() {
+    let (_nodes, address) = Nodes::single(Engine::Raft);
+    let put = |path, key| ask(address, "PUT", path, &[("Idempotency-Key", key)], "x");
+    assert_eq!(ask(address, "PUT", "/kv/cold", &[], "").headers["etag"], "\"1\"");
+    assert_eq!(put("/kv/once", "a;since=1").status, 200);
+    thread::scope(|scope| {
+        for writer in 0..50 {
+            scope.spawn(move || {
+                let mut client = Client::connect(address).expect("it serves");
+                for turn in 0..=ANSWERS / 50 {
+                    let name = format!("{writer}-{turn}");
+                    let headers = [("Idempotency-Key", name.as_str())];
+                    until("a write", || client.ask("PUT", "/kv/busy", &headers, b"").ok().filter(|a| a.status == 200));
+                }
+            });
+        }
+    });
+    assert_eq!(put("/kv/once", "a;since=1").status, 410);
+    let first = put("/kv/cold", "\"b\";since=1");
+    assert_eq!((first.status, told(&put("/kv/cold", "b;since=1"))), (200, told(&first)));
 }
 
 #[test]

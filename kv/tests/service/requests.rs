@@ -31,6 +31,26 @@ fn no_answer_may_be_kept() {
     }
 }
 
+#[test]
+fn every_route_that_reads_a_body_has_the_timeout() {
+    let mut nodes = Nodes::configured(Engine::Raft, 1, |_| "client_timeout = 2.0\n".to_string());
+    let address = nodes.addresses()[0];
+    let stalled = ["PUT /kv/a", "POST /txn", "POST /leases", "POST /members", "PUT /members/0"].map(|route| {
+        let mut client = Client::connect(address).expect("it serves");
+        let request = format!("{route} HTTP/1.1\r\nHost: node\r\nContent-Length: 10\r\n\r\n{{");
+        client.say(request.as_bytes()).expect("it listens");
+        client
+    });
+    assert_eq!(stalled.map(|mut client| client.answer(true).expect("a response").status), [408; 5]);
+}
+
+#[test]
+fn an_encoded_key_may_contain_dot_segments() {
+    let (_nodes, address) = Nodes::single(Engine::Raft);
+    assert_eq!(ask(address, "PUT", "/kv/users%2F..%2F..%2Fmembers%2F2", &[], "1").status, 200);
+    assert_eq!(ask(address, "GET", "/kv", &[], "").json()["keys"][0]["key"], "users/../../members/2");
+}
+
 /// Otherwise a part would be kept in place of the whole, or a write done that should not be.
 #[test]
 fn what_is_not_understood_changes_nothing() {
