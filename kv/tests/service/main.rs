@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+mod access;
 mod cluster;
 mod conditions;
 mod cuts;
@@ -16,6 +17,7 @@ mod load;
 mod members;
 mod nodes;
 mod proxy;
+mod quota;
 mod refusals;
 mod repeated;
 mod requests;
@@ -25,6 +27,7 @@ mod store;
 mod tls;
 mod transactions;
 mod watched;
+mod watches;
 
 use nodes::until;
 use std::hash::{BuildHasher, RandomState};
