@@ -61,6 +61,9 @@ pub enum MemberChange {
     Remove {
         /// The node's ID
         node: usize,
+        /// Accept the removal even if the other nodes have no reachable majority; it completes once they have one
+        #[arg(long)]
+        force: bool,
     },
     /// Change a node's peer address
     Move {
