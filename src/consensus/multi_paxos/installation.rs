@@ -5,6 +5,7 @@
 
 use super::server::Server;
 use super::{Body, Role, State};
+use crate::consensus::replicated_log::catch_up::CatchUp;
 use crate::consensus::replicated_log::compaction::{Applied, restore};
 use crate::consensus::replicated_log::forwarding::Trigger;
 use crate::consensus::replicated_log::sending::Retry;
@@ -18,12 +19,27 @@ use std::sync::Arc;
 impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     pub(super) fn compact(&mut self) {
         let Some(compaction) = self.paxos.compaction else { return };
+        if self.postpones_compaction() {
+            return;
+        }
         let State { members, acceptor, machine, clients, applied, uncompacted, .. } = &mut *self.state;
         let header = |last| Header { last, configuration: *members, sessions: applied.clone() };
         let applied = Applied { index: acceptor.votes.decided, machine, clients, uncompacted };
         if compaction.compact(self.id, &mut acceptor.durable, applied, header).is_some() {
             self.save();
         }
+    }
+
+    /// Returns whether a follower that is catching up from a snapshot still needs the log.
+    fn postpones_compaction(&mut self) -> bool {
+        let State { acceptor, role: Role::Leader(leader), uncompacted, machine, transfers, arrival, .. } =
+            &mut *self.state
+        else {
+            return false;
+        };
+        let (durable, applied) = (&acceptor.durable, acceptor.votes.decided);
+        CatchUp { durable, transfers, arrival, applied, uncompacted: *uncompacted, size: machine.size() }
+            .postpones_compaction(|follower| Some(leader.followers.get(usize::from(follower))?.voted))
     }
 
     /// Replaces the machine, and all else that slots change, by the state in the server's snapshot.

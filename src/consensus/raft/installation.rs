@@ -20,6 +20,7 @@ use super::message::Body;
 use super::progress::Flow;
 use super::server::Server;
 use super::state::State;
+use crate::consensus::replicated_log::catch_up::CatchUp;
 use crate::consensus::replicated_log::compaction::{Applied, Compaction, restore};
 use crate::consensus::replicated_log::forwarding::Trigger;
 use crate::consensus::replicated_log::sending::Retry;
@@ -32,6 +33,9 @@ impl<M: StateMachine> Server<'_, M> {
     /// Takes a snapshot of the applied entries, if one is due.
     pub(super) fn compact(&mut self) {
         let Some((after, keep)) = self.raft.compaction else { return };
+        if self.postpones_compaction() {
+            return;
+        }
         let State { durable, commit, uncompacted, machine, clients, applied, configurations, .. } = &mut *self.state;
         let header = |last| Header { last, configuration: configurations.at(*commit), sessions: applied.clone() };
         let applied = Applied { index: *commit, machine, clients, uncompacted };
@@ -40,6 +44,13 @@ impl<M: StateMachine> Server<'_, M> {
             configurations.forget(last);
             self.save();
         }
+    }
+
+    /// Returns whether a follower that is catching up from a snapshot still needs the log.
+    fn postpones_compaction(&mut self) -> bool {
+        let State { durable, role, commit, uncompacted, machine, transfers, arrival, .. } = &mut *self.state;
+        CatchUp { durable, transfers, arrival, applied: *commit, uncompacted: *uncompacted, size: machine.size() }
+            .postpones_compaction(|follower| Some(role.progress(follower)?.matched))
     }
 
     /// Replaces the machine, and all else that entries change, by the state in the snapshot.

@@ -61,7 +61,8 @@ pub trait StateMachine: Data {
     /// Returns the size of the state, in the unit of [`weight`](Self::weight). A snapshot is taken only after commands
     /// of at least half this weight have been applied since the last one, or less with [background
     /// snapshots](crate::consensus::raft::Raft::snapshots_ahead). The amortized cost of snapshots is therefore
-    /// proportional to that of the commands.
+    /// proportional to that of the commands. While a follower catches up from a snapshot, the leader postpones
+    /// compaction by commands of up to this weight, so that the follower does not need another snapshot.
     fn size(&self) -> u64 {
         0
     }

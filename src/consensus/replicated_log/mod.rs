@@ -30,6 +30,8 @@ pub mod snapshot;
 
 // Flow control. Public only because mutants of the protocols are compiled outside this crate: not a stable interface.
 #[doc(hidden)]
+pub mod catch_up;
+#[doc(hidden)]
 pub mod forwarding;
 #[doc(hidden)]
 pub mod limits;

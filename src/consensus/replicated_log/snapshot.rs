@@ -10,6 +10,7 @@ use super::entry::Position;
 use super::log::Log;
 use super::parts::Parts;
 use super::proposal_order::Sessions;
+use crate::quorum::ProcessSet;
 use crate::rename::{Rename, Renaming};
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -222,6 +223,9 @@ pub struct Arrival<P> {
     /// The parity of the probes of a Multi-Paxos candidate that waits for entries or parts.
     #[doc(hidden)]
     pub parity: bool,
+    /// On a leader, the followers that are catching up from its snapshot. The servers' states cannot get a field
+    /// without breaking their users.
+    pub(super) catching_up: ProcessSet,
 }
 
 impl<P: Debug> Debug for Arrival<P> {
@@ -234,6 +238,9 @@ impl<P: Debug> Debug for Arrival<P> {
         }
         if self.parity {
             fields.field("parity", &self.parity);
+        }
+        if !self.catching_up.is_empty() {
+            fields.field("catching_up", &self.catching_up);
         }
         fields.finish()
     }
@@ -250,7 +257,7 @@ pub enum Arrived<P> {
 
 impl<P> Default for Arrival<P> {
     fn default() -> Self {
-        Arrival { snapshot: None, early: BTreeMap::new(), parity: false }
+        Arrival { snapshot: None, early: BTreeMap::new(), parity: false, catching_up: ProcessSet::new() }
     }
 }
 
@@ -299,7 +306,6 @@ impl<T: Clone> Log<T> {
 mod tests {
     use super::*;
     use crate::consensus::replicated_log::Entry;
-    use crate::quorum::ProcessSet;
     use proptest::prelude::*;
 
     fn snapshot(index: u64, parts: &[char]) -> Snapshot<char> {
