@@ -8,7 +8,7 @@
 
 use super::members::Roster;
 use super::{Error, Options};
-use crate::quorum::majority;
+use crate::quorum::{ProcessSet, majority};
 use crate::runtime::store::Moment;
 use crate::runtime::transport::tcp::{Acquaintances, StoreNumber};
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ pub(super) struct Directory {
     /// What the file holds. Locked while it is written, and before `content`.
     saved: Mutex<Option<Content>>,
     refused_by: OnceLock<Id>,
-    /// Notified when a peer is seen in a new incarnation, or refuses this replica.
+    /// Notified when a peer is seen in a new incarnation, refuses this replica, or has a newer roster.
     pub news: Notify,
 }
 
@@ -50,6 +50,9 @@ pub(super) struct Content {
     pub addresses: Vec<String>,
     /// The version of the last roster that `addresses` follows.
     roster: u64,
+    /// The newest committed roster that the replica has applied or heard of.
+    #[serde(default)]
+    newest: Option<Roster>,
     stores: BTreeMap<usize, StoreNumber>,
     seen: BTreeMap<usize, Moment>,
 }
@@ -67,6 +70,7 @@ impl Content {
             configured: options.config.addresses.clone(),
             addresses: options.config.addresses.clone(),
             roster: 0,
+            newest: None,
             stores: BTreeMap::new(),
             seen: BTreeMap::new(),
         }
@@ -149,6 +153,7 @@ impl Directory {
 
     /// Takes the addresses of a committed roster, if it is newer than the last. Returns whether it is.
     pub fn learn(&self, roster: &Roster) -> bool {
+        self.note_roster(roster);
         let mut content = self.content();
         let known = content.roster;
         for (&id, (_, role)) in roster.changes.iter().filter(|(_, (version, _))| *version > known) {
@@ -160,6 +165,22 @@ impl Directory {
         }
         content.roster = known.max(roster.version);
         roster.version > known
+    }
+
+    /// Returns the newest known roster.
+    pub fn roster(&self) -> Roster {
+        let content = self.content();
+        content.newest.clone().unwrap_or_else(|| Roster::new(content.founders))
+    }
+
+    /// Keeps a committed roster if it is the newest. Returns whether it is.
+    fn note_roster(&self, roster: &Roster) -> bool {
+        let newest = &mut self.content().newest;
+        let is_newer = roster.version > newest.as_ref().map_or(0, |newest| newest.version);
+        if is_newer {
+            *newest = Some(roster.clone());
+        }
+        is_newer
     }
 
     /// Returns the error with which the replica stops, if a peer has refused its store.
@@ -233,6 +254,19 @@ impl Acquaintances for Directory {
     fn refused_by(&self, peer: Id) {
         let _ = self.refused_by.set(peer);
         self.news.notify_one();
+    }
+
+    fn membership(&self) -> Option<Vec<u8>> {
+        let origin = self.content().origin;
+        postcard::to_stdvec(&(origin, self.roster())).ok()
+    }
+
+    fn merge_membership(&self, _: Id, view: &[u8]) {
+        let Ok((origin, roster)) = postcard::from_bytes::<(u32, Roster)>(view) else { return };
+        let is_valid = origin == self.content().origin && roster.changes.keys().all(|id| *id < ProcessSet::LIMIT);
+        if is_valid && self.note_roster(&roster) {
+            self.news.notify_one();
+        }
     }
 }
 

@@ -16,6 +16,7 @@ use super::options::Limits;
 use super::shared::Shared;
 use super::transfer::Transfer;
 use crate::consensus::raft;
+use crate::quorum::ProcessSet;
 use crate::runtime::{Handle, node};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
@@ -161,6 +162,7 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
                         return refusal;
                     }
                     self.must_save = true;
+                    self.learn(&shared.directory.roster());
                 }
                 _ = retries.tick() => self.on_tick(),
                 _ = rounds.tick() => self.on_round(),
@@ -225,7 +227,14 @@ impl<R: Send + 'static, O: Send + 'static, B: Backend<R, O>> Driver<R, O, B> {
     /// Takes calls from the queue. They stay there while no leader is known, so that a timeout has a definite outcome.
     fn next_batch(&mut self) -> Vec<raft::Request<Command>> {
         let (mut requests, mut bytes) = (Vec::new(), 0);
-        let View { leader: Some(_), next, .. } = *self.shared.view.borrow() else { return requests };
+        let view = self.shared.view.borrow().clone();
+        let Some(leader) = view.leader else { return requests };
+        let next = view.caught_up.and_then(|mut ready| {
+            ready.insert(leader);
+            let next = |ready| view.roster.next_configuration(view.configuration, ready);
+            // The first call spares the usual batch a look at the connections.
+            next(ProcessSet::all(ProcessSet::LIMIT)).and_then(|_| next(ready.intersection(self.shared.reachable())))
+        });
         if let Some(configuration) = next.filter(|next| self.reconfiguring.is_none_or(|(_, asked)| asked != *next)) {
             requests.push(raft::Request::Reconfigure { number: self.number, configuration });
             self.reconfiguring = Some((self.number, configuration));

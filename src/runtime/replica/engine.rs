@@ -32,14 +32,14 @@ pub(super) struct View {
     /// Whether a change of the configuration has begun and is not committed.
     pub is_changing: bool,
     pub roster: Arc<Roster>,
-    /// The configuration that this replica, as the leader, should ask for.
-    pub next: Option<Configuration>,
+    /// The followers that have caught up, if this replica leads and may change the configuration.
+    pub caught_up: Option<ProcessSet>,
 }
 
 impl View {
     pub fn new(founders: usize) -> Self {
         let roster = Arc::new(Roster::new(founders));
-        View { leader: None, configuration: founding(founders), is_changing: false, roster, next: None }
+        View { leader: None, configuration: founding(founders), is_changing: false, roster, caught_up: None }
     }
 }
 
@@ -117,14 +117,14 @@ impl<M: Application> Consensus<M> for Raft<Machine<M>> {
         let is_changing = configurations.index() > state.commit || configurations.current().is_joint();
         // Until an entry of its own term is committed, a leader's roster may be out of date.
         let is_current = state.durable.log.term_at(state.commit) == Some(state.term());
-        let next = match &state.role {
+        let caught_up = match &state.role {
             raft::Role::Leader { followers, .. } if is_current && !is_changing && roster.version > 0 => {
                 let ready = followers.iter().filter(|(_, progress)| progress.matched >= configurations.index().max(1));
-                roster.next_configuration(configurations.current(), ready.map(|(id, _)| *id).collect())
+                Some(ready.map(|(id, _)| *id).collect())
             }
             _ => None,
         };
-        View { leader: state.leader, configuration: configurations.at(state.commit), is_changing, roster, next }
+        View { leader: state.leader, configuration: configurations.at(state.commit), is_changing, roster, caught_up }
     }
 
     fn load(message: &Self::Wire) -> Load {
@@ -164,7 +164,7 @@ impl<M: Application> Consensus<M> for MultiPaxos<Machine<M>, Majority> {
 
     fn view(state: &Self::State) -> View {
         let roster = state.machine.roster.clone();
-        View { leader: state.leader, configuration: state.members, is_changing: false, roster, next: None }
+        View { leader: state.leader, configuration: state.members, is_changing: false, roster, caught_up: None }
     }
 
     fn load(message: &Self::Wire) -> Load {

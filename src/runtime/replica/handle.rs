@@ -9,13 +9,19 @@ use super::members::{Member, Role};
 use super::options::FIXED_MEMBERS;
 use super::shared::Shared;
 use super::{COMMAND_LIMIT, Engine, Error};
+use crate::consensus::replicated_log::configuration::has_majority;
+use crate::quorum::ProcessSet;
 use crate::runtime::node::{self, config::no_address};
 use serde::{Serialize, de::DeserializeOwned};
 use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
+
+/// The time that a running replica may take to connect, with the transport's default backoff.
+const RECONNECTION: Duration = Duration::from_secs(3);
 
 /// A running replica of a state machine with commands `C` and outputs `O`. See [the module](super) for an example.
 ///
@@ -158,8 +164,9 @@ impl<C, O> Replica<C, O> {
     ///
     /// # Errors
     ///
-    /// See [`add_voter`](Self::add_voter).
+    /// See [`add_voter`](Self::add_voter). Like a [removal](Self::remove), a demotion must leave a reachable majority.
     pub async fn add_learner(&self, id: usize, address: impl Into<String>) -> Result<(), Error> {
+        self.check_majority_without(id).await?;
         self.change(id, Role::Learner(address.into())).await
     }
 
@@ -168,7 +175,19 @@ impl<C, O> Replica<C, O> {
     /// # Errors
     ///
     /// See [`add_voter`](Self::add_voter). A replica cannot remove itself, since it would not learn the outcome.
+    /// [`Error::Invalid`] if this replica cannot reach a majority of the voters that would remain.
     pub async fn remove(&self, id: usize) -> Result<(), Error> {
+        self.check_majority_without(id).await?;
+        self.force_remove(id).await
+    }
+
+    /// Records the removal of a replica even if the remaining voters have no reachable majority. The leader completes
+    /// it once they have one. Until then the replica still votes, and must keep running.
+    ///
+    /// # Errors
+    ///
+    /// See [`add_voter`](Self::add_voter).
+    pub async fn force_remove(&self, id: usize) -> Result<(), Error> {
         self.change(id, Role::Removed).await
     }
 
@@ -209,6 +228,30 @@ impl<C, O> Replica<C, O> {
             )),
         };
         Err(Error::Unknown(cause.into()))
+    }
+
+    /// Fails if the cluster has a reachable majority, and would have none without the vote of replica `id`.
+    async fn check_majority_without(&self, id: usize) -> Result<(), Error> {
+        let deadline = Instant::now() + self.shared.timeout.min(RECONNECTION);
+        loop {
+            let View { configuration, roster, .. } = self.shared.view.borrow().clone();
+            let (voters, reachable) = (configuration.voters(), self.shared.reachable());
+            let others: ProcessSet = voters.iter().filter(|voter| usize::from(*voter) != id).collect();
+            let remaining = others.intersection(roster.voters());
+            // These calls change no vote, or fail for another reason.
+            let is_moot = others == voters || remaining.is_empty() || self.shared.engine == Engine::MultiPaxos;
+            if is_moot || has_majority(remaining, reachable) || !configuration.is_quorum(reachable) {
+                return Ok(());
+            }
+            if Instant::now() >= deadline {
+                let down: Vec<usize> = remaining.difference(reachable).iter().map(usize::from).collect();
+                return Err(Error::Invalid(format!(
+                    "without replica {id} the cluster would have no majority, because the replicas {down:?} are \
+                     unreachable; start or remove those first"
+                )));
+            }
+            sleep(RECONNECTION / 100).await;
+        }
     }
 
     fn objection(&self, id: usize, role: &Role) -> Option<String> {

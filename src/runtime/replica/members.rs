@@ -2,6 +2,7 @@
 //! reconciles Raft's configuration with it.
 
 use crate::consensus::replicated_log::Configuration;
+use crate::consensus::replicated_log::configuration::has_majority;
 use crate::quorum::ProcessSet;
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
@@ -85,16 +86,12 @@ impl Roster {
         matches!(self.changes.get(&id), Some((_, Role::Removed)))
     }
 
-    /// Returns the next configuration on the way to this roster. A future voter is a learner until it is `ready`, so
-    /// one that never starts does not hold up other changes.
+    /// Returns the [next configuration](next_configuration) on the way to this roster.
     pub fn next_configuration(&self, current: Configuration, ready: ProcessSet) -> Option<Configuration> {
-        let voters = self.voters().intersection(current.voters().union(ready));
-        let voters = if voters.is_empty() { current.voters() } else { voters };
-        let members = self.those(|role| *role != Role::Removed);
-        Configuration::with_learners(voters, members.difference(voters)).ok().filter(|next| *next != current)
+        next_configuration(current, self.voters(), self.those(|role| *role != Role::Removed), ready)
     }
 
-    fn voters(&self) -> ProcessSet {
+    pub fn voters(&self) -> ProcessSet {
         self.those(|role| matches!(role, Role::Voter(_)))
     }
 
@@ -104,6 +101,27 @@ impl Roster {
         let changed = self.changes.iter().filter(|(_, (_, role))| fits(role)).map(|(id, _)| *id);
         founders.chain(changed).map(Id::from).collect()
     }
+}
+
+/// Returns the next configuration on the way from `current` to these `voters` and `members`, or `None` if no step is
+/// possible now. `ready` holds the leader, and the followers that are running and have caught up.
+///
+/// A future voter is a learner until it is ready, so one that never starts holds up nothing. The voters change only if
+/// a majority of the new ones is ready, because a change that has begun cannot be undone without that majority.
+pub fn next_configuration(
+    current: Configuration,
+    voters: ProcessSet,
+    members: ProcessSet,
+    ready: ProcessSet,
+) -> Option<Configuration> {
+    let (before, promoted) = (current.voters(), voters.intersection(ready));
+    let staying = before.intersection(voters);
+    // Removals come first, since the leader may still wait for a promoted learner to get the latest entries.
+    [staying, staying.union(promoted), before.union(promoted), before]
+        .into_iter()
+        .filter(|after| *after == before || has_majority(*after, ready))
+        .filter_map(|after| Configuration::with_learners(after, members.difference(after)).ok())
+        .find(|next| *next != current)
 }
 
 #[cfg(test)]
@@ -123,6 +141,21 @@ mod tests {
         assert_eq!(roster.next_configuration(alone, ProcessSet::new()), Some(learning));
         assert_eq!(roster.next_configuration(learning, ProcessSet::new()), None);
         assert_eq!(roster.next_configuration(learning, ProcessSet::all(2)), Some(configuration(0b10, 0)));
+    }
+
+    #[test]
+    fn a_removal_waits_for_a_majority_of_the_remaining_voters() {
+        let next = |current, wanted, ready| {
+            let [wanted, ready] = [wanted, ready].map(ProcessSet::from_bits);
+            next_configuration(current, wanted, wanted, ready)
+        };
+        // Replica 1 is to go while replica 2 is down.
+        let three = configuration(0b111, 0);
+        assert_eq!(next(three, 0b101, 0b011), None);
+        assert_eq!(next(three, 0b101, 0b111), Some(configuration(0b101, 0)));
+        assert_eq!(next(three, 0b001, 0b011), Some(configuration(0b001, 0)));
+        assert_eq!(next(three, 0b1101, 0b0011), Some(configuration(0b0111, 0b1000)));
+        assert_eq!(next(configuration(0b0111, 0b1000), 0b1101, 0b1011), Some(configuration(0b1101, 0)));
     }
 
     #[test]

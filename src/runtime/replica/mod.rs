@@ -84,6 +84,9 @@ pub use disk::DiskStateMachine;
 pub use error::{Error, MachineError, Outcome};
 pub use handle::Replica;
 pub use members::Member;
+// Public for the key-value server alone.
+#[doc(hidden)]
+pub use members::next_configuration;
 pub use options::{Engine, Options};
 
 /// The maximum size of an encoded command or query, in bytes: 1 MiB.

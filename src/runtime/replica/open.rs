@@ -17,6 +17,7 @@ use crate::patch::Patch;
 use crate::quorum::Majority;
 use crate::runtime::store::disk::{Changes, Fault};
 use crate::runtime::store::{Disk, Owner};
+use crate::runtime::transport::Transport;
 use crate::runtime::transport::tcp::{StoreNumber, Tcp};
 use crate::runtime::{Config, Handle, Node, node};
 use serde::{Serialize, de::DeserializeOwned};
@@ -133,6 +134,7 @@ async fn start_on<E: Consensus<M>, M: Application>(
     let Content { store: number, founders, origin, is_admitted, addresses, .. } = directory.content().clone();
     let directory = Arc::new(directory);
     let tcp = tcp.with_settings(config.transport.clone()).with_store(number, store.history(), directory.clone());
+    let counters = Transport::<Wire<E::Wire>>::counters(&tcp);
     let readiness = Readiness { is_admitted, stored: stored.unwrap_or(u64::MAX) };
     let host = Host {
         engine: E::create(Machine::new(machine, stored.is_some(), founders), founders, limits),
@@ -163,6 +165,7 @@ async fn start_on<E: Consensus<M>, M: Application>(
         timeout,
         limits,
         directory,
+        counters,
         subscribers: Subscribers::new(STREAM_BYTES),
         room: Arc::new(Semaphore::new(limits.in_flight() as usize)),
         view,

@@ -5,7 +5,9 @@ use super::directory::{Directory, lock};
 use super::engine::View;
 use super::options::Limits;
 use super::{Engine, Error};
+use crate::quorum::ProcessSet;
 use crate::runtime::node;
+use crate::runtime::transport::Counters;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
@@ -17,6 +19,7 @@ pub(super) struct Shared {
     pub timeout: Duration,
     pub limits: Limits,
     pub directory: Arc<Directory>,
+    pub counters: Arc<Counters>,
     pub subscribers: Subscribers,
     /// A permit for each byte that may be in flight.
     pub room: Arc<Semaphore>,
@@ -39,11 +42,17 @@ impl Shared {
         *noted = Some((Instant::now(), obstacle));
     }
 
+    /// Returns this replica, and those that it is connected to.
+    pub fn reachable(&self) -> ProcessSet {
+        let peers = self.counters.reachable().into_iter().filter(|id| usize::from(*id) < ProcessSet::LIMIT);
+        peers.chain([self.id.into()]).collect()
+    }
+
     /// Returns the error of a call that has timed out.
     pub fn unavailable(&self) -> Error {
         let (awaited, view) = (self.directory.awaited(), self.view.borrow().clone());
         let obstacle = lock(&self.obstacle).clone().filter(|(noted, _)| noted.elapsed() < self.timeout);
-        Error::Unavailable(if view.roster.is_removed(self.id) {
+        Error::Unavailable(if self.directory.roster().is_removed(self.id) {
             "this replica was removed from the cluster; use another".to_string()
         } else if !awaited.is_empty() {
             format!("this replica is new and waits for its first contact with the replicas {awaited:?}; start them")

@@ -46,6 +46,21 @@ pub trait Acquaintances: Debug + Send + Sync + 'static {
     /// Reports that `peer` has rejected this node, because it has recorded another storage ID or a later position for
     /// it. The node then has no further connections.
     fn refused_by(&self, peer: Id);
+
+    /// Returns this node's view of the cluster's membership, in the application's encoding and at most 64 KiB long.
+    /// This method must not block, and must return either always `Some` or always `None`, the default.
+    ///
+    /// While a node cannot connect to a peer, it exchanges views with that peer once per keepalive interval, even if
+    /// the peer does not know it. A node that has missed a membership change can then add the peers that it lacks.
+    fn membership(&self) -> Option<Vec<u8>> {
+        None
+    }
+
+    /// Receives the [view](Self::membership) of node `from`, which may be outdated, and which without TLS is not
+    /// authenticated. This method must not block.
+    fn merge_membership(&self, from: Id, view: &[u8]) {
+        let _ = (from, view);
+    }
 }
 
 /// A store, and whom it knows.

@@ -4,6 +4,7 @@
 use super::acquaintances::addressee;
 use super::backoff::Backoff;
 use super::connection::{self, Connection};
+use super::gossip;
 use super::handshake::{self, Failure, number};
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::Addresses;
@@ -26,7 +27,10 @@ pub(super) fn follow<W: DeserializeOwned + Send + 'static>(
     shared.reconcile(addresses, |peer| {
         let (dialing, peer) = (shared.clone(), peer.clone());
         shared.runtime.spawn(async move {
-            peer.end.run_until_cancelled(keep_connected(&dialing, &peer)).await;
+            let work = async {
+                tokio::join!(keep_connected(&dialing, &peer), gossip::while_disconnected(&dialing, &peer));
+            };
+            peer.end.run_until_cancelled(work).await;
             peer.queue.clear();
         });
     })
@@ -135,9 +139,7 @@ async fn greet<W>(shared: &Shared<W>, peer: &Peer, stream: TcpStream) -> Result<
     let known = shared.known.as_ref().and_then(|known| known.others.store_of(peer.id));
     let looked_for = (peer.id, addressee(peer.id, known));
     let (incarnation, knows_control) = handshake::present_to(&mut channel.stream, &shared.identity, looked_for).await?;
-    if !shared.recognises(peer.id, incarnation).await {
-        return Err(Failure::Refused(Refusal::Store));
-    }
+    shared.check_store(peer.id, incarnation).await?;
     if !peer.is_current(incarnation) {
         return Err(Failure::Refused(Refusal::Incarnation));
     }

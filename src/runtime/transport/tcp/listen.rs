@@ -1,7 +1,9 @@
 //! Accepts incoming connections and identifies the remote node.
 
+use super::acquaintances;
 use super::channel::{Channel, Proof, Stream};
 use super::connection::{self, Connection};
+use super::gossip;
 use super::half_open::HalfOpen;
 use super::handshake::{self, Failure, Hello, life};
 use super::peers::{Peer, Shared};
@@ -87,7 +89,14 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     stream.set_nodelay(true)?;
     let Channel { mut stream, proof } = shared.protection.accept(stream).await?;
     match recognise(shared, &mut stream, &proof).await {
-        Ok(Known { peer, incarnation, turn, end }) => {
+        Ok(Caller::Query(id)) => {
+            match shared.known.as_ref().filter(|known| known.others.membership().is_some()) {
+                Some(known) => gossip::answer(known, &mut stream, id).await?,
+                None => handshake::refuse(&mut stream, &Failure::Connected).await?,
+            }
+            Err(Failure::Connected)
+        }
+        Ok(Caller::Peer(Known { peer, incarnation, turn, end })) => {
             handshake::welcome(&mut stream, &shared.identity).await?;
             shared.compare(&mut stream, &peer, incarnation).await?;
             Ok(Met { connection: Connection { stream, incarnation, turn: Some(turn), knows_control: None }, peer, end })
@@ -100,6 +109,13 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     }
 }
 
+/// A node that has dialed, and is not rejected.
+enum Caller {
+    /// It asks about its store, or [gossips](gossip). It need not be a peer.
+    Query(Id),
+    Peer(Known),
+}
+
 /// A peer whose messages are the next to be taken in.
 struct Known {
     peer: Arc<Peer>,
@@ -109,13 +125,23 @@ struct Known {
 }
 
 /// Whether the other side is a peer, in its latest incarnation, and needs a connection.
-async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Known, Failure> {
+async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
     let Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
     if !proof.allows(&shared.identity, id) {
         return Err(Failure::Refused(Refusal::Identity));
     }
-    let peer = shared.peer(id).ok_or(Failure::Refused(Refusal::Stranger))?;
+    let is_query = incarnation > 0 && life(incarnation) == 0;
+    let Some(peer) = shared.peer(id) else {
+        // A node that knows this ID by another store belongs to an earlier cluster of the same name.
+        let may_gossip = |known: &acquaintances::Known| {
+            known.others.membership().is_some() && acquaintances::store(to).is_none_or(|store| store == known.store)
+        };
+        return match is_query && shared.known.as_ref().is_some_and(may_gossip) {
+            true => Ok(Caller::Query(id)),
+            false => Err(Failure::Refused(Refusal::Stranger)),
+        };
+    };
     if shared.is_refused() {
         // Whoever were refused by this node would take itself for the one that has lost something.
         return Err(Failure::RefusedByPeer(Refusal::Store));
@@ -123,12 +149,9 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
     if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, to)) {
         return Err(Failure::Refused(Refusal::Node));
     }
-    if !shared.recognises(id, incarnation).await {
-        return Err(Failure::Refused(Refusal::Store));
-    }
-    if incarnation > 0 && life(incarnation) == 0 {
-        // It has only asked.
-        return Err(Failure::Connected);
+    shared.check_store(id, incarnation).await?;
+    if is_query {
+        return Ok(Caller::Query(id));
     }
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
     let turn = tokio::select! {
@@ -138,5 +161,5 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         () = peer.has_common(true), if shared.leads(id) => return Err(Failure::Connected),
         turn = peer.turn.clone().lock_owned() => turn,
     };
-    Ok(Known { peer, incarnation, turn, end })
+    Ok(Caller::Peer(Known { peer, incarnation, turn, end }))
 }

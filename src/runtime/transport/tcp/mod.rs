@@ -26,7 +26,8 @@
 //! [`Settings::half_open`] incoming handshakes, and two connections per peer.
 //!
 //! A node that is given its [storage ID](Tcp::with_store) is rejected by its peers if its storage is later replaced or
-//! rolled back.
+//! rolled back. Such nodes can also [exchange their views of the membership](Acquaintances::membership) while they are
+//! not connected.
 //!
 //! Without TLS, anyone who can reach the port and knows the cluster name and IDs can impersonate any node and read its
 //! messages. Expose the port only to a trusted network.
@@ -68,6 +69,7 @@ mod error;
 #[cfg(feature = "nodes-tls")]
 mod expiry;
 pub mod frame;
+mod gossip;
 mod half_open;
 // Public for `proofs/fuzz` alone.
 #[doc(hidden)]

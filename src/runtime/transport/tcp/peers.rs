@@ -143,16 +143,22 @@ impl<W> Shared<W> {
         lock(&self.peers).get(&id).cloned()
     }
 
-    /// Whether the peer of this id may be in this incarnation: it has not another store than it had.
-    pub(super) async fn recognises(&self, id: Id, incarnation: u64) -> bool {
-        match &self.known {
-            None => true,
-            Some(known) if known.others.store_of(id).is_some() => known.accepts(id, incarnation),
-            // Whom it meets is made durable.
-            Some(known) => {
+    /// Fails if the peer has another store than it had, or if its store cannot be recorded.
+    pub(super) async fn check_store(&self, id: Id, incarnation: u64) -> Result<(), Failure> {
+        let Some(known) = &self.known else { return Ok(()) };
+        let is_accepted = match known.others.store_of(id) {
+            Some(_) => known.accepts(id, incarnation),
+            // The first contact is written to disk.
+            None => {
                 let known = known.clone();
                 tokio::task::spawn_blocking(move || known.accepts(id, incarnation)).await.unwrap_or(false)
             }
+        };
+        match known.others.store_of(id) {
+            _ if is_accepted => Ok(()),
+            Some(_) => Err(Failure::Refused(Refusal::Store)),
+            // This node's disk has failed. A refusal would make the peer conclude that it has lost its own store.
+            None => Err(std::io::Error::other("cannot record the peer's storage ID").into()),
         }
     }
 

@@ -1,0 +1,77 @@
+//! Membership gossip between nodes that are not connected.
+//!
+//! A node that was down while the membership changed rejects a new member, and dials a moved one at its old address. If
+//! those are the only other running members, it cannot learn of the change from them. A removed node is rejected by
+//! everyone, and cannot learn why. So a node that has no [common](super::connection) connection to a peer periodically
+//! opens a short connection, on which both send their [view of the membership](super::Acquaintances::membership).
+//!
+//! The connection begins like a query for a storage ID, with incarnation 0, which earlier releases answer and close.
+//! Each view is sent as its length (four bytes, big-endian) and its bytes.
+
+use super::acquaintances::{self, Known, addressee};
+use super::channel::Stream;
+use super::handshake::{self, Answer, Failure};
+use super::peers::{Peer, Shared};
+use crate::runtime::transport::Identity;
+use crate::runtime::transport::counters::Refusal;
+use stateright::actor::Id;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::time::{sleep, timeout};
+
+/// The maximum size of a view, in bytes.
+const LIMIT: usize = 64 << 10;
+
+/// Exchanges views with the peer whenever there has been no common connection for a keepalive interval.
+pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
+    let Some(known) = shared.known.as_ref().filter(|known| known.others.membership().is_some()) else { return };
+    while !known.is_refused() {
+        peer.has_common(false).await;
+        tokio::select! {
+            () = peer.has_common(true) => {}
+            () = async {
+                sleep(shared.settings.keep_alive).await;
+                // Failures to reach the peer are reported by the task that dials it.
+                let _ = timeout(shared.settings.handshake, dial(shared, known, peer)).await;
+            } => {}
+        }
+    }
+}
+
+async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), Failure> {
+    let identity = Identity { incarnation: acquaintances::incarnation(known.store, 0), ..shared.identity.clone() };
+    let address = peer.address.borrow().clone();
+    let mut stream = shared.protection.connect(TcpStream::connect(address).await?, &identity, peer.id).await?.stream;
+    let expected = (peer.id, addressee(peer.id, known.others.store_of(peer.id)));
+    match handshake::present_to(&mut stream, &identity, expected).await {
+        Err(Failure::Connected) => {
+            send(known, &mut stream).await?;
+            receive(known, &mut stream, peer.id).await
+        }
+        answer => answer.map(drop),
+    }
+}
+
+/// Answers a query, and exchanges views if the other node goes on to send one.
+pub(super) async fn answer(known: &Known, stream: &mut Box<dyn Stream>, from: Id) -> Result<(), Failure> {
+    handshake::say(stream, &Answer::Connected).await?;
+    receive(known, stream, from).await?;
+    send(known, stream).await
+}
+
+async fn send(known: &Known, stream: &mut Box<dyn Stream>) -> Result<(), Failure> {
+    let view = known.others.membership().filter(|view| view.len() <= LIMIT).unwrap_or_default();
+    stream.write_all(&[&(view.len() as u32).to_be_bytes()[..], &view].concat()).await?;
+    Ok(stream.flush().await?)
+}
+
+async fn receive(known: &Known, stream: &mut Box<dyn Stream>, from: Id) -> Result<(), Failure> {
+    let length = stream.read_u32().await? as usize;
+    if length > LIMIT {
+        return Err(Failure::Refused(Refusal::Oversized));
+    }
+    let mut view = vec![0; length];
+    stream.read_exact(&mut view).await?;
+    known.others.merge_membership(from, &view);
+    Ok(())
+}
