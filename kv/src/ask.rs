@@ -31,6 +31,33 @@ pub struct Membership {
     pub next: usize,
     /// Its nodes, by their ids.
     pub members: Vec<Place>,
+    /// The version of the last membership change; 0 if there was none, or from an older build.
+    #[serde(default)]
+    pub version: u64,
+    /// The changes that are recorded but not complete.
+    #[serde(default)]
+    pub pending: Vec<Pending>,
+}
+
+/// A membership change that is not complete.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pending {
+    /// The node's ID.
+    pub node: usize,
+    /// Its peer address.
+    pub address: String,
+    /// What is to happen to it.
+    pub change: PendingChange,
+}
+
+/// The kind of a pending change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum PendingChange {
+    /// The node is a member, but does not vote yet.
+    Add,
+    /// The node is no member, but may still vote.
+    Remove,
 }
 
 /// One node, as the others see it.
@@ -52,7 +79,7 @@ impl Membership {
 
     /// What a node that joins has to know.
     pub fn changes(&self) -> Changes {
-        (0..self.next).map(|id| (id, self.address(id).cloned())).collect()
+        (0..self.next).map(|id| (id, self.address(id).cloned())).collect::<Changes>().at(self.version)
     }
 }
 
@@ -69,8 +96,9 @@ pub async fn add(place: &str, address: &str) -> Result<String, Refusal> {
 }
 
 /// Has a node removed; gives what the cluster says.
-pub async fn remove(place: &str, id: usize) -> Result<String, Refusal> {
-    tell(place, Method::DELETE, &format!("/members/{id}"), None).await
+pub async fn remove(place: &str, id: usize, force: bool) -> Result<String, Refusal> {
+    let query = if force { "?force=true" } else { "" };
+    tell(place, Method::DELETE, &format!("/members/{id}{query}"), None).await
 }
 
 /// Tells the cluster where a node is reached now; gives what it says.

@@ -3,7 +3,7 @@
 use super::backend::{Backend, Engine, Standing};
 use super::config::Settings;
 use super::events::EventLog;
-use super::members::{Members, Refused};
+use super::members::Members;
 use super::{events, http, machine, refusal};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::PrometheusHandle;
@@ -73,7 +73,7 @@ impl<K: Backend> Member<K> {
         let mut event_log = EventLog::default();
         let node = Node::builder(K::actor(members.founders()))
             .config(settings.node.clone())
-            .addresses(members.addresses())
+            .addresses(members.peer_addresses())
             .expecting(K::NODES_MAX)
             .store(store)
             .transport(peers)
@@ -127,9 +127,13 @@ impl<K: Backend> Member<K> {
             serving.abort();
         }
         self.beside.iter().for_each(JoinHandle::abort);
-        note(self.members).await;
         let id = self.backend.node().status().id;
-        match timeout(ENDING, self.backend.node().shutdown()).await {
+        let ending = async {
+            // The file is written only while the store is locked.
+            let _ = self.members.save_in_background().await;
+            self.backend.node().shutdown().await
+        };
+        match timeout(ENDING, ending).await {
             Ok(ended) => ended.map_err(refusal),
             Err(_) => Err(Refusal(format!(
                 "node {id} did not shut down within {} s because its disk is unresponsive; acknowledged writes are \
@@ -144,14 +148,7 @@ impl<K: Backend> Member<K> {
 async fn note_from_time_to_time(members: Arc<Members>) {
     loop {
         tokio::time::sleep(NOTING).await;
-        note(members.clone()).await;
-    }
-}
-
-async fn note(members: Arc<Members>) {
-    let noted = tokio::task::spawn_blocking(move || members.keep_what_was_seen()).await;
-    if let Ok(Err(Refused(why))) = noted {
-        tracing::error!("cannot save the progress of the other nodes: {why}");
+        let _ = members.save_in_background().await;
     }
 }
 

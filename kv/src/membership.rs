@@ -17,9 +17,15 @@ pub fn run(args: &Members, out: &mut Output<'_>) -> Result<Exit, Refusal> {
                         if member.votes { "" } else { "  learner (votes once it is running and has caught up)" };
                     out.line(format_args!("{:>2}  {}{votes}", member.node, member.address));
                 }
+                for leaving in roll.pending.iter().filter(|pending| pending.change == ask::PendingChange::Remove) {
+                    let state = "removal pending (keep it running until a majority of the other nodes is up)";
+                    out.line(format_args!("{:>2}  {}  {state}", leaving.node, leaving.address));
+                }
             }
             Some(MemberChange::Add { address }) => out.line(format_args!("{}", ask::add(place, address).await?)),
-            Some(MemberChange::Remove { node }) => out.line(format_args!("{}", ask::remove(place, *node).await?)),
+            Some(MemberChange::Remove { node, force }) => {
+                out.line(format_args!("{}", ask::remove(place, *node, *force).await?));
+            }
             Some(MemberChange::Move { node, address }) => {
                 out.line(format_args!("{}", ask::relocate(place, *node, address).await?));
             }

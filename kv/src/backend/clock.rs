@@ -1,11 +1,18 @@
-//! Expires leases on the leader.
+//! Expires leases.
 //!
-//! A lease's TTL counts from the later of two moments: when this node saw its last renewal, and when this node became
-//! leader. A leader change therefore never expires a lease early. The proposed expiry takes effect only if the lease
-//! has not been renewed in the meantime.
+//! Every node counts down each lease from the moment at which it applies the last renewal, so no lease expires early.
+//! The leader proposes the expiry, which takes effect only if the lease has not been renewed in the meantime.
+//!
+//! A holder cannot renew without a leader, so the countdown pauses while there is none. The first leader change after a
+//! renewal also restarts it, and later ones do not. An abandoned lease therefore lasts about twice its TTL at most,
+//! counting only time with a leader. The countdowns are written to a file, or restarts would extend them without bound.
 
 use super::Standing;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::fs::{self, OpenOptions};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
@@ -13,77 +20,128 @@ use synod::consensus::raft::{Indication, Request};
 use synod::runtime::Handle;
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::time::{Instant, sleep};
 
-/// How long to wait before leases are looked at again: many may be renewed meanwhile.
-const PAUSE: Duration = Duration::from_millis(50);
+/// The name of the file with the countdowns, in the data directory.
+pub const FILE: &str = "synod.leases";
 
-/// How long to wait before the end of a lease is proposed again.
-const AGAIN: Duration = Duration::from_secs(1);
+/// The time between two ticks.
+const TICK: Duration = Duration::from_millis(100);
 
-/// When leases end, by what this node has seen of them.
-#[derive(Default)]
-struct Ends(BTreeMap<u64, End>);
+/// The time between two writes of the file, which is the most that a restart adds to a lease.
+const CHECKPOINT: Duration = Duration::from_millis(500);
 
-struct End {
-    /// How often the lease had been renewed.
+/// The time after which the expiry of a lease is proposed again.
+const RETRY: Duration = Duration::from_secs(1);
+
+/// The countdowns of a node, by lease ID.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Countdowns(BTreeMap<u64, Countdown>);
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Countdown {
+    /// The renewal that it counts from.
     renewals: u64,
-    due: Instant,
+    left: Duration,
+    /// Whether a leader change has restarted it.
+    is_extended: bool,
 }
 
-impl Ends {
-    /// Looks at the leases that last; gives those that are over by now, each with the number of its renewals.
-    fn look(&mut self, store: &Keyspace, now: Instant) -> Vec<(u64, u64)> {
-        self.0.retain(|lease, _| store.lease(*lease).is_some());
-        let mut over = Vec::new();
-        for (number, lease) in store.leases() {
-            let due = now + Duration::from_millis(lease.ttl);
-            let end = self.0.entry(number).or_insert(End { renewals: lease.renewals, due });
-            if end.renewals != lease.renewals {
-                *end = End { renewals: lease.renewals, due };
-            }
-            if end.due <= now {
-                end.due = now + AGAIN;
-                over.push((number, end.renewals));
+/// What has happened since the last tick.
+#[derive(Clone, Copy)]
+enum Tick {
+    /// This time has passed under one leader.
+    Passed(Duration),
+    NewLeader,
+}
+
+impl Countdowns {
+    fn advance(&mut self, store: &Keyspace, tick: Tick) {
+        // After a restart the store is behind the file, until the log is replayed. A lease's ID is a version.
+        self.0.retain(|id, _| *id > store.map().version() || store.lease(*id).is_some());
+        for (id, lease) in store.leases() {
+            let ttl = Duration::from_millis(lease.ttl);
+            match (self.0.get_mut(&id).filter(|known| known.renewals >= lease.renewals), tick) {
+                (None, _) => {
+                    _ = self.0.insert(id, Countdown { renewals: lease.renewals, left: ttl, is_extended: false })
+                }
+                (Some(known), Tick::Passed(time)) => known.left = known.left.saturating_sub(time),
+                (Some(known), Tick::NewLeader) if !known.is_extended => (known.left, known.is_extended) = (ttl, true),
+                (Some(_), Tick::NewLeader) => {}
             }
         }
-        over
     }
 
-    /// When the next one is over.
-    fn next(&self) -> Option<Instant> {
-        self.0.values().map(|end| end.due).min()
+    /// Returns the leases that are over, each with its number of renewals. They are returned again after [`RETRY`].
+    fn take_expired(&mut self) -> Vec<(u64, u64)> {
+        let expired = self.0.iter_mut().filter(|(_, countdown)| countdown.left.is_zero());
+        let retry = |(id, countdown): (&u64, &mut Countdown)| {
+            (countdown.left, countdown.is_extended) = (RETRY, true);
+            (*id, countdown.renewals)
+        };
+        expired.map(retry).collect()
+    }
+
+    /// Reads the file. Without an intact one every countdown starts again, which is safe.
+    fn read(file: &Path) -> Option<Self> {
+        let bytes = fs::read(file).ok()?;
+        let (checksum, rest) = bytes.split_first_chunk()?;
+        let (countdowns, unused) = postcard::take_from_bytes(rest).ok()?;
+        (crc32fast::hash(&rest[..rest.len() - unused.len()]) == u32::from_le_bytes(*checksum)).then_some(countdowns)
+    }
+
+    /// Overwrites the start of the file. It is not synced, since losing it only extends leases.
+    fn write(&self, file: &Path) -> io::Result<()> {
+        let bytes = postcard::to_stdvec(self).map_err(io::Error::other)?;
+        let mut options = OpenOptions::new();
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+        let mut file = options.write(true).create(true).truncate(false).open(file)?;
+        file.write_all(&[&crc32fast::hash(&bytes).to_le_bytes()[..], &bytes].concat())
     }
 }
 
 /// Works until the node stops.
 pub async fn run(
     node: Handle<Request<Action>, Indication<Reply>>,
-    mut standing: watch::Receiver<Standing>,
+    standing: watch::Receiver<Standing>,
     requests: Arc<AtomicU64>,
+    file: PathBuf,
 ) {
-    let mut ends = Ends::default();
-    loop {
-        let next = ends.next();
-        tokio::select! {
-            changed = standing.changed() => if changed.is_err() { return },
-            () = async { sleep_until(next.expect("polled only if there is one")).await }, if next.is_some() => {}
+    let file: Arc<Path> = file.into();
+    let read = spawn_blocking({
+        let file = file.clone();
+        move || Countdowns::read(&file)
+    });
+    let mut countdowns = read.await.ok().flatten().unwrap_or_default();
+    let (mut last, mut written, mut writing) = (None, Instant::now(), None::<JoinHandle<()>>);
+    while standing.has_changed().is_ok() {
+        sleep(TICK).await;
+        let Standing { leader: Some(_), term, replicated: Some(replicated), .. } = standing.borrow().clone() else {
+            last = None;
+            continue;
+        };
+        // Read after the state, so that a countdown never starts before its renewal.
+        let now = Instant::now();
+        let before = last.replace((term, now)).filter(|(before, _)| *before == term);
+        countdowns.advance(&replicated.machine, before.map_or(Tick::NewLeader, |(_, then)| Tick::Passed(now - then)));
+        for (lease, renewals) in if replicated.leads { countdowns.take_expired() } else { Vec::new() } {
+            let command = Action::End { lease, renewals: Some(renewals) };
+            let (node, number) = (node.clone(), requests.fetch_add(1, Relaxed));
+            tokio::spawn(async move {
+                // If this fails, the lease is still there and its expiry is proposed again.
+                let _ = node.call_numbered(Request::Propose { number, command }, number, super::log::number_of).await;
+            });
         }
-        let replicated = standing.borrow_and_update().replicated.clone();
-        match replicated.filter(|replicated| replicated.leads) {
-            None => ends = Ends::default(),
-            Some(replicated) => {
-                for (lease, renewals) in ends.look(&replicated.machine, Instant::now()) {
-                    let command = Action::End { lease, renewals: Some(renewals) };
-                    let (node, number) = (node.clone(), requests.fetch_add(1, Relaxed));
-                    tokio::spawn(async move {
-                        // If it comes to nothing, the lease is still there, and over.
-                        let _ = node.call(Request::Propose { number, command }, Request::is_answered_by).await;
-                    });
-                }
-            }
+        let is_due = !countdowns.0.is_empty() && now - written >= CHECKPOINT;
+        if is_due && writing.as_ref().is_none_or(JoinHandle::is_finished) {
+            let (countdowns, file) = (countdowns.clone(), file.clone());
+            let write = move || {
+                countdowns.write(&file).unwrap_or_else(|error| tracing::debug!("cannot write {file:?}: {error}"));
+            };
+            (written, writing) = (now, Some(spawn_blocking(write)));
         }
-        sleep(PAUSE).await;
     }
 }
 
@@ -92,19 +150,59 @@ mod tests {
     use super::*;
     use synod::consensus::raft::StateMachine;
 
-    #[test]
-    fn a_lease_is_over_when_its_time_has_passed_since_this_node_saw_it_renewed() {
-        let (mut store, mut ends, start) = (Keyspace::default(), Ends::default(), Instant::now());
-        let at = |seconds| start + Duration::from_secs(seconds);
+    fn leased() -> (Keyspace, Countdowns) {
+        let (mut store, mut countdowns) = (Keyspace::default(), Countdowns::default());
         store.apply(&Action::Grant { identity: None, ttl: 10_000 });
-        assert_eq!((ends.look(&store, at(5)), ends.next()), (vec![], Some(at(15))));
+        assert_eq!(pass(&mut countdowns, &store, 60), [], "time before the grant does not count");
+        (store, countdowns)
+    }
+
+    fn pass(countdowns: &mut Countdowns, store: &Keyspace, seconds: u64) -> Vec<(u64, u64)> {
+        countdowns.advance(store, Tick::Passed(Duration::from_secs(seconds)));
+        countdowns.take_expired()
+    }
+
+    #[test]
+    fn a_lease_expires_a_ttl_after_its_last_renewal() {
+        let (mut store, mut countdowns) = leased();
+        assert_eq!(pass(&mut countdowns, &store, 9), []);
         store.apply(&Action::Renew { lease: 1 });
-        assert_eq!((ends.look(&store, at(14)), ends.next()), (vec![], Some(at(24))));
-        assert_eq!(ends.look(&store, at(23)), []);
-        assert_eq!((ends.look(&store, at(24)), ends.next()), (vec![(1, 1)], Some(at(25))));
-        assert_eq!(ends.look(&store, at(25)), [(1, 1)], "it is proposed until it has ended");
-        assert_eq!(Ends::default().look(&store, at(26)), [], "who has just begun to lead gives it all its time");
+        assert_eq!([5, 9].map(|seconds| pass(&mut countdowns, &store, seconds)), [[], []]);
+        assert_eq!(pass(&mut countdowns, &store, 1), [(1, 1)]);
+        assert_eq!(pass(&mut countdowns, &store, 1), [(1, 1)], "it is proposed until it has ended");
         store.apply(&Action::End { lease: 1, renewals: Some(1) });
-        assert_eq!((ends.look(&store, at(30)), ends.next()), (vec![], None));
+        assert_eq!((pass(&mut countdowns, &store, 1), countdowns), (vec![], Countdowns::default()));
+    }
+
+    #[test]
+    fn only_the_first_leader_change_after_a_renewal_extends_a_lease() {
+        let (mut store, mut countdowns) = leased();
+        for renewals in 0..2 {
+            for seconds in [9, 3, 3, 3] {
+                assert_eq!(pass(&mut countdowns, &store, seconds), []);
+                countdowns.advance(&store, Tick::NewLeader);
+            }
+            assert_eq!(pass(&mut countdowns, &store, 1), [(1, renewals)]);
+            store.apply(&Action::Renew { lease: 1 });
+            pass(&mut countdowns, &store, 0);
+        }
+    }
+
+    #[test]
+    fn a_countdown_survives_a_restart_and_a_damaged_file_is_ignored() {
+        let (directory, (granted, mut countdowns)) = (tempfile::tempdir().expect("a directory"), leased());
+        let (file, mut renewed) = (directory.path().join(FILE), granted.clone());
+        renewed.apply(&Action::Renew { lease: 1 });
+        assert_eq!([0, 9].map(|seconds| pass(&mut countdowns, &renewed, seconds)), [[], []]);
+        fs::write(&file, [7; 100]).and_then(|()| countdowns.write(&file)).expect("there is room");
+        let mut countdowns = Countdowns::read(&file).expect("it is intact");
+        for replayed in [&Keyspace::default(), &granted] {
+            assert_eq!(pass(&mut countdowns, replayed, 0), []);
+        }
+        assert_eq!(pass(&mut countdowns, &renewed, 1), [(1, 1)]);
+        let mut bytes = fs::read(&file).expect("it was written");
+        bytes[7] ^= 1;
+        fs::write(&file, bytes).expect("there is room");
+        assert_eq!(Countdowns::read(&file), None);
     }
 }

@@ -6,17 +6,18 @@
 //! has stopped waiting. It may be lost if the node stops first. The outcome of a write that times out is therefore
 //! unknown, unless it has an idempotency key and the client retries it.
 
+use super::membership::{is_gone, objection};
 use super::quorum::{LOOK_AGAIN, NO_MAJORITY, Reach, unhindered};
-use super::reconciler::{Reconciler, is_settled};
+use super::reconciler::Reconciler;
 use super::{
-    Answer, Backend, CROWDED, Changed, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, Replicated, SUSPENDED, Standing,
-    VALUE_MAX,
+    Answer, Backend, CROWDED, Changed, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, REMOVED, Replicated, SUSPENDED,
+    Standing, VALUE_MAX,
 };
-use super::{clock, readers};
-use crate::members::{Change, Changes, KEY, Members, Refused};
+use super::{clock, lag, readers};
+use crate::members::{Change, Changes, KEY, Members, Refused, changes_in};
 use std::marker::PhantomData;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::{Indication, Request, StateMachine};
 use synod::event::Module;
@@ -61,6 +62,8 @@ pub struct Log<A: Consensus> {
     requests: Arc<AtomicU64>,
     /// How many requests of clients the node has not answered.
     waiting: AtomicUsize,
+    /// Whether the node has caught up with the leader.
+    is_current: Arc<AtomicBool>,
     room: Arc<Semaphore>,
     timeout: Duration,
     started: Instant,
@@ -69,8 +72,14 @@ pub struct Log<A: Consensus> {
 /// What clients are told before the node has done anything.
 const STARTING: &str = "the node has just started";
 
+/// What clients are told whose read has timed out.
+const LATE: &str = "timed out waiting for the leader";
+
 /// How long a node that has just started gives the others to say what they can read.
 const SETTLING: Duration = Duration::from_secs(5);
+
+/// How long a running node may take to connect, with the transport's default backoff.
+const RECONNECTION: Duration = Duration::from_secs(3);
 
 /// What a command takes up until it is answered.
 type Room = OwnedSemaphorePermit;
@@ -104,16 +113,32 @@ impl<A: Consensus> Backend for Log<A> {
     ) -> Self {
         let reach = Reach::new(counters, Id::from(node.status().id));
         let (room, requests) = (Arc::new(Semaphore::new(ROOM)), Arc::new(AtomicU64::new(0)));
-        let (node_too, standing_too) = (node.clone(), standing.clone());
-        let reconciler =
-            Reconciler { node: node_too, standing: standing_too, members: members.clone(), requests: requests.clone() };
         if A::CHANGES_MEMBERS {
-            tokio::spawn(reconciler.work());
+            let (node, standing, requests) = (node.clone(), standing.clone(), requests.clone());
+            tokio::spawn(
+                Reconciler { node, standing, reach: reach.clone(), members: members.clone(), requests }.work(),
+            );
         }
-        tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone()));
-        tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone()));
+        let is_initial = members.has_founded_at_this_level(reach.own().into());
+        tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone(), is_initial));
+        let is_current = Arc::new(AtomicBool::new(false));
+        tokio::spawn(lag::probe(node.clone(), standing.clone(), requests.clone(), timeout, is_current.clone()));
+        let countdowns = members.directory().join(clock::FILE);
+        tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone(), countdowns));
         let (waiting, started) = (AtomicUsize::new(0), Instant::now());
-        Log { consensus: PhantomData, node, standing, reach, members, requests, waiting, room, timeout, started }
+        Log {
+            consensus: PhantomData,
+            node,
+            standing,
+            reach,
+            members,
+            requests,
+            waiting,
+            is_current,
+            room,
+            timeout,
+            started,
+        }
     }
 
     fn node(&self) -> &Handle<Request<Action>, Indication<Reply>> {
@@ -157,7 +182,7 @@ impl<A: Consensus> Backend for Log<A> {
         }
         let deadline = Instant::now() + self.timeout;
         let mut tried = None;
-        let (node, addresses) = loop {
+        let node = loop {
             let (mut changes, condition) = match self.perform(Command::Get { key: KEY.into() }).await? {
                 Answer::Holds(version, value) => (Changes::read(&value), version.parse().map(Condition::Version)),
                 _ => (Some(Changes::default()), Ok(Condition::Absent)),
@@ -169,13 +194,16 @@ impl<A: Consensus> Backend for Log<A> {
             };
             // Of an attempt that was not answered it shows here what came of it.
             if let Some((node, _)) = tried.take_if(|(_, made)| made == changes) {
-                break (node, self.members.addresses_with(changes));
+                break node;
             }
             let node = changes.make(&change, &self.members.addresses_with(changes));
             let node = node.map_err(|Refused(why)| Failure::Senseless(why))?;
+            if let Change::Remove { force: false, .. } = change {
+                self.may_remove(node, &self.members.addresses_with(changes), deadline).await?;
+            }
             let put = Command::Put { key: KEY.into(), value: changes.write(), condition };
             match self.perform(put).await {
-                Ok(Answer::Done(_)) => break (node, self.members.addresses_with(changes)),
+                Ok(Answer::Done(_)) => break node,
                 Ok(_) => {}
                 Err(Failure::Unknown) if Instant::now() < deadline + self.timeout => {
                     tried = Some((node, changes.clone()))
@@ -183,15 +211,17 @@ impl<A: Consensus> Backend for Log<A> {
                 Err(failure) => return Err(failure),
             }
         };
-        let done = || {
-            let standing = self.standing.borrow();
-            standing.replicated.as_ref().is_some_and(|replicated| is_settled(replicated, &addresses))
-        };
-        let waits = !matches!(change, Change::Add(_));
-        while waits && !done() && Instant::now() < deadline {
+        // The next request to this node, such as that of a joining node for the members, must see the change.
+        let store = self.view().await.ok();
+        if store.and_then(|store| changes_in(store.map())).is_some_and(|changes| self.members.learn(&changes)) {
+            self.members.save_in_background();
+        }
+        let is_removal = matches!(change, Change::Remove { .. });
+        let is_gone = || self.standing.borrow().replicated.as_ref().is_some_and(|now| is_gone(now, node));
+        while is_removal && !is_gone() && Instant::now() < deadline {
             sleep(LOOK_AGAIN).await;
         }
-        Ok(Changed { node, done: done() })
+        Ok(Changed { node, done: is_removal && is_gone() })
     }
 
     /// A read makes sure that the node has all that was acknowledged before; a clone of the store costs nothing.
@@ -219,19 +249,7 @@ impl<A: Consensus> Backend for Log<A> {
     }
 
     fn hindrance(&self) -> Option<&'static str> {
-        let standing = self.standing.borrow();
-        let Some(Replicated { configuration, .. }) = &standing.replicated else { return Some(STARTING) };
-        if self.members.is_refused() {
-            Some(REFUSED)
-        } else if !self.reach.is_quorum(*configuration) {
-            Some(NO_MAJORITY)
-        } else if !configuration.members().contains(Id::from(self.node.status().id)) {
-            Some(NO_MEMBER)
-        } else if standing.leader.is_none() {
-            Some("there is no leader")
-        } else {
-            None
-        }
+        self.obstacle().or_else(|| (!self.is_current.load(Relaxed)).then_some(lag::BEHIND))
     }
 
     fn pending(&self) -> usize {
@@ -240,8 +258,8 @@ impl<A: Consensus> Backend for Log<A> {
 }
 
 impl<A: Consensus> Log<A> {
-    /// Asks the node. What it has taken in takes up room until it is answered, also when the client has left: so this
-    /// is a task of its own, which nobody cuts off.
+    /// Submits a request to the node. A write takes up room until it is answered, even if the client has left, so it
+    /// runs as a task of its own.
     async fn ask(self: Arc<Self>, action: Action, room: Room) -> (Result<Indication<Reply>, node::Error>, Room) {
         let number = self.requests.fetch_add(1, Relaxed);
         let request = match action.changes_nothing() {
@@ -249,9 +267,8 @@ impl<A: Consensus> Log<A> {
             false => Request::Propose { number, command: action },
         };
         self.waiting.fetch_add(1, Relaxed);
-        let answer = self.node.call(request, Request::is_answered_by).await;
-        self.waiting.fetch_sub(1, Relaxed);
-        (answer, room)
+        let _pending = Pending(&self.waiting);
+        (self.node.call_numbered(request, number, number_of).await, room)
     }
 
     async fn have_done(self: &Arc<Self>, action: Action, deadline: Instant) -> Result<Reply, Failure> {
@@ -264,13 +281,13 @@ impl<A: Consensus> Log<A> {
             _ => return Err(CROWDED),
         };
         loop {
-            unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
-            let asked = tokio::spawn(self.clone().ask(action.clone(), room));
-            let late = match action.changes_nothing() {
-                true => Failure::NothingDone("timed out waiting for the leader"),
-                false => Failure::Unknown,
+            unhindered(|| self.obstacle(), deadline).await.map_err(Failure::NothingDone)?;
+            let asked = self.clone().ask(action.clone(), room);
+            let (answered, late) = match action.changes_nothing() {
+                true => (timeout_at(deadline, asked).await.ok(), Failure::NothingDone(LATE)),
+                false => (timeout_at(deadline, tokio::spawn(asked)).await.ok().and_then(Result::ok), Failure::Unknown),
             };
-            let Ok(Ok((answer, back))) = timeout_at(deadline, asked).await else { return Err(late) };
+            let Some((answer, back)) = answered else { return Err(late) };
             room = back;
             match answer {
                 Ok(Indication::Applied { output, .. } | Indication::Answered { output, .. }) => return Ok(output),
@@ -282,18 +299,72 @@ impl<A: Consensus> Log<A> {
         }
     }
 
-    /// Makes sure that all nodes can read what earlier versions cannot. Waits for it only where they may have just
-    /// started.
+    /// Waits until no node is in the way of an entry that older builds cannot decode. In an upgraded cluster, it waits
+    /// only while the nodes may have just started.
     async fn all_can_read(&self, deadline: Instant) -> Result<(), Failure> {
-        unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
-        let until = deadline.min(self.started + SETTLING);
+        unhindered(|| self.obstacle(), deadline).await.map_err(Failure::NothingDone)?;
         loop {
-            let missing = self.standing.borrow().replicated.as_ref().and_then(Replicated::cannot_read);
-            match missing {
+            let read = |now: &Replicated| (now.unconfirmed(), now.readers.is_initial);
+            let (mut missing, is_initial) = self.standing.borrow().replicated.as_ref().map(read).unwrap_or_default();
+            missing.remove(self.reach.own());
+            if missing.is_empty() {
+                return Ok(());
+            }
+            let mut until = deadline.min(self.started + SETTLING);
+            if is_initial || self.members.has_founded_at_this_level(self.reach.own().into()) {
+                (missing, until) = (missing.intersection(self.reach.all()), deadline);
+            }
+            match missing.iter().next() {
                 None => return Ok(()),
-                Some(node) if Instant::now() >= until => return Err(Failure::Unready(node)),
+                Some(node) if Instant::now() >= until => return Err(Failure::Unready(node.into())),
                 Some(_) => sleep(LOOK_AGAIN).await,
             }
         }
+    }
+
+    /// Fails if the nodes with these addresses, which remain without `node`, have no reachable majority.
+    async fn may_remove(&self, node: usize, addresses: &[String], deadline: Instant) -> Result<(), Failure> {
+        let until = deadline.min(Instant::now() + RECONNECTION);
+        loop {
+            let reachable = self.reach.all();
+            let why = self.standing().replicated.and_then(|now| objection(&now, node, addresses, reachable));
+            match why {
+                None => return Ok(()),
+                Some(why) if Instant::now() >= until => return Err(Failure::Senseless(why)),
+                Some(_) => sleep(LOOK_AGAIN).await,
+            }
+        }
+    }
+
+    /// Returns why a request cannot be submitted now. A node that only lags submits it, since it may catch up in time.
+    fn obstacle(&self) -> Option<&'static str> {
+        let standing = self.standing.borrow();
+        let Some(Replicated { configuration, .. }) = &standing.replicated else { return Some(STARTING) };
+        let obstacle = if self.members.is_refused() {
+            REFUSED
+        } else if !self.reach.is_quorum(*configuration) {
+            NO_MAJORITY
+        } else if !configuration.voters().contains(self.reach.own()) {
+            NO_MEMBER
+        } else if standing.leader.is_none() {
+            "there is no leader"
+        } else {
+            return None;
+        };
+        Some(if self.members.is_removed(self.reach.own().into()) { REMOVED } else { obstacle })
+    }
+}
+
+/// Returns the number of the request that an indication answers.
+pub fn number_of(indication: &Indication<Reply>) -> Option<u64> {
+    Some(indication.number())
+}
+
+/// Counts a pending request until it is dropped.
+struct Pending<'a>(&'a AtomicUsize);
+
+impl Drop for Pending<'_> {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Relaxed);
     }
 }

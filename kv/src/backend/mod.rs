@@ -2,7 +2,9 @@
 
 mod abd;
 mod clock;
+mod lag;
 mod log;
+mod membership;
 mod paxos;
 mod quorum;
 mod raft;
@@ -10,8 +12,10 @@ mod readers;
 mod reconciler;
 
 pub use abd::Registers;
+pub use membership::is_gone;
 
 use super::members::{Change, Members};
+use readers::Readers;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 use std::sync::Arc;
@@ -24,7 +28,7 @@ use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use synod::service::key_value::{Bytes, Command, KeyspaceServer, PaxosServer};
-use synod::stateright::actor::Actor;
+use synod::stateright::actor::{Actor, Id};
 use synod::step::MayPrecedeSave;
 use tokio::sync::watch;
 
@@ -150,7 +154,7 @@ pub type NodeOf<K> = Handle<<<K as Backend>::Actor as Module>::Request, <<K as B
 pub struct Changed {
     /// The node that it is about.
     pub node: usize,
-    /// Whether it is in force. Otherwise it will be: a new node votes once it runs and has caught up.
+    /// Whether it is a removal, and complete.
     pub done: bool,
 }
 
@@ -188,15 +192,19 @@ pub struct Replicated {
     /// What the log has made of the store.
     pub machine: Keyspace,
     /// The nodes that are known to read all that this version writes.
-    pub readers: ProcessSet,
+    pub readers: Readers,
+    /// On a Raft leader, the match index of each follower.
+    pub matched: Vec<(Id, u64)>,
 }
 
 impl Replicated {
-    /// A node that may not be able to read what earlier versions cannot, unless all can.
-    pub fn cannot_read(&self) -> Option<usize> {
-        // Once there is something of that in the log, nobody can go on without.
-        let missing = self.configuration.members().difference(self.readers);
-        missing.iter().next().map(usize::from).filter(|_| !self.machine.is_extended())
+    /// The voters that may be unable to decode the entries that older builds lack.
+    pub fn unconfirmed(&self) -> ProcessSet {
+        match self.machine.is_extended() {
+            // Once the log has such an entry, no node can go on without decoding it.
+            true => ProcessSet::new(),
+            false => self.configuration.voters().difference(self.readers.confirmed),
+        }
     }
 }
 
@@ -246,8 +254,11 @@ pub enum Failure {
 const REFUSED: &str =
     "the other nodes reject this node because its store is empty or a stale copy: remove it and add a new node";
 
-/// What clients of a node are told that is not in the cluster.
-const NO_MEMBER: &str = "this node is not a cluster member: it has not caught up yet, or was removed";
+/// What clients of a learner are told.
+const NO_MEMBER: &str = "this node is not a voting member yet: it has not caught up";
+
+/// What clients of a removed node are told.
+const REMOVED: &str = "this node was removed from the cluster: use another node";
 
 /// What clients of a node are told that cannot save.
 const SUSPENDED: Failure = Failure::NothingDone("this node cannot write to disk (see /status)");

@@ -1,6 +1,7 @@
 //! Log replication with [Multi-Paxos](synod::consensus::multi_paxos), using majority quorums.
 
 use super::log::Consensus;
+use super::readers::Readers;
 use super::{Engine, Replicated, Standing};
 use synod::consensus::multi_paxos::{Role, State};
 use synod::service::key_value::keyspace::Keyspace;
@@ -34,7 +35,8 @@ impl Consensus for PaxosServer {
                 leads,
                 machine: state.machine.clone(),
                 // Every version that has this engine reads all actions.
-                readers: state.members.members(),
+                readers: Readers { confirmed: state.members.members(), is_initial: true },
+                matched: Vec::new(),
             }),
         }
     }

@@ -15,6 +15,7 @@ pub const LOOK_AGAIN: Duration = Duration::from_millis(20);
 pub const NO_MAJORITY: &str = "cannot reach a majority of the nodes";
 
 /// The nodes that a node can reach.
+#[derive(Clone)]
 pub struct Reach {
     counters: Arc<Counters>,
     own: Id,
@@ -33,7 +34,17 @@ impl Reach {
 
     /// Whether they decide, with the node itself.
     pub fn is_quorum(&self, configuration: Configuration) -> bool {
-        configuration.is_quorum(self.others().into_iter().chain([self.own]).collect())
+        configuration.is_quorum(self.all())
+    }
+
+    /// The node itself.
+    pub fn own(&self) -> Id {
+        self.own
+    }
+
+    /// The node itself, and those that it can reach.
+    pub fn all(&self) -> ProcessSet {
+        self.others().into_iter().chain([self.own]).collect()
     }
 
     /// The other nodes that can be reached.

@@ -40,6 +40,10 @@ impl Consensus for KeyspaceServer {
                 leads: state.is_leader() && state.durable.log.term_at(state.commit) == Some(state.term()),
                 machine: state.machine.clone(),
                 readers: readers::readers(&state.clients),
+                matched: match &state.role {
+                    Role::Leader { followers, .. } => followers.iter().map(|(id, it)| (*id, it.matched)).collect(),
+                    _ => Vec::new(),
+                },
             }),
         }
     }

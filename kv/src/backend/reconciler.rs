@@ -1,96 +1,121 @@
 //! Reconciles the cluster's membership with the desired membership.
 //!
 //! The desired membership is replicated data, which any node can change. Each node updates its transport and its
-//! membership file to match. The leader also changes the log's configuration until it lists the same nodes, so a new
-//! leader resumes a change that is in progress.
+//! membership file to match. The leader also changes the log's configuration step by step until it lists the same
+//! nodes, so a new leader resumes a change that is in progress.
 
+use super::membership::{is_gone, wanted};
+use super::quorum::Reach;
 use super::{Replicated, Standing};
-use crate::members::{Changes, Members, Refused, changes_in};
+use crate::members::{Changes, Members, changes_in};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 use synod::consensus::raft::{Configuration, Indication, Request};
 use synod::quorum::ProcessSet;
 use synod::runtime::Handle;
+use synod::runtime::replica::next_configuration;
 use synod::service::key_value::keyspace::{Action, Reply};
 use synod::stateright::actor::Id;
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::task::JoinHandle;
+use tokio::time::{sleep, timeout};
 
-/// How long to wait before something is looked at, or tried, again.
+/// The least time between two rounds, and before a refused request is repeated.
 const PAUSE: Duration = Duration::from_millis(50);
+
+/// The longest wait for a new state of the node. Gossip and connections change without one.
+const IDLE: Duration = Duration::from_millis(200);
 
 /// What the reconciler of a node works with.
 pub struct Reconciler {
     /// The node.
     pub node: Handle<Request<Action>, Indication<Reply>>,
-    /// What it is at the moment.
+    /// Its current state.
     pub standing: watch::Receiver<Standing>,
+    /// Its connections.
+    pub reach: Reach,
     /// What it knows of the members.
     pub members: Arc<Members>,
-    /// How many requests were made of it.
+    /// The number of its next request.
     pub requests: Arc<AtomicU64>,
 }
 
-/// Whether just those nodes decide that are reached at these addresses.
-pub fn is_settled(replicated: &Replicated, addresses: &[String]) -> bool {
-    replicated.is_committed && wanted(addresses) == Some(replicated.configuration)
-}
-
-/// The configuration in which all of these nodes vote.
-fn wanted(addresses: &[String]) -> Option<Configuration> {
-    let there = (0..addresses.len()).filter(|id| !addresses[*id].is_empty());
-    Configuration::new(there.map(Id::from).collect::<ProcessSet>()).ok()
+/// A leader's work on one version of the desired membership.
+struct Goal {
+    version: u64,
+    /// The commit index when the work began. A follower that reaches it has been running since.
+    commit: u64,
+    /// The last request for a configuration.
+    request: Option<(Configuration, JoinHandle<()>)>,
 }
 
 impl Reconciler {
     /// Works until the node stops.
     pub async fn work(mut self) {
-        let mut asked: Option<(Configuration, tokio::task::JoinHandle<()>)> = None;
-        while self.standing.changed().await.is_ok() {
+        let (own, mut goal, mut is_removed) = (usize::from(self.reach.own()), None, false);
+        while !matches!(timeout(IDLE, self.standing.changed()).await, Ok(Err(_))) {
             let standing = self.standing.borrow_and_update().clone();
-            let Some(replicated) = standing.replicated else { continue };
-            let configuration = replicated.configuration;
-            if let Some(changes) = changes_in(replicated.machine.map()) {
-                self.follow(changes, &replicated);
+            let Some(replicated) = &standing.replicated else { continue };
+            let changes = changes_in(replicated.machine.map());
+            if let Some(changes) = &changes {
+                let is_news = self.members.learn(changes);
+                let is_gone = |id| id != own && changes.removes(id) && is_gone(replicated, id);
+                if self.members.forget(is_gone) || is_news {
+                    self.members.save_in_background();
+                }
             }
-            let next = wanted(&self.members.addresses());
-            // A change that waits for a newcomer makes room for another.
-            let is_asked = asked.as_ref().is_some_and(|(before, task)| Some(*before) == next && !task.is_finished());
-            if let Some(next) = next.filter(|next| replicated.leads && configuration != *next && !is_asked) {
-                asked = Some((next, tokio::spawn(reconfigure(self.node.clone(), self.requests.clone(), next))));
+            self.update_peers(own);
+            if !is_removed && self.members.is_removed(own) {
+                tracing::warn!(
+                    "this node was removed from the cluster; stop it once the other nodes no longer list it"
+                );
+                is_removed = true;
+            }
+            match changes.filter(|_| replicated.leads) {
+                Some(changes) => self.lead(&mut goal, &changes, replicated, standing.commit.unwrap_or(0)),
+                None => goal = None,
             }
             // Many batches may pass meanwhile.
             sleep(PAUSE).await;
         }
     }
 
-    /// Lets the node talk to those who are there now.
-    fn follow(&self, changes: Changes, replicated: &Replicated) {
-        if let Err(Refused(why)) = self.members.learn(changes) {
-            tracing::error!("cannot save the membership: {why}");
+    /// Requests the next configuration on the way to the desired membership, if a step is possible.
+    fn lead(&self, goal: &mut Option<Goal>, changes: &Changes, replicated: &Replicated, commit: u64) {
+        goal.take_if(|goal| goal.version != changes.version);
+        let goal = goal.get_or_insert(Goal { version: changes.version, commit, request: None });
+        let current = replicated.configuration;
+        if !replicated.is_committed || current.is_joint() {
             return;
         }
+        let caught_up = replicated.matched.iter().filter(|(_, matched)| *matched >= goal.commit).map(|(id, _)| *id);
+        let ready = caught_up.chain([self.reach.own()]).collect::<ProcessSet>().intersection(self.reach.all());
+        let wanted = wanted(&self.members.addresses_with(changes));
+        let Some(next) = next_configuration(current, wanted, wanted, ready) else { return };
+        if !goal.request.as_ref().is_some_and(|(requested, task)| *requested == next && !task.is_finished()) {
+            goal.request = Some((next, tokio::spawn(reconfigure(self.node.clone(), self.requests.clone(), next))));
+        }
+    }
+
+    /// Lets the node talk to the members, and to removed nodes that may still vote.
+    fn update_peers(&self, own: usize) {
         let peers = self.node.peers();
         let known = peers.addresses();
-        // Who is to go is needed until the others have agreed on it.
-        let is_needed = |id| !replicated.is_committed || replicated.configuration.members().contains(id);
-        for (id, address) in self.members.addresses().iter().enumerate() {
-            let followed = match known.get(&Id::from(id)) {
-                Some(before) if before == address => continue,
-                Some(_) if id == self.node.status().id => continue,
-                Some(_) if address.is_empty() && is_needed(Id::from(id)) => continue,
+        for (id, address) in self.members.peer_addresses().iter().enumerate() {
+            let updated = match known.get(&Id::from(id)) {
+                Some(before) if before == address || id == own => continue,
                 Some(_) if address.is_empty() => peers.remove(id),
                 Some(_) => peers.change(id, address.clone()),
                 None if id < peers.processes() => continue,
-                // One that has come and gone has an id all the same.
+                // A node that has come and gone has used its ID.
                 None if address.is_empty() => {
                     peers.skip();
                     continue;
                 }
                 None => peers.add(id, address.clone()),
             };
-            if let Err(error) = followed {
+            if let Err(error) = updated {
                 tracing::error!("cannot set the address of node {id} to {address}: {error}");
             }
         }

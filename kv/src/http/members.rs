@@ -1,14 +1,14 @@
 //! `/members`: lists and changes the cluster's membership.
 
 use super::failure::refused;
-use super::{Context, Refused, refuse};
-use crate::ask::{Membership, Place};
-use crate::backend::{Backend, Changed};
+use super::{Context, Refused, query, refuse};
+use crate::ask::{Membership, Pending, PendingChange, Place};
+use crate::backend::{Backend, Changed, is_gone};
 use crate::members::Change;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, State};
-use axum::http::StatusCode;
+use axum::http::{StatusCode, Uri};
 use serde::Deserialize;
 use synod::runtime::node::config::no_address;
 use synod::stateright::actor::Id;
@@ -22,19 +22,21 @@ struct Reached {
 
 /// Who is there.
 pub async fn list<K: Backend>(State(Context { backend, .. }): State<Context<K>>) -> Json<Membership> {
-    let (addresses, members) = (backend.members().addresses(), backend.members());
-    let voters = backend.standing().replicated.map(|replicated| replicated.configuration.voters());
-    let votes = |id: usize| match voters {
-        Some(voters) => voters.contains(Id::from(id)),
-        None => id < members.founders(),
+    let (founders, (version, addresses, leaving)) = (backend.members().founders(), backend.members().list());
+    let replicated = backend.standing().replicated;
+    let votes = |id: usize| match &replicated {
+        Some(replicated) => replicated.configuration.voters().contains(Id::from(id)),
+        None => id < founders,
     };
-    let there = addresses.iter().enumerate().filter(|(_, address)| !address.is_empty());
-    Json(Membership {
-        cluster: backend.node().status().cluster,
-        founders: members.founders(),
-        next: addresses.len(),
-        members: there.map(|(node, address)| Place { node, address: address.clone(), votes: votes(node) }).collect(),
-    })
+    let there = addresses.iter().cloned().enumerate().filter(|(_, address)| !address.is_empty());
+    let members: Vec<Place> = there.map(|(node, address)| Place { node, address, votes: votes(node) }).collect();
+    let joining = members.iter().filter(|place| !place.votes);
+    let joining = joining.map(|place| (place.node, place.address.clone(), PendingChange::Add));
+    let leaving = leaving.into_iter().filter(|(node, _)| replicated.as_ref().is_some_and(|now| !is_gone(now, *node)));
+    let leaving = leaving.map(|(node, address)| (node, address, PendingChange::Remove));
+    let pending = joining.chain(leaving).map(|(node, address, change)| Pending { node, address, change }).collect();
+    let cluster = backend.node().status().cluster;
+    Json(Membership { cluster, founders, next: addresses.len(), members, version, pending })
 }
 
 /// Lets a new node in.
@@ -56,12 +58,23 @@ pub async fn relocate<K: Backend>(
 }
 
 /// Removes a node.
-pub async fn remove<K: Backend>(context: State<Context<K>>, Path(id): Path<usize>) -> Result<String, Refused> {
-    Ok(match change(context, Change::Remove(id)).await? {
-        Changed { done: true, .. } => format!("node {id} is removed\n"),
-        Changed { done: false, .. } => {
-            format!("node {id} will be removed as soon as a majority of the old and of the new members agrees\n")
-        }
+pub async fn remove<K: Backend>(
+    context: State<Context<K>>,
+    Path(node): Path<usize>,
+    uri: Uri,
+) -> Result<String, Refused> {
+    let force = match query::said(&uri, ["force"])? {
+        [None] => false,
+        [Some(text)] => text
+            .parse()
+            .map_err(|_| refuse(StatusCode::BAD_REQUEST, &format!("force must be true or false, not {text:?}")))?,
+    };
+    Ok(match change(context, Change::Remove { node, force }).await? {
+        Changed { done: true, .. } => format!("node {node} is removed\n"),
+        Changed { done: false, .. } => format!(
+            "node {node} will be removed as soon as a majority of the old and of the new members agrees; keep it \
+             running while the other nodes list it as pending\n"
+        ),
     })
 }
 

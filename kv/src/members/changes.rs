@@ -14,17 +14,23 @@ pub const KEY: &str = "";
 /// Where a node is reached that was added or has moved; nothing for one that was removed. The founders that have not
 /// changed are not in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Changes(BTreeMap<usize, Option<String>>);
+#[serde(transparent)]
+pub struct Changes {
+    nodes: BTreeMap<usize, Option<String>>,
+    /// The version of the key that holds these changes, or 0 if it is unknown.
+    #[serde(skip)]
+    pub version: u64,
+}
 
 impl FromIterator<(usize, Option<String>)> for Changes {
     fn from_iter<I: IntoIterator<Item = (usize, Option<String>)>>(changes: I) -> Self {
-        Changes(changes.into_iter().collect())
+        Changes { nodes: changes.into_iter().collect(), version: 0 }
     }
 }
 
 /// What the cluster has changed about its members, if it has changed anything.
 pub fn changes_in(store: &KeyValue) -> Option<Changes> {
-    store.get(KEY).and_then(|held| Changes::read(&held.value))
+    store.get(KEY).and_then(|held| Some(Changes::read(&held.value)?.at(held.version)))
 }
 
 /// One change.
@@ -34,14 +40,29 @@ pub enum Change {
     Add(String),
     /// A node is reached elsewhere.
     Move(usize, String),
-    /// A node is no more.
-    Remove(usize),
+    /// A node leaves. With `force`, that is recorded even if the other nodes have no reachable majority.
+    Remove { node: usize, force: bool },
 }
 
 impl Changes {
     /// Reads what the key holds.
     pub fn read(value: &[u8]) -> Option<Self> {
         serde_json::from_slice(value).ok()
+    }
+
+    /// Returns the same changes with this version.
+    pub fn at(self, version: u64) -> Self {
+        Changes { version, ..self }
+    }
+
+    /// Returns each changed node with its address, or `None` if it was removed.
+    pub fn iter(&self) -> impl Iterator<Item = (usize, Option<&String>)> {
+        self.nodes.iter().map(|(id, address)| (*id, address.as_ref()))
+    }
+
+    /// Returns whether the node was removed.
+    pub fn removes(&self, id: usize) -> bool {
+        self.of(id) == Some(&None)
     }
 
     /// As the key holds them.
@@ -52,7 +73,7 @@ impl Changes {
     /// Where each node is reached, by its id; one that was removed has an empty address. These are the founders'.
     pub fn applied_to(&self, founders: &[String]) -> Vec<String> {
         let mut addresses = founders.to_vec();
-        for (id, address) in &self.0 {
+        for (id, address) in &self.nodes {
             if *id >= addresses.len() {
                 addresses.resize(id + 1, String::new());
             }
@@ -63,7 +84,7 @@ impl Changes {
 
     /// What has changed about a node.
     pub fn of(&self, id: usize) -> Option<&Option<String>> {
-        self.0.get(&id)
+        self.nodes.get(&id)
     }
 
     /// Makes a change to the members that have these addresses; gives the id that it is about.
@@ -93,12 +114,12 @@ impl Changes {
                 free(address)?;
                 (there(*id)?, Some(address.clone()))
             }
-            Change::Remove(id) if addresses.iter().filter(|address| !address.is_empty()).count() == 1 => {
+            Change::Remove { node: id, .. } if addresses.iter().filter(|address| !address.is_empty()).count() == 1 => {
                 return Err(Refused(format!("node {} is the last member and cannot be removed", there(*id)?)));
             }
-            Change::Remove(id) => (there(*id)?, None),
+            Change::Remove { node: id, .. } => (there(*id)?, None),
         };
-        self.0.insert(id, address);
+        self.nodes.insert(id, address);
         Ok(id)
     }
 }
@@ -116,12 +137,13 @@ mod tests {
             let made = changes.make(&change, &addresses).map_err(|refused| refused.0);
             (made, changes.applied_to(&founders).join(" "))
         };
+        let remove = |node| Change::Remove { node, force: false };
         let add = |address: &str| Change::Add(address.to_string());
-        assert_eq!(make(Change::Remove(0)).0, Err("node 0 is the last member and cannot be removed".to_string()));
+        assert_eq!(make(remove(0)).0, Err("node 0 is the last member and cannot be removed".to_string()));
         assert_eq!(make(add("b:1")), (Ok(1), "a:1 b:1".to_string()));
         assert_eq!(make(add("a:1")).0, Err("node 0 already has the address a:1".to_string()));
-        assert_eq!(make(Change::Remove(1)), (Ok(1), "a:1 ".to_string()));
-        assert_eq!(make(Change::Remove(1)).0, Err("node 1 has already been removed".to_string()));
+        assert_eq!(make(remove(1)), (Ok(1), "a:1 ".to_string()));
+        assert_eq!(make(remove(1)).0, Err("node 1 has already been removed".to_string()));
         assert_eq!(make(add("b:1")), (Ok(2), "a:1  b:1".to_string()));
         assert_eq!(make(Change::Move(0, "c:1".to_string())), (Ok(0), "c:1  b:1".to_string()));
         assert_eq!(make(Change::Move(3, "d:1".to_string())).0, Err("node 3 does not exist".to_string()));

@@ -7,29 +7,31 @@
 //!
 //! The file also records the ID of this node's storage, and the storage IDs of its peers with the point at which each
 //! was last seen. A node that starts with empty storage or a stale copy has lost its promises, so its peers reject it.
+//!
+//! A node that has missed changes hears of them from its peers' gossip. Gossip only tells it whom to connect to: it is
+//! not saved, and never changes who votes.
 
 mod changes;
+mod file;
+#[cfg(test)]
+mod tests;
 
 pub use changes::{Change, Changes, KEY, changes_in};
 
+use file::{FILE, MembersFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fs::{self, File};
-use std::hash::{BuildHasher, RandomState};
-use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use synod::quorum::ProcessSet;
+use synod::runtime::node::config::no_address;
 use synod::runtime::store::Moment;
 use synod::runtime::transport::tcp::{Acquaintances, StoreNumber};
 use synod::stateright::actor::Id;
-use tempfile::NamedTempFile;
 
-/// The name of the file in the folder of the store.
-const FILE: &str = "synod.members";
-
-/// The number of the format that this version writes, and the only one that it knows.
-const FORMAT: u32 = 1;
+/// The feature level of this build: which log entries it can decode. A build that adds a kind of entry increments it.
+pub const LEVEL: u64 = 1;
 
 /// Why something cannot be done with the members, in a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,93 +41,43 @@ pub struct Refused(pub String);
 #[derive(Debug)]
 pub struct Members {
     file: PathBuf,
+    /// The current contents. Async tasks take this lock, so it is never held during I/O.
     book: Mutex<MembersFile>,
-    /// At which moments the stores of the others were seen last.
-    seen: Mutex<BTreeMap<usize, Moment>>,
+    /// What the file holds. Only blocking threads take this lock, before `book`, and hold it while they write.
+    saved: Mutex<Option<MembersFile>>,
+    /// The newest view that a peer has sent.
+    gossip: Mutex<Option<View>>,
     /// Whether another node refuses this one for its store.
     refused: AtomicBool,
 }
 
-impl MembersFile {
-    /// Where each node is reached, with these changes.
-    fn addresses_with(&self, changes: &Changes) -> Vec<String> {
-        let mut addresses = changes.applied_to(&self.configured);
-        for (id, edited) in &self.edited {
-            if let Some(address) = addresses.get_mut(*id).filter(|address| !address.is_empty()) {
-                address.clone_from(edited);
-            }
-        }
-        addresses
-    }
-
-    /// The configuration says this now, of the same nodes.
-    fn configure(&mut self, configured: &[String]) {
-        let known = self.addresses_with(&self.changes);
-        for (id, address) in configured.iter().enumerate() {
-            let is_edited = self.configured.get(id) != Some(address) && !address.is_empty();
-            if is_edited && known.get(id).is_some_and(|known| known != address) {
-                self.edited.insert(id, address.clone());
-            }
-        }
-        self.configured = configured.to_vec();
-    }
-}
-
-/// What the file holds.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct MembersFile {
-    format: u32,
-    /// The number of the store.
-    store: StoreNumber,
-    /// How many nodes have founded the cluster.
+/// A node's view of the membership, as it is gossiped.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct View {
     founders: usize,
-    /// Where nodes are reached, as the configuration says.
-    configured: Vec<String>,
-    /// What the cluster has changed about that.
+    version: u64,
     changes: Changes,
-    /// Where nodes are reached by what the configuration has said since: without it, nobody could tell the cluster of a
-    /// move that costs it its majority.
-    edited: BTreeMap<usize, String>,
-    /// The numbers of the others' stores.
-    stores: BTreeMap<usize, StoreNumber>,
-    /// At which moments they were seen last, or shortly before.
-    #[serde(default)]
-    seen: BTreeMap<usize, Moment>,
+    leaving: BTreeMap<usize, String>,
 }
 
 impl Members {
     /// The members of a new cluster with these founders, for a node that has a new store in `folder`; or, of a node
     /// that joins, what it was told by the others.
     pub fn create(folder: &Path, founders: usize, configured: &[String], changes: Changes) -> Result<Self, Refused> {
-        let store = new_store_number();
-        let configured = configured.to_vec();
-        let (edited, stores, seen) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        let book = MembersFile { format: FORMAT, store, founders, configured, changes, edited, stores, seen };
-        let members = Members::new(folder.join(FILE), book);
-        members.save(&members.book())?;
-        Ok(members)
+        Self::saved(folder, MembersFile::new(founders, configured, changes), None)
     }
 
     /// The members that the node in `folder` knows. The configuration has to name the same nodes; a store of an earlier
     /// version knows none, and takes these.
     pub fn open(folder: &Path, configured: &[String]) -> Result<Self, Refused> {
-        let file = folder.join(FILE);
-        let unreadable = |error: &dyn std::fmt::Display| Refused(format!("{}: {error}", file.display()));
-        let text = match fs::read(&file) {
-            Ok(text) => text,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                return Self::create(folder, configured.len(), configured, Changes::default());
-            }
-            Err(error) => return Err(unreadable(&error)),
+        let Some(saved) = MembersFile::read(&folder.join(FILE))? else {
+            let mut book = MembersFile::new(configured.len(), configured, Changes::default());
+            book.initial_level = 0;
+            return Self::saved(folder, book, None);
         };
-        let mut book: MembersFile = serde_json::from_slice(&text).map_err(|error| unreadable(&error))?;
-        if book.format != FORMAT {
-            let why = format!("the file format is {}, but this version supports only format {FORMAT}", book.format);
-            return Err(unreadable(&why));
-        }
-        let known = book.addresses_with(&book.changes);
-        let founders = (0..book.founders).collect();
-        if ![founders, present(&book.configured), present(&known)].contains(&present(configured)) {
+        let known = saved.addresses();
+        let founders = (0..saved.founders).collect();
+        if ![founders, present(&saved.configured), present(&known)].contains(&present(configured)) {
             return Err(Refused(format!(
                 "addresses: the configuration lists {}, but the cluster of this store has {}; restore the list, and \
                  change membership while the cluster runs (see '{} members --help')",
@@ -134,29 +86,43 @@ impl Members {
                 crate::output::program()
             )));
         }
-        let is_new = book.configured != configured;
+        let mut book = saved.clone();
         book.configure(configured);
-        let members = Members::new(file, book);
-        if is_new {
-            members.save(&members.book())?;
-        }
-        Ok(members)
+        Self::saved(folder, book, Some(saved))
     }
 
-    fn new(file: PathBuf, book: MembersFile) -> Self {
-        Members { file, seen: Mutex::new(book.seen.clone()), book: Mutex::new(book), refused: AtomicBool::new(false) }
+    fn saved(folder: &Path, book: MembersFile, saved: Option<MembersFile>) -> Result<Self, Refused> {
+        let (file, book, saved) = (folder.join(FILE), Mutex::new(book), Mutex::new(saved));
+        let members = Members { file, book, saved, gossip: Mutex::default(), refused: AtomicBool::new(false) };
+        members.save().map(|()| members)
     }
 
-    /// Writes down at which moments the stores of the others were seen last, if that is news.
-    pub fn keep_what_was_seen(&self) -> Result<(), Refused> {
-        let mut book = self.book();
-        let seen = self.seen().clone();
-        if book.seen != seen {
-            let keeping = MembersFile { seen, ..book.clone() };
-            self.save(&keeping)?;
-            *book = keeping;
+    /// Writes the file if it is out of date. This blocks until the disk has synced.
+    pub fn save(&self) -> Result<(), Refused> {
+        let mut saved = lock(&self.saved);
+        let book = self.book().clone();
+        self.write(&mut saved, book)
+    }
+
+    /// Saves on a blocking thread, and logs a failure. The next save tries again.
+    pub fn save_in_background(self: &Arc<Self>) -> tokio::task::JoinHandle<()> {
+        let members = self.clone();
+        tokio::task::spawn_blocking(move || members.save().unwrap_or_else(|Refused(why)| tracing::error!("{why}")))
+    }
+
+    fn write(&self, saved: &mut Option<MembersFile>, book: MembersFile) -> Result<(), Refused> {
+        if saved.as_ref() != Some(&book) {
+            // After a failure it is unknown which contents the file has.
+            *saved = None;
+            book.write(&self.file)?;
+            *saved = Some(book);
         }
         Ok(())
+    }
+
+    /// The data directory.
+    pub fn directory(&self) -> &Path {
+        self.file.parent().unwrap_or(Path::new("."))
     }
 
     /// The number of this node's store.
@@ -169,10 +135,22 @@ impl Members {
         self.book().founders
     }
 
-    /// Where each node is reached, by its id; one that was removed has an empty address.
-    pub fn addresses(&self) -> Vec<String> {
+    /// Returns whether this node, whose ID is `own`, bootstrapped the cluster at this build's feature level.
+    pub fn has_founded_at_this_level(&self, own: usize) -> bool {
         let book = self.book();
-        book.addresses_with(&book.changes)
+        own < book.founders && book.initial_level >= LEVEL
+    }
+
+    /// Where each node is reached, by its id; one that was removed has an empty address.
+    #[cfg(test)]
+    fn addresses(&self) -> Vec<String> {
+        self.book().addresses()
+    }
+
+    /// Returns the version of the membership, the address of each member, and the removed nodes that may still vote.
+    pub fn list(&self) -> (u64, Vec<String>, BTreeMap<usize, String>) {
+        let book = self.book();
+        (book.version, book.addresses(), book.leaving.clone())
     }
 
     /// Where each node would be reached with these changes in place of those that are known.
@@ -180,17 +158,34 @@ impl Members {
         self.book().addresses_with(changes)
     }
 
-    /// The cluster has made these changes.
-    pub fn learn(&self, changes: Changes) -> Result<(), Refused> {
-        let mut book = self.book();
-        if book.changes == changes {
-            return Ok(());
+    /// Returns the addresses for the transport: of members, including gossiped ones, and of nodes that are leaving.
+    pub fn peer_addresses(&self) -> Vec<String> {
+        let book = self.with_gossip();
+        let mut addresses = book.addresses();
+        for (id, address) in book.leaving {
+            if let Some(known) = addresses.get_mut(id).filter(|known| known.is_empty()) {
+                *known = address;
+            }
         }
-        let mut learned = MembersFile { changes, ..book.clone() };
-        learned.edited.retain(|id, _| learned.changes.of(*id) == book.changes.of(*id));
-        self.save(&learned)?;
-        *book = learned;
-        Ok(())
+        addresses
+    }
+
+    /// Returns whether the log or a peer says that this node was removed.
+    pub fn is_removed(&self, id: usize) -> bool {
+        self.with_gossip().changes.removes(id)
+    }
+
+    /// Takes committed changes. Returns whether they are news, which the caller must have saved.
+    pub fn learn(&self, changes: &Changes) -> bool {
+        self.book().learn(changes)
+    }
+
+    /// Forgets the nodes whose removal is complete. Returns whether there were any.
+    pub fn forget(&self, is_gone: impl Fn(usize) -> bool) -> bool {
+        let leaving = &mut self.book().leaving;
+        let before = leaving.len();
+        leaving.retain(|id, _| !is_gone(*id));
+        leaving.len() < before
     }
 
     /// Whether another node knows this one by another store, or by a later state of it.
@@ -199,29 +194,17 @@ impl Members {
     }
 
     fn book(&self) -> MutexGuard<'_, MembersFile> {
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.book)
     }
 
-    fn seen(&self) -> MutexGuard<'_, BTreeMap<usize, Moment>> {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Puts the file in place of the one before; after a crash there is one or the other.
-    fn save(&self, book: &MembersFile) -> Result<(), Refused> {
-        let folder = self.file.parent().unwrap_or(Path::new("."));
-        let saved = || -> io::Result<()> {
-            let mut new = NamedTempFile::new_in(folder)?;
-            serde_json::to_writer_pretty(&mut new, book)?;
-            new.write_all(b"\n")?;
-            new.as_file().sync_all()?;
-            new.persist(&self.file)?;
-            if cfg!(unix) {
-                // Some file systems cannot sync a folder, and need not.
-                File::open(folder)?.sync_all().ok();
-            }
-            Ok(())
-        };
-        saved().map_err(|error| Refused(format!("cannot write {}: {error}", self.file.display())))
+    /// Returns the contents as they will be when the log has caught up with the gossip.
+    fn with_gossip(&self) -> MembersFile {
+        let mut book = self.book().clone();
+        if let Some(view) = lock(&self.gossip).clone().filter(|view| view.version > book.version) {
+            book.leaving.extend(view.leaving);
+            book.learn(&view.changes.at(view.version));
+        }
+        book
     }
 }
 
@@ -231,42 +214,54 @@ impl Acquaintances for Members {
     }
 
     fn meet(&self, peer: Id, store: StoreNumber) -> bool {
-        let mut book = self.book();
-        if let Some(known) = book.stores.get(&usize::from(peer)) {
-            return *known == store;
+        let (peer, mut saved) = (usize::from(peer), lock(&self.saved));
+        let mut met = self.book().clone();
+        if *met.stores.entry(peer).or_insert(store) != store {
+            return false;
         }
-        let mut met = book.clone();
-        met.stores.insert(usize::from(peer), store);
-        match self.save(&met) {
-            Ok(()) => {
-                *book = met;
-                true
-            }
-            Err(Refused(why)) => {
-                tracing::error!("rejecting node {}: {why}", usize::from(peer));
-                false
-            }
+        if let Err(Refused(why)) = self.write(&mut saved, met) {
+            tracing::error!("cannot connect to node {peer}: {why}");
+            return false;
         }
+        self.book().stores.insert(peer, store);
+        true
     }
 
     fn last_seen(&self, peer: Id) -> Option<Moment> {
-        self.seen().get(&usize::from(peer)).copied()
+        self.book().seen.get(&usize::from(peer)).copied()
     }
 
     fn see(&self, peer: Id, now: Moment) {
-        self.seen().insert(usize::from(peer), now);
+        self.book().seen.insert(usize::from(peer), now);
     }
 
     fn refused_by(&self, _: Id) {
         self.refused.store(true, Relaxed);
     }
+
+    fn membership(&self) -> Option<Vec<u8>> {
+        let MembersFile { founders, version, changes, leaving, .. } = self.with_gossip();
+        serde_json::to_vec(&View { founders, version, changes, leaving }).ok()
+    }
+
+    fn merge_membership(&self, _: Id, view: &[u8]) {
+        let Ok(view) = serde_json::from_slice::<View>(view) else { return };
+        let leaving = view.leaving.iter().map(|(id, address)| (*id, Some(address)));
+        let is_valid =
+            view.changes.iter().chain(leaving).all(|(id, address)| {
+                id < ProcessSet::LIMIT && address.is_none_or(|address| no_address(address).is_none())
+            });
+        if is_valid && view.founders == self.founders() {
+            let mut newest = lock(&self.gossip);
+            if newest.as_ref().is_none_or(|newest| newest.version < view.version) {
+                *newest = Some(view);
+            }
+        }
+    }
 }
 
-/// A number for a new store, at random.
-fn new_store_number() -> StoreNumber {
-    // The smallest is nobody's, for those who only ask.
-    let mut drawn = (0_u64..).map(|turn| RandomState::new().hash_one(turn) as u32).filter_map(StoreNumber::new);
-    drawn.find(|number| *number > StoreNumber::MIN).expect("there is no end of them")
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The nodes that are reached anywhere.
@@ -274,74 +269,12 @@ pub fn present(addresses: &[String]) -> Vec<usize> {
     (0..addresses.len()).filter(|id| !addresses[*id].is_empty()).collect()
 }
 
-fn in_words(members: &[usize]) -> String {
+/// Names these nodes, as in "nodes 0, 1 and 2".
+pub fn in_words(members: &[usize]) -> String {
     let names: Vec<String> = members.iter().map(ToString::to_string).collect();
     match &names[..] {
         [] => "no node".to_string(),
         [one] => format!("node {one}"),
         [all @ .., last] => format!("nodes {} and {last}", all.join(", ")),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn addresses(ports: &[u16]) -> Vec<String> {
-        ports.iter().map(|port| if *port == 0 { String::new() } else { format!("a:{port}") }).collect()
-    }
-
-    #[test]
-    fn a_configuration_changes_where_nodes_are_and_not_who_is_there() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let open = |ports: &[u16]| Members::open(folder.path(), &addresses(ports));
-        let members = open(&[1, 2, 3]).expect("a store of an earlier version");
-        let store = members.store();
-        assert_eq!(open(&[1, 2, 4]).expect("node 2 has moved").addresses(), addresses(&[1, 2, 4]));
-        for other in [&[1][..], &[1, 2, 3, 4], &[1, 2, 0]] {
-            let Refused(why) = open(other).expect_err("it is another cluster");
-            assert!(why.contains("has nodes 0, 1 and 2; restore the list"), "{why}");
-        }
-        let mut changes = Changes::default();
-        changes.make(&Change::Add("a:9".to_string()), &members.addresses()).expect("it is free");
-        members.learn(changes).expect("there is room");
-        for known in [&[1, 2, 3][..], &[1, 2, 3, 9]] {
-            let members = open(known).expect("the founders, or those of today");
-            assert_eq!((members.addresses(), members.store()), (addresses(&[1, 2, 3, 9]), store));
-            assert_eq!(members.founders(), 3);
-        }
-        assert_eq!(open(&[1, 2, 3, 7]).expect("node 3 has moved").addresses(), addresses(&[1, 2, 3, 7]));
-        let members = open(&[1, 2, 3]).expect("the founders");
-        assert_eq!(members.addresses(), addresses(&[1, 2, 3, 7]), "that was said once");
-        let mut changes = Changes::default();
-        changes.make(&Change::Add("a:8".to_string()), &addresses(&[1, 2, 3])).expect("it is free");
-        members.learn(changes).expect("there is room");
-        assert_eq!(members.addresses(), addresses(&[1, 2, 3, 8]), "the cluster has said it later");
-    }
-
-    #[test]
-    fn whom_a_node_has_met_it_knows_after_a_restart() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let open = || Members::open(folder.path(), &addresses(&[1, 2])).expect("a folder that can be written");
-        let [first, second] = [7, 8].map(|number| StoreNumber::new(number).expect("a positive number"));
-        assert!(open().meet(Id::from(1), first));
-        assert!(!open().meet(Id::from(1), second) && open().meet(Id::from(1), first));
-        assert_eq!(open().store_of(Id::from(1)), Some(first));
-    }
-
-    #[test]
-    fn a_file_that_is_damaged_or_newer_is_left_alone() {
-        let folder = tempfile::tempdir().expect("a folder");
-        Members::open(folder.path(), &addresses(&[1])).expect("a new one");
-        let file = folder.path().join(FILE);
-        let text = fs::read_to_string(&file).expect("it was written");
-        for (wrong, why) in
-            [(text[..20].to_string(), "EOF"), (text.replace("\"format\": 1", "\"format\": 2"), "format is 2")]
-        {
-            fs::write(&file, &wrong).expect("it is there");
-            let Refused(said) = Members::open(folder.path(), &addresses(&[1])).expect_err("it is not understood");
-            assert!(said.contains("synod.members") && said.contains(why) && said.lines().count() == 1, "{said}");
-            assert_eq!(fs::read_to_string(&file).expect("it is there"), wrong);
-        }
     }
 }
