@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+mod changes;
 mod cluster;
 mod conditions;
 mod cuts;
@@ -24,6 +25,7 @@ mod script;
 mod store;
 mod tls;
 mod transactions;
+mod upgrades;
 mod watched;
 
 use nodes::until;

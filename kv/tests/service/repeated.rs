@@ -69,7 +69,13 @@ fn registers_refuse_what_needs_more_than_single_keys() {
 #[test]
 fn what_not_all_nodes_are_known_to_read_waits_for_them() {
     let mut nodes = Nodes::found(Engine::Raft, 3);
-    (0..2).for_each(|id| nodes.restart(id));
+    for id in 0..2 {
+        // Older builds do not record their feature level.
+        let file = nodes.data(id).join("synod.members");
+        let text = std::fs::read_to_string(&file).expect("it was written");
+        std::fs::write(file, text.replace("initial_level", "unknown")).expect("a file");
+        nodes.restart(id);
+    }
     let [first, second] = [0, 1].map(|id| nodes.address(id));
     until("two of three are enough", || is_healthy(first).then_some(()));
     let lease = |address| ask(address, "POST", "/leases", &[], "{\"seconds\": 60}");

@@ -48,7 +48,9 @@ fn the_dashboard_and_the_alerts_ask_for_what_nodes_give() {
     let alerts: Vec<&str> = ALERTS.lines().filter_map(|line| line.trim().strip_prefix("expr: ")).collect();
     assert_eq!(alerts.len(), ALERTS.matches("- alert: ").count());
     expressions.extend(alerts);
-    let wanted: BTreeSet<&str> = expressions.into_iter().flat_map(series).collect();
+    let mut wanted: BTreeSet<&str> = expressions.into_iter().flat_map(series).collect();
+    // Only nodes with TLS have it; see the tests of TLS.
+    assert!(wanted.remove("synod_certificate_expiry_timestamp_seconds"));
     assert!(wanted.len() > 10, "{wanted:?}");
     until("the node has measured everything", || {
         let given = metrics(address);
