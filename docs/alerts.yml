@@ -25,3 +25,7 @@ groups:
         for: 1m
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is {{ $value }} log entries behind."
+      - alert: SynodCertificateExpiring
+        expr: synod_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of node {{ $labels.node }} expires within 14 days."

@@ -64,3 +64,28 @@ fn no_lease_ends_early_though_the_leader_does() {
     until("it has ended", || is_free(others[0]).then_some(()));
     assert!(renewed.elapsed() >= Duration::from_secs(SECONDS));
 }
+
+/// Every node restarts more often than the lease's TTL.
+#[test]
+fn a_lease_expires_though_leaders_keep_changing() {
+    const SECONDS: u64 = 3;
+    for engine in [Engine::Raft, Engine::Paxos] {
+        let mut nodes = Nodes::start(engine, 3);
+        let mut addresses = nodes.addresses();
+        let granted = Instant::now();
+        lock(addresses[0], &grant(addresses[0], SECONDS as f64)).expect("it is free");
+        for round in 0.. {
+            let read = || ask(addresses[0], "GET", "/kv/lock", &[], "").filter(|answer| answer.status != 503);
+            if until("the cluster serves", read).status == 404 {
+                break;
+            }
+            assert!(round < 40, "{engine:?}: the lease has outlived {round} leaders");
+            // Not a wait for a condition: this is the length of a leader's term.
+            std::thread::sleep(Duration::from_millis(1200));
+            (0..3).for_each(|id| nodes.kill(id));
+            (0..3).for_each(|id| nodes.restart(id));
+            addresses = nodes.addresses();
+        }
+        assert!(granted.elapsed() >= Duration::from_secs(SECONDS));
+    }
+}

@@ -11,16 +11,16 @@ use std::process::Command;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::thread;
 
-fn members(at: SocketAddr) -> Command {
+pub fn members(at: SocketAddr) -> Command {
     synod(["members", "--at", &at.to_string()])
 }
 
-fn read(at: SocketAddr, key: &str) -> Option<String> {
+pub fn read(at: SocketAddr, key: &str) -> Option<String> {
     let answer = Client::connect(at).and_then(|mut client| client.get(&format!("/kv/{key}"))).ok()?;
     (answer.status == 200).then(|| answer.text())
 }
 
-fn write(at: SocketAddr, key: &str, value: &str) -> bool {
+pub fn write(at: SocketAddr, key: &str, value: &str) -> bool {
     let answer = Client::connect(at).and_then(|mut client| client.put(&format!("/kv/{key}"), value.as_bytes()));
     answer.is_ok_and(|answer| answer.status == 200)
 }

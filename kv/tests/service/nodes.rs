@@ -149,6 +149,8 @@ const TIMEOUT: f64 = 2.0;
 pub struct Nodes {
     folder: TempDir,
     nodes: Vec<Option<Running>>,
+    /// The program with which nodes are started.
+    pub program: PathBuf,
 }
 
 impl Nodes {
@@ -188,7 +190,23 @@ impl Nodes {
         nodes
     }
 
-    fn found_as((engine, timeout): (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
+    /// Nodes that another build of the program initializes and runs.
+    pub fn start_program(program: &Path, engine: Engine, count: usize) -> Self {
+        let own: Vec<u16> = (0..count).map(|_| free_port()).collect();
+        let mut nodes = Self::configure((engine, TIMEOUT), &vec![own; count], |_| String::new());
+        nodes.program = program.into();
+        nodes.init();
+        (0..count).for_each(|id| nodes.restart(id));
+        nodes
+    }
+
+    fn found_as(kind: (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
+        let nodes = Self::configure(kind, views, more);
+        nodes.init();
+        nodes
+    }
+
+    fn configure((engine, timeout): (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
         let (folder, engine) = (tempfile::tempdir().expect("a folder"), engine.name());
         for (id, view) in views.iter().enumerate() {
             let addresses: Vec<String> = view.iter().map(|port| format!("127.0.0.1:{port}")).collect();
@@ -196,11 +214,20 @@ impl Nodes {
             let config = configuration(id, &addresses, &data, engine, timeout);
             fs::write(folder.path().join(format!("node-{id}.toml")), config + &more(id)).expect("a file");
         }
-        let nodes = Nodes { folder, nodes: views.iter().map(|_| None).collect() };
-        for id in 0..views.len() {
-            done(synod(["init", "--config"]).arg(nodes.config(id)));
+        Nodes { folder, nodes: views.iter().map(|_| None).collect(), program: crate::PROGRAM.into() }
+    }
+
+    fn init(&self) {
+        for id in 0..self.nodes.len() {
+            done(&mut self.command("init", id));
         }
-        nodes
+    }
+
+    /// The program with this subcommand, and the configuration of a node.
+    pub fn command(&self, subcommand: &str, id: usize) -> Command {
+        let mut command = Command::new(&self.program);
+        command.args([subcommand, "--config"]).arg(self.config(id)).stdin(Stdio::null());
+        command
     }
 
     /// Has a new node join the cluster of the one that serves there; returns its id.
@@ -248,8 +275,9 @@ impl Nodes {
 
     /// Starts a node that is down; does not wait for it to serve.
     pub fn restart(&mut self, id: usize) {
-        let mut command = synod(["serve", "--config"]);
-        command.arg(self.config(id)).env("SYNOD_LOG", "synod::runtime::node=trace,synod::service=info");
+        let mut command = self.command("serve", id);
+        let reloading = "synod::runtime::transport::tcp::reloading=info";
+        command.env("SYNOD_LOG", format!("synod::runtime::node=trace,{reloading},synod::service=info"));
         self.nodes[id] = Some(Running::start(&mut command, &self.log(id)));
     }
 

@@ -3,25 +3,31 @@
 use crate::http::Client;
 use crate::nodes::{Engine, Nodes, done, is_healthy, refused, synod};
 use crate::until;
-use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair, date_time_ymd};
 use std::fs;
 use std::path::Path;
 use synod::runtime::transport::tcp::tls::certificate_name;
 
 /// Who signs for a cluster.
-struct Authority(CertifiedIssuer<'static, KeyPair>);
+struct Authority(CertifiedIssuer<'static, KeyPair>, i32);
 
 impl Authority {
-    fn new() -> Self {
+    /// Creates a CA that expires at the start of this year. What it signs expires a year earlier.
+    fn new(year: i32) -> Self {
         let mut params = CertificateParams::new(Vec::new()).expect("no names are fine");
+        params.not_after = date_time_ymd(year, 1, 1);
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        Authority(CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("a certificate"))
+        Authority(
+            CertifiedIssuer::self_signed(params, KeyPair::generate().expect("a key")).expect("a certificate"),
+            year,
+        )
     }
 
     /// Signs for a node, puts the files into the folder, and gives the table that names them.
     fn table(&self, folder: &Path, node: usize, trusted: &Authority) -> String {
         let key = KeyPair::generate().expect("a key");
-        let params = CertificateParams::new([certificate_name("test", node.into())]).expect("a name of DNS");
+        let mut params = CertificateParams::new([certificate_name("test", node.into())]).expect("a name of DNS");
+        params.not_after = date_time_ymd(self.1 - 1, 1, 1);
         let certificate = params.signed_by(&key, &self.0).expect("it signs").pem();
         let file = |kind: &str, content: &str| {
             let path = folder.join(format!("{node}.{kind}"));
@@ -36,7 +42,7 @@ impl Authority {
 
 #[test]
 fn a_cluster_talks_under_tls_and_does_not_believe_a_stranger() {
-    let (folder, ours, theirs) = (tempfile::tempdir().expect("a folder"), Authority::new(), Authority::new());
+    let (folder, ours, theirs) = (tempfile::tempdir().expect("a folder"), Authority::new(2100), Authority::new(2100));
     // Node 2 trusts our authority, and is itself known to another alone.
     let table = |id: usize| match id {
         2 => theirs.table(folder.path(), id, &ours),
@@ -61,7 +67,7 @@ fn a_cluster_talks_under_tls_and_does_not_believe_a_stranger() {
 
 #[test]
 fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
-    let (folder, authority) = (tempfile::tempdir().expect("a folder"), Authority::new());
+    let (folder, authority) = (tempfile::tempdir().expect("a folder"), Authority::new(2100));
     let (config, data) = (folder.path().join("node.toml"), folder.path().join("data"));
     let good = format!(
         "cluster = \"test\"\nid = 0\naddresses = [\"127.0.0.1:0\"]\ndata = {data:?}\n\
@@ -84,4 +90,33 @@ fn what_is_wrong_with_a_file_is_said_in_one_line_that_names_it() {
         let line = refused(synod(["serve", "--config"]).arg(&config));
         assert!(line.contains(name) && line.contains(reason), "{line}");
     }
+}
+
+#[test]
+fn renewed_certificates_are_loaded_and_their_expiry_is_exported() {
+    let (folder, old, new) = (tempfile::tempdir().expect("a folder"), Authority::new(2090), Authority::new(2100));
+    let mut nodes = Nodes::configured(Engine::Raft, 2, |id| old.table(folder.path(), id, &old));
+    let first = nodes.addresses()[0];
+    let expiry = |usage: &str| {
+        let metrics = Client::connect(first).and_then(|mut client| client.get("/metrics")).expect("an answer").text();
+        let label = format!("certificate=\"{usage}\"");
+        let line =
+            metrics.lines().find(|line| line.starts_with("synod_certificate_expiry") && line.contains(&label))?;
+        line.rsplit(' ').next()?.parse::<i64>().ok()
+    };
+    let both = || [expiry("peer"), expiry("peer_ca")];
+    let in_years = |years: [i32; 2]| years.map(|year| Some(date_time_ymd(year, 1, 1).unix_timestamp()));
+    assert_eq!(both(), in_years([2089, 2090]));
+
+    fs::write(folder.path().join("0.key"), "half a key").expect("a file");
+    nodes.tell(&[0], "the previous certificates stay in use");
+    nodes.kill(1);
+    let second = nodes.resume(1);
+    until("the old certificates still work", || is_healthy(second).then_some(()));
+
+    nodes.kill(1);
+    (0..2).for_each(|id| _ = new.table(folder.path(), id, &new));
+    until("the new expiry is exported", || (both() == in_years([2099, 2100])).then_some(()));
+    let second = nodes.resume(1);
+    until("node 0 uses the new certificates without a restart", || is_healthy(second).then_some(()));
 }
