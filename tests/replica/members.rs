@@ -1,6 +1,6 @@
 //! Membership changes.
 
-use crate::cluster::{Cluster, bounded, free_address, push};
+use crate::cluster::{Cluster, Command, bounded, free_address, push};
 use std::time::Duration;
 use synod::runtime::replica::{Engine, Error, Outcome};
 
@@ -93,4 +93,49 @@ async fn multi_paxos_keeps_its_members() {
     cluster.start(0).await;
     assert!(matches!(cluster[0].remove(1).await, Err(Error::Invalid(_))));
     assert_eq!(roles(&cluster, 0), [(0, true), (1, true), (2, true)]);
+}
+
+#[tokio::test]
+async fn a_replica_that_was_down_forms_a_majority_with_one_that_joined_meanwhile() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        cluster.stop(2).await;
+        cluster.addresses.push(free_address());
+        cluster.start(3).await;
+        cluster[0].add_voter(3, &cluster.addresses[3]).await.unwrap();
+        cluster[3].remove(0).await.unwrap();
+        cluster[3].propose(push(1)).await.unwrap();
+        cluster.stop_all().await;
+        cluster.start(2).await;
+        cluster.start(3).await;
+        assert_eq!(cluster.list(2).await, [1]);
+
+        cluster.timeout = Duration::from_millis(100);
+        cluster.start(0).await;
+        while !cluster[0].read(Command::List).await.unwrap_err().to_string().contains("was removed") {}
+    })
+    .await
+}
+
+#[tokio::test]
+async fn a_removal_that_leaves_no_majority_is_refused_and_waits_if_it_is_forced() {
+    bounded(async {
+        let mut cluster = Cluster::new(Engine::Raft).started().await;
+        cluster.stop(2).await;
+        cluster[0].propose(push(1)).await.unwrap();
+        let (removed, demoted) = tokio::join!(cluster[0].remove(1), cluster[0].add_learner(1, &cluster.addresses[1]));
+        for refused in [removed, demoted] {
+            assert!(matches!(&refused, Err(Error::Invalid(why)) if why.contains("[2] are unreachable")), "{refused:?}");
+        }
+        let first = cluster[0].clone();
+        let forced = tokio::spawn(async move { first.force_remove(1).await });
+        for number in 2..20 {
+            cluster[0].propose(push(number)).await.unwrap();
+        }
+        assert_eq!(roles(&cluster, 0), [(0, true), (1, true), (2, true)]);
+        cluster.start(2).await;
+        forced.await.unwrap().unwrap();
+        assert_eq!(roles(&cluster, 0), [(0, true), (2, true)]);
+    })
+    .await
 }

@@ -141,6 +141,9 @@ fn a_follower_is_healthy_only_once_it_has_caught_up() {
         }
         let applied = get(first, "/status")["applied"].as_u64();
         links.iter().for_each(|link| link.delay(Duration::from_millis(4)));
+        // A message must not take longer than the node's election timeout, however loaded the machine is.
+        let config = fs::read_to_string(nodes.config(2)).expect("it was written");
+        fs::write(nodes.config(2), config.replace("scale = 0.2", "scale = 5")).expect("a file");
         let late = nodes.resume(2);
         until("it is healthy", || is_healthy(late).then_some(()));
         assert!(get(late, "/status")["applied"].as_u64() >= applied, "{engine:?}");

@@ -44,11 +44,12 @@ impl<C, P> CatchUp<'_, C, P> {
         let replaying = arrival.catching_up.iter().filter(|follower| matched(*follower).is_some_and(lags));
         let mut catching_up: ProcessSet = replaying.collect();
         for (follower, transfer) in transfers {
-            let is_outdated = transfer.snapshot.header.last.index < base;
             match &durable.snapshot {
-                // A follower that returns must start with a snapshot that the log continues.
-                Some(latest) if is_outdated && transfer.number == 0 => transfer.snapshot = latest.clone(),
-                _ if !is_outdated && transfer.number > 0 => _ = catching_up.insert(*follower),
+                // The log does not continue this snapshot, so the follower would need the latest one afterwards.
+                Some(latest) if transfer.snapshot.header.last.index < base => {
+                    *transfer = Transfer { snapshot: latest.clone(), number: 0 };
+                }
+                _ if transfer.number > 0 => _ = catching_up.insert(*follower),
                 _ => {}
             }
         }
@@ -56,3 +57,6 @@ impl<C, P> CatchUp<'_, C, P> {
         !catching_up.is_empty()
     }
 }
+
+#[cfg(test)]
+mod tests;
