@@ -2,8 +2,8 @@
 //!
 //! The state machine has no clock, so a lease expires through a log entry. The leader proposes that entry once the TTL
 //! has elapsed since the last renewal, and the entry has no effect if the lease was renewed in the meantime. All
-//! servers therefore expire a lease at the same log index. A new leader restarts the TTL when it is elected, so no
-//! lease expires early.
+//! servers therefore expire a lease at the same log index. Each server measures the TTL from the moment at which it
+//! applies the renewal, so no lease expires early.
 
 use super::super::Key;
 use super::action::{Change, Reply};
