@@ -29,3 +29,7 @@ groups:
         expr: synod_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600
         annotations:
           summary: "The {{ $labels.certificate }} certificate of node {{ $labels.node }} expires within 14 days."
+      - alert: SynodStateDiffers
+        expr: synod_state_differs > 0
+        annotations:
+          summary: "The data of node {{ $labels.node }} of {{ $labels.cluster }} differs from a peer's; see its /status."

@@ -13,7 +13,7 @@ use super::{
     Answer, Backend, CROWDED, Changed, Engine, Failure, KEY_MAX, NO_MEMBER, REFUSED, REMOVED, Replicated, SUSPENDED,
     Standing, VALUE_MAX,
 };
-use super::{clock, lag, readers};
+use super::{clock, lag, readers, versions};
 use crate::members::{Change, Changes, KEY, Members, Refused, changes_in};
 use std::marker::PhantomData;
 use std::sync::Arc;
@@ -114,10 +114,9 @@ impl<A: Consensus> Backend for Log<A> {
         let reach = Reach::new(counters, Id::from(node.status().id));
         let (room, requests) = (Arc::new(Semaphore::new(ROOM)), Arc::new(AtomicU64::new(0)));
         if A::CHANGES_MEMBERS {
-            let (node, standing, requests) = (node.clone(), standing.clone(), requests.clone());
-            tokio::spawn(
-                Reconciler { node, standing, reach: reach.clone(), members: members.clone(), requests }.work(),
-            );
+            let (node, standing, reach) = (node.clone(), standing.clone(), reach.clone());
+            let (members, requests) = (members.clone(), requests.clone());
+            tokio::spawn(Reconciler { node, standing, reach, members, requests }.work());
         }
         let is_initial = members.has_founded_at_this_level(reach.own().into());
         tokio::spawn(readers::say(node.clone(), standing.clone(), requests.clone(), is_initial));
@@ -125,6 +124,7 @@ impl<A: Consensus> Backend for Log<A> {
         tokio::spawn(lag::probe(node.clone(), standing.clone(), requests.clone(), timeout, is_current.clone()));
         let countdowns = members.directory().join(clock::FILE);
         tokio::spawn(clock::run(node.clone(), standing.clone(), requests.clone(), countdowns));
+        tokio::spawn(versions::advance(node.clone(), standing.clone(), requests.clone()));
         let (waiting, started) = (AtomicUsize::new(0), Instant::now());
         Log {
             consensus: PhantomData,
@@ -339,7 +339,7 @@ impl<A: Consensus> Log<A> {
     /// Returns why a request cannot be submitted now. A node that only lags submits it, since it may catch up in time.
     fn obstacle(&self) -> Option<&'static str> {
         let standing = self.standing.borrow();
-        let Some(Replicated { configuration, .. }) = &standing.replicated else { return Some(STARTING) };
+        let Some(Replicated { configuration, machine, .. }) = &standing.replicated else { return Some(STARTING) };
         let obstacle = if self.members.is_refused() {
             REFUSED
         } else if !self.reach.is_quorum(*configuration) {
@@ -348,6 +348,8 @@ impl<A: Consensus> Log<A> {
             NO_MEMBER
         } else if standing.leader.is_none() {
             "there is no leader"
+        } else if machine.awaits_advance() {
+            versions::ADVANCING
         } else {
             return None;
         };

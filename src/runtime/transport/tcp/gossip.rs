@@ -10,7 +10,7 @@
 
 use super::acquaintances::{self, Known, addressee};
 use super::channel::Stream;
-use super::handshake::{self, Answer, Failure};
+use super::handshake::{self, Answer, Failure, Hello, with_origin};
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -43,7 +43,7 @@ async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), F
     let address = peer.address.borrow().clone();
     let mut stream = shared.protection.connect(TcpStream::connect(address).await?, &identity, peer.id).await?.stream;
     let expected = (peer.id, addressee(peer.id, known.others.store_of(peer.id)));
-    match handshake::present_to(&mut stream, &identity, expected).await {
+    match handshake::present_to(&mut stream, &identity, expected, shared.origin()).await {
         Err(Failure::Connected) => {
             send(known, &mut stream).await?;
             receive(known, &mut stream, peer.id).await
@@ -52,9 +52,19 @@ async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), F
     }
 }
 
+/// Returns whether the node that has sent this may gossip. One with another origin, or that knows this node by another
+/// store, belongs to another cluster of the same name.
+pub(super) fn is_welcome<W>(shared: &Shared<W>, hello: &Hello) -> bool {
+    let Some(known) = shared.known.as_ref().filter(|_| hello.is_query()) else { return false };
+    hello.cluster == with_origin(&shared.identity.cluster, shared.origin())
+        && acquaintances::store(hello.to).is_none_or(|store| store == known.store)
+        && known.others.membership().is_some()
+}
+
 /// Answers a query, and exchanges views if the other node goes on to send one.
-pub(super) async fn answer(known: &Known, stream: &mut Box<dyn Stream>, from: Id) -> Result<(), Failure> {
+pub(super) async fn answer<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, from: Id) -> Result<(), Failure> {
     handshake::say(stream, &Answer::Connected).await?;
+    let Some(known) = &shared.known else { return Ok(()) };
     receive(known, stream, from).await?;
     send(known, stream).await
 }

@@ -1,11 +1,10 @@
 //! Accepts incoming connections and identifies the remote node.
 
-use super::acquaintances;
 use super::channel::{Channel, Proof, Stream};
 use super::connection::{self, Connection};
 use super::gossip;
 use super::half_open::HalfOpen;
-use super::handshake::{self, Failure, Hello, life};
+use super::handshake::{self, Failure, Hello};
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
@@ -89,13 +88,7 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     stream.set_nodelay(true)?;
     let Channel { mut stream, proof } = shared.protection.accept(stream).await?;
     match recognise(shared, &mut stream, &proof).await {
-        Ok(Caller::Query(id)) => {
-            match shared.known.as_ref().filter(|known| known.others.membership().is_some()) {
-                Some(known) => gossip::answer(known, &mut stream, id).await?,
-                None => handshake::refuse(&mut stream, &Failure::Connected).await?,
-            }
-            Err(Failure::Connected)
-        }
+        Ok(Caller::Gossip(id)) => gossip::answer(shared, &mut stream, id).await.and(Err(Failure::Connected)),
         Ok(Caller::Peer(Known { peer, incarnation, turn, end })) => {
             handshake::welcome(&mut stream, &shared.identity).await?;
             shared.compare(&mut stream, &peer, incarnation).await?;
@@ -111,8 +104,8 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
 
 /// A node that has dialed, and is not rejected.
 enum Caller {
-    /// It asks about its store, or [gossips](gossip). It need not be a peer.
-    Query(Id),
+    /// It has sent a query, and may go on to [gossip]. It need not be a peer.
+    Gossip(Id),
     Peer(Known),
 }
 
@@ -126,21 +119,15 @@ struct Known {
 
 /// Whether the other side is a peer, in its latest incarnation, and needs a connection.
 async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
-    let Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
+    let hello @ Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
     if !proof.allows(&shared.identity, id) {
         return Err(Failure::Refused(Refusal::Identity));
     }
-    let is_query = incarnation > 0 && life(incarnation) == 0;
+    shared.check_origin(id, &hello)?;
+    let may_gossip = gossip::is_welcome(shared, &hello);
     let Some(peer) = shared.peer(id) else {
-        // A node that knows this ID by another store belongs to an earlier cluster of the same name.
-        let may_gossip = |known: &acquaintances::Known| {
-            known.others.membership().is_some() && acquaintances::store(to).is_none_or(|store| store == known.store)
-        };
-        return match is_query && shared.known.as_ref().is_some_and(may_gossip) {
-            true => Ok(Caller::Query(id)),
-            false => Err(Failure::Refused(Refusal::Stranger)),
-        };
+        return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Refused(Refusal::Stranger)) };
     };
     if shared.is_refused() {
         // Whoever were refused by this node would take itself for the one that has lost something.
@@ -150,8 +137,8 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         return Err(Failure::Refused(Refusal::Node));
     }
     shared.check_store(id, incarnation).await?;
-    if is_query {
-        return Ok(Caller::Query(id));
+    if hello.is_query() {
+        return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Connected) };
     }
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
     let turn = tokio::select! {

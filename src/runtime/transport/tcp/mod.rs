@@ -68,6 +68,7 @@ mod ended;
 mod error;
 #[cfg(feature = "nodes-tls")]
 mod expiry;
+mod fingerprints;
 pub mod frame;
 mod gossip;
 mod half_open;
@@ -91,6 +92,7 @@ pub mod tls;
 
 pub use acquaintances::{Acquaintances, StoreNumber};
 pub use error::Error;
+pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub use settings::{Settings, TlsFiles};
 
