@@ -65,6 +65,9 @@ pub enum MemberChange {
     Remove {
         /// The node's ID
         node: usize,
+        /// Accept the removal even if the other nodes have no reachable majority; it completes once they have one
+        #[arg(long)]
+        force: bool,
     },
     /// Change a node's peer address
     Move {
@@ -81,16 +84,20 @@ pub enum MemberChange {
 #[command(after_help = "\
 Examples:
   synod backup --at 10.0.0.1:8000 shop.backup
+  synod backup --config node.toml shop.backup      from a stopped node, if the majority is lost
   synod restore --config node.toml shop.backup     on each machine of a new cluster
 
 The file is a point-in-time copy of all keys, including every write acknowledged before the backup.
-Its checksums are verified before it is saved.
+Its checksums are verified before it is saved. A stopped node may lack the latest writes.
 
 SYNOD_TOKEN gives the admin token, and SYNOD_CA_FILE the CA of a node that uses TLS.")]
 pub struct Backup {
     /// HTTP address of any node of the cluster
-    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT")]
-    pub at: String,
+    #[arg(long, visible_alias = "endpoint", value_name = "HOST:PORT", required_unless_present = "config")]
+    pub at: Option<String>,
+    /// Read the data directory of the stopped node with this configuration file instead
+    #[arg(long, value_name = "FILE", conflicts_with = "at")]
+    pub config: Option<PathBuf>,
     /// The backup file to create
     pub file: PathBuf,
 }

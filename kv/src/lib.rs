@@ -18,10 +18,12 @@ mod backup;
 mod backup_file;
 mod cluster;
 mod config;
+mod digest;
 mod end;
 mod endpoint;
 mod events;
 mod http;
+mod hung;
 mod init;
 mod log;
 mod machine;
@@ -29,7 +31,10 @@ mod member;
 mod members;
 mod membership;
 mod memory;
+mod origin;
+mod salvage;
 mod serve;
+mod staging;
 mod tally;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
@@ -59,7 +64,7 @@ pub enum Command {
     Cluster(args::Cluster),
     /// List or change the members of a running cluster
     Members(args::Members),
-    /// Back up a running cluster to a file
+    /// Back up a running cluster, or a stopped node, to a file
     Backup(args::Backup),
     /// Initialize a node of a new cluster from a backup
     Restore(args::Restore),

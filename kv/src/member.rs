@@ -2,9 +2,10 @@
 
 use super::backend::{Backend, Engine, Standing};
 use super::config::Settings;
+use super::digest::Integrity;
 use super::events::EventLog;
-use super::members::{Members, Refused};
-use super::{events, http, machine, refusal};
+use super::members::Members;
+use super::{events, http, hung, machine, refusal};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::PrometheusHandle;
 use std::net::SocketAddr;
@@ -68,16 +69,20 @@ impl<K: Backend> Member<K> {
             store.history(),
             members.clone(),
         );
+        let integrity = Integrity::open(settings)?;
+        let peers = peers.with_fingerprints(integrity.fingerprints.clone());
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
         let api = http::Api::load(settings)?;
         let mut observer = api.observer();
+        let withdraw = tell.clone();
         let mut event_log = EventLog::default();
         let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
-            .addresses(members.addresses())
+            .addresses(members.peer_addresses())
             .expecting(K::NODES_MAX)
             .store(store)
+            .save_timeout(hung::save_timeout(settings))
             .transport(peers)
             .recorded_with(K::ENGINE.algorithm(), Saving::changes())
             .watched_by(move |state| {
@@ -91,12 +96,14 @@ impl<K: Backend> Member<K> {
             None => node,
         };
         let node = node.start().await.map_err(refusal)?;
+        tokio::spawn(hung::withdraw_while_suspended(node.clone(), withdraw));
+        tokio::spawn(integrity.clone().compare(standing.clone()));
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
         let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
         let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
-        let serving = tokio::spawn(http::serve(web, api, backend.clone(), metrics, ending));
+        let serving = tokio::spawn(http::serve(web, api, (backend.clone(), integrity), metrics, ending));
         let noting = tokio::spawn(note_from_time_to_time(members.clone()));
         Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
     }
@@ -130,9 +137,13 @@ impl<K: Backend> Member<K> {
             serving.abort();
         }
         self.beside.iter().for_each(JoinHandle::abort);
-        note(self.members).await;
         let id = self.backend.node().status().id;
-        match timeout(ENDING, self.backend.node().shutdown()).await {
+        let ending = async {
+            // The file is written only while the store is locked.
+            let _ = self.members.save_in_background().await;
+            self.backend.node().shutdown().await
+        };
+        match timeout(ENDING, ending).await {
             Ok(ended) => ended.map_err(refusal),
             Err(_) => Err(Refusal(format!(
                 "node {id} did not shut down within {} s because its disk is unresponsive; acknowledged writes are \
@@ -147,14 +158,7 @@ impl<K: Backend> Member<K> {
 async fn note_from_time_to_time(members: Arc<Members>) {
     loop {
         tokio::time::sleep(NOTING).await;
-        note(members.clone()).await;
-    }
-}
-
-async fn note(members: Arc<Members>) {
-    let noted = tokio::task::spawn_blocking(move || members.keep_what_was_seen()).await;
-    if let Ok(Err(Refused(why))) = noted {
-        tracing::error!("cannot save the progress of the other nodes: {why}");
+        let _ = members.save_in_background().await;
     }
 }
 

@@ -28,6 +28,7 @@ pub use connections::Limits;
 
 use super::backend::Backend;
 use super::backup_file;
+use super::digest::Integrity;
 use super::events::Answers;
 use axum::Router;
 use axum::body::Body;
@@ -55,6 +56,7 @@ const NOT_KEPT: &str = "no-store";
 /// What handlers work with.
 struct Context<K> {
     backend: Arc<K>,
+    integrity: Arc<Integrity>,
     metrics: PrometheusHandle,
     /// How long a client may take to send a body.
     patience: Duration,
@@ -66,6 +68,7 @@ impl<K> Clone for Context<K> {
     fn clone(&self) -> Self {
         Context {
             backend: self.backend.clone(),
+            integrity: self.integrity.clone(),
             metrics: self.metrics.clone(),
             patience: self.patience,
             quota: self.quota.clone(),
@@ -78,7 +81,7 @@ impl<K> Clone for Context<K> {
 pub async fn serve<K: Backend>(
     web: TcpListener,
     Api { limits, access, tls, quota, watchers }: Api,
-    backend: Arc<K>,
+    (backend, integrity): (Arc<K>, Arc<Integrity>),
     metrics: PrometheusHandle,
     mut ending: Receiver<bool>,
 ) {
@@ -86,7 +89,7 @@ pub async fn serve<K: Backend>(
     let end = async move { _ = ending.wait_for(|end| *end).await };
     let status = backend.node().status();
     let answers = Answers::new(&status.cluster, status.id, limits.timeout);
-    let context = Context { backend, metrics, patience: limits.patience, quota, watchers };
+    let context = Context { backend, integrity, metrics, patience: limits.patience, quota, watchers };
     let server = connections::Server { router: router(context.clone()), access, tls, answers, limits };
     tokio::select! {
         () = connections::serve(web, server, end) => {}

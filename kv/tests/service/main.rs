@@ -3,12 +3,17 @@
 #![cfg(unix)]
 
 mod access;
+mod changes;
 mod cluster;
 mod conditions;
 mod cuts;
 #[cfg(target_os = "linux")]
 mod full;
 mod http;
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod hung;
+#[cfg(target_os = "linux")]
+mod interrupted;
 mod kills;
 mod leases;
 mod limits;
@@ -22,10 +27,12 @@ mod refusals;
 mod repeated;
 mod requests;
 mod restarts;
+mod restores;
 mod script;
 mod store;
 mod tls;
 mod transactions;
+mod upgrades;
 mod watched;
 mod watches;
 

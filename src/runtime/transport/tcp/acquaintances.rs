@@ -9,7 +9,7 @@
 //! Likewise, the peer's storage ID, if the peer has sent one before, occupies the bits above the expected node ID.
 
 use super::handshake::{self, BELOW, Failure, life, number};
-use super::{Error, Tcp};
+use super::{Error, Fingerprints, Tcp};
 use crate::runtime::store::{History, Moment};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
@@ -46,6 +46,21 @@ pub trait Acquaintances: Debug + Send + Sync + 'static {
     /// Reports that `peer` has rejected this node, because it has recorded another storage ID or a later position for
     /// it. The node then has no further connections.
     fn refused_by(&self, peer: Id);
+
+    /// Returns this node's view of the cluster's membership, in the application's encoding and at most 64 KiB long.
+    /// This method must not block, and must return either always `Some` or always `None`, the default.
+    ///
+    /// While a node cannot connect to a peer, it exchanges views with that peer once per keepalive interval, even if
+    /// the peer does not know it. A node that has missed a membership change can then add the peers that it lacks.
+    fn membership(&self) -> Option<Vec<u8>> {
+        None
+    }
+
+    /// Receives the [view](Self::membership) of node `from`, which may be outdated, and which without TLS is not
+    /// authenticated. This method must not block.
+    fn merge_membership(&self, from: Id, view: &[u8]) {
+        let _ = (from, view);
+    }
 }
 
 /// A store, and whom it knows.
@@ -54,6 +69,7 @@ pub(super) struct Known {
     pub(super) store: StoreNumber,
     pub(super) history: History,
     pub(super) others: Arc<dyn Acquaintances>,
+    pub(super) fingerprints: Fingerprints,
     /// Whether anybody refuses this node.
     is_refused: watch::Sender<bool>,
 }
@@ -75,7 +91,7 @@ pub(super) fn store(number: u64) -> Option<StoreNumber> {
 
 impl Known {
     fn new(store: StoreNumber, history: History, others: Arc<dyn Acquaintances>) -> Self {
-        Known { store, history, others, is_refused: watch::Sender::new(false) }
+        Known { store, history, others, fingerprints: Fingerprints::default(), is_refused: watch::Sender::new(false) }
     }
 
     /// A peer refuses this node, because of its store.
