@@ -26,7 +26,6 @@ pub struct Registers {
     reach: Reach,
     members: Arc<Members>,
     queue: Arc<Mutex<Line>>,
-    standing: watch::Receiver<Standing>,
     timeout: Duration,
 }
 
@@ -59,14 +58,14 @@ impl Backend for Registers {
     fn new(
         node: Handle<Request, Indication>,
         counters: Arc<Counters>,
-        standing: watch::Receiver<Standing>,
+        _: watch::Receiver<Standing>,
         members: Arc<Members>,
         timeout: Duration,
     ) -> Self {
         let status = node.status();
         let queue = Arc::new(Mutex::new(Desk::new(Id::from(status.id), status.incarnation)));
         tokio::spawn(dispatch(node.clone(), queue.clone()));
-        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, queue, standing, timeout }
+        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, queue, timeout }
     }
 
     fn node(&self) -> &Handle<Request, Indication> {
@@ -113,10 +112,6 @@ impl Backend for Registers {
 
     async fn view(self: &Arc<Self>) -> Result<Keyspace, Failure> {
         Err(SINGLE)
-    }
-
-    fn standings(&self) -> watch::Receiver<Standing> {
-        self.standing.clone()
     }
 
     /// Nobody is needed, as long as a majority is there.

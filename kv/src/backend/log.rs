@@ -231,10 +231,6 @@ impl<A: Consensus> Backend for Log<A> {
         replicated.map(|replicated| replicated.machine).ok_or(Failure::NothingDone(STARTING))
     }
 
-    fn standings(&self) -> watch::Receiver<Standing> {
-        self.standing.clone()
-    }
-
     /// A leader has another lead, so that nobody has to notice its end first.
     async fn retire(&self) {
         let standing = self.standing();

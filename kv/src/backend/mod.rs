@@ -143,9 +143,6 @@ pub trait Backend: Send + Sync + 'static {
     /// The whole store, as it is at one moment after this is called.
     fn view(self: &Arc<Self>) -> impl Future<Output = Result<Keyspace, Failure>> + Send;
 
-    /// What the node is, whenever that changes.
-    fn standings(&self) -> watch::Receiver<Standing>;
-
     /// The node is about to end: if the others need it, it makes itself dispensable, within a bounded time.
     fn retire(&self) -> impl Future<Output = ()> + Send;
 
