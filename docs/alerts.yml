@@ -29,6 +29,10 @@ groups:
         expr: synod_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600
         annotations:
           summary: "The {{ $labels.certificate }} certificate of node {{ $labels.node }} expires within 14 days."
+      - alert: SynodQuotaNearlyFull
+        expr: synod_held_bytes / synod_quota_bytes > 0.8
+        annotations:
+          summary: "Node {{ $labels.node }} of {{ $labels.cluster }} uses over 80% of its quota; at 100%, writes get 507."
       - alert: SynodStateDiffers
         expr: synod_state_differs > 0
         annotations:
