@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use imbl::ordmap::DiffItem;
 use metrics::{Gauge, gauge};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use synod::consensus::raft::StateMachine;
 use synod::register::abd::Replica;
 use synod::service::key_value::keyspace::{Action, Keyspace};
@@ -19,6 +19,8 @@ use synod::service::key_value::{Command, Entry, Key};
 pub struct Quota {
     limit: u64,
     held: AtomicU64,
+    /// Whether a read has completed since the start. Until then the node may not have replayed its log.
+    is_current: AtomicBool,
     /// The most that this node's writes in flight can add.
     reserved: AtomicU64,
     gauge: Gauge,
@@ -37,6 +39,7 @@ impl Quota {
         Quota {
             limit,
             held: AtomicU64::new(0),
+            is_current: AtomicBool::new(false),
             reserved: AtomicU64::new(0),
             gauge: gauge!("synod_held_bytes", &labels),
         }
@@ -51,10 +54,13 @@ impl Quota {
     /// Reserves space for a write. A write that does not grow the store is always admitted.
     pub async fn admit<K: Backend>(&self, backend: &Arc<K>, write: &Action) -> Result<Reservation<'_>, Refused> {
         // The weight overestimates an overwrite, so such estimates may take only half of the free space.
-        if let Some(reservation) = self.reserve(Keyspace::weight(write), self.free() / 2) {
+        if self.is_current.load(Relaxed)
+            && let Some(reservation) = self.reserve(Keyspace::weight(write), self.free() / 2)
+        {
             return Ok(reservation);
         }
         let growth = growth(backend, write).await?;
+        self.is_current.store(true, Relaxed);
         self.reserve(growth, if growth == 0 { u64::MAX } else { self.free() }).ok_or_else(|| {
             let why = format!(
                 "the write would exceed the quota of {} bytes, of which {} are used: delete keys or raise \

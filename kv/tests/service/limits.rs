@@ -273,8 +273,9 @@ fn while_all_places_are_in_use_a_node_says_how_it_is_and_others_are_refused() {
     first.say(REST).expect("it listens");
     let done = first.answer(true).expect("an answer");
     assert_eq!((done.status, done.headers.get("connection")), (200, None), "it may stay");
-    let mut next = Client::connect(address).expect("the system lets clients in");
-    assert_eq!(next.get("/kv/milk").expect("an answer").text().as_bytes(), REST);
+    // The node frees the slot just after it has written the response.
+    let read = || crate::http::ask(address, "GET", "/kv/milk", &[], "");
+    assert_eq!(until("the slot is free", || Some(read()).filter(|answer| answer.status != 503)).body, REST);
 }
 
 /// Otherwise clients could take the files that a node needs to reach the others, and to save.

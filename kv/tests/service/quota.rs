@@ -2,6 +2,7 @@
 
 use crate::http::ask;
 use crate::nodes::{Engine, Nodes};
+use crate::until;
 use std::fs;
 use std::thread;
 
@@ -22,9 +23,9 @@ fn past_the_quota_only_writes_that_grow_the_store_are_rejected() {
         nodes.stop(0);
         let config = fs::read_to_string(nodes.config(0)).expect("it was written");
         fs::write(nodes.config(0), config.replace("quota_bytes = 35000", "quota_bytes = 15000")).expect("a file");
-        nodes.restart(0);
-        let address = nodes.addresses()[0];
-        assert_eq!(put(address, "d", 1), 507);
+        // The first write arrives before the node has a leader and has replayed its log.
+        let address = nodes.resume(0);
+        assert_eq!(until("it serves", || Some(put(address, "d", 1)).filter(|status| *status != 503)), 507);
         assert_eq!(ask(address, "GET", "/kv/a", &[], "").body.len(), 10_000);
         assert_eq!(["/kv/a", "/kv/b"].map(|path| ask(address, "DELETE", path, &[], "").status), [200, 200]);
         assert_eq!(put(address, "d", 1), 200);
