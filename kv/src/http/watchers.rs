@@ -7,7 +7,7 @@ use std::time::Duration;
 use synod::service::key_value::keyspace::Keyspace;
 use tokio::sync::oneshot;
 
-/// The shortest and longest time between two progress events. Proxies commonly close a connection after a silent minute.
+/// The shortest and longest time between two progress events. Proxies commonly time out after a minute.
 const PROGRESS_MIN: Duration = Duration::from_secs(5);
 const PROGRESS_MAX: Duration = Duration::from_secs(50);
 
@@ -151,7 +151,8 @@ mod tests {
     #[test]
     fn a_change_wakes_only_the_watchers_of_its_prefixes() {
         let (watchers, mut store) = (Watchers::default(), Keyspace::default());
-        let mut idle = ["", "é", "é/1", "é/1", "é/12", "x"].map(|prefix| watchers.idle(prefix, 0).expect("no changes"));
+        let prefixes = ["", "é", "é/1", "é/1", "é/12", "x"];
+        let mut idle = prefixes.map(|prefix| watchers.idle(prefix, 0).expect("no changes"));
         ["a", "é/2", "é/1"].into_iter().for_each(|key| put(&mut store, key));
         watchers.publish(&store);
         let woken = idle.each_mut().map(|idle| idle.woken().now_or_never().flatten());
