@@ -99,9 +99,10 @@ impl Application {
 }
 
 /// The default quota of a node with this much memory. The rest is for overwritten values, the log, the history, and a
-/// second copy of the store while the node receives a snapshot.
-fn quota(memory: u64) -> u64 {
-    memory / 4
+/// second copy of the store while the node receives a snapshot. The engine `abd` needs more, because it sometimes
+/// encodes all registers at once.
+fn quota(memory: u64, engine: Engine) -> u64 {
+    memory / if engine == Engine::Abd { 8 } else { 4 }
 }
 
 /// The default history of a node with this much memory.
@@ -163,7 +164,7 @@ impl Settings {
             )));
         }
         let (security, memory) = (application.security(file).map_err(wrong)?, memory::limit());
-        let quota = application.quota_bytes.map_or(quota(memory), NonZeroU64::get);
+        let quota = application.quota_bytes.map_or(quota(memory, application.engine), NonZeroU64::get);
         let history = application.history_bytes.unwrap_or(history(memory));
         if history < HISTORY_MIN {
             return Err(wrong(format!("application.history_bytes: must be at least {HISTORY_MIN}, not {history}")));
@@ -178,7 +179,7 @@ impl Settings {
         let [patience, timeout] = [patience(), timeout()].map(Duration::from_secs_f64);
         let limits = Limits { connections: connections(), patience, timeout };
         let memory = memory::limit() / node.addresses.len() as u64;
-        let (quota, history, security) = (quota(memory), history(memory), Security::default());
+        let (quota, history, security) = (quota(memory, engine), history(memory), Security::default());
         Ok(Settings { node, data, http, limits, engine, quota, history, security })
     }
 
