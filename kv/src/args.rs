@@ -170,7 +170,7 @@ Each node has its own configuration file, with its own id:
   connections = 768                 # maximum client connections; beyond it, clients get 503
   client_timeout = 30.0             # seconds a client may take to send or read (alias: patience)
   # These keys show examples. Without hosts, origins, tokens or tls, only web pages are refused.
-  quota_bytes = 2147483648          # writes get 507 past it; default: 1/4 of memory (abd: 1/8)
+  quota_bytes = 2147483648          # writes get 507 past it; default: 1/4 of memory (abd: 1/16)
   history_bytes = 67108864          # changes kept for watches and pages; default: up to this
   hosts = [\"kv.example.com\"]        # the only public DNS names that Host may have
   origins = [\"http://example.com\"]  # web pages that may send requests through a proxy

@@ -102,7 +102,7 @@ impl Application {
 /// second copy of the store while the node receives a snapshot. The engine `abd` needs more, because it sometimes
 /// encodes all registers at once.
 fn quota(memory: u64, engine: Engine) -> u64 {
-    memory / if engine == Engine::Abd { 8 } else { 4 }
+    memory / if engine == Engine::Abd { 16 } else { 4 }
 }
 
 /// The default history of a node with this much memory.
