@@ -1,5 +1,6 @@
 //! The HTTP client with which commands query a running cluster, through any of its nodes.
 
+use super::endpoint::Endpoint;
 use super::members::Changes;
 use super::refusal;
 use crate::exit::Refusal;
@@ -11,7 +12,6 @@ use hyper_util::rt::TokioIo;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::time::Duration;
-use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 
 /// How long to wait for an answer, and for more of one that is long.
@@ -31,6 +31,33 @@ pub struct Membership {
     pub next: usize,
     /// Its nodes, by their ids.
     pub members: Vec<Place>,
+    /// The version of the last membership change; 0 if there was none, or from an older build.
+    #[serde(default)]
+    pub version: u64,
+    /// The changes that are recorded but not complete.
+    #[serde(default)]
+    pub pending: Vec<Pending>,
+}
+
+/// A membership change that is not complete.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pending {
+    /// The node's ID.
+    pub node: usize,
+    /// Its peer address.
+    pub address: String,
+    /// What is to happen to it.
+    pub change: PendingChange,
+}
+
+/// The kind of a pending change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum PendingChange {
+    /// The node is a member, but does not vote yet.
+    Add,
+    /// The node is no member, but may still vote.
+    Remove,
 }
 
 /// One node, as the others see it.
@@ -52,7 +79,7 @@ impl Membership {
 
     /// What a node that joins has to know.
     pub fn changes(&self) -> Changes {
-        (0..self.next).map(|id| (id, self.address(id).cloned())).collect()
+        (0..self.next).map(|id| (id, self.address(id).cloned())).collect::<Changes>().at(self.version)
     }
 }
 
@@ -69,8 +96,9 @@ pub async fn add(place: &str, address: &str) -> Result<String, Refusal> {
 }
 
 /// Has a node removed; gives what the cluster says.
-pub async fn remove(place: &str, id: usize) -> Result<String, Refusal> {
-    tell(place, Method::DELETE, &format!("/members/{id}"), None).await
+pub async fn remove(place: &str, id: usize, force: bool) -> Result<String, Refusal> {
+    let query = if force { "?force=true" } else { "" };
+    tell(place, Method::DELETE, &format!("/members/{id}{query}"), None).await
 }
 
 /// Tells the cluster where a node is reached now; gives what it says.
@@ -117,15 +145,16 @@ async fn ask_once(
     path: &str,
     address: Option<&str>,
 ) -> Result<(StatusCode, Vec<u8>), Refusal> {
-    let named = place.trim_start_matches("http://").trim_end_matches('/');
+    let endpoint = Endpoint::new(place)?;
+    let named = endpoint.address;
     let failed = |error: &dyn std::fmt::Display| Refusal(format!("cannot reach {named}: {error}"));
     let late = |_| Refusal(format!("{named} did not respond within {} s", PATIENCE.as_secs()));
     let body = address.map_or(Vec::new(), |address| json!({ "address": address }).to_string().into_bytes());
     let request =
         Request::builder().method(method).uri(path).header("host", named).header("content-length", body.len());
-    let request = request.body(Body::from(body)).map_err(refusal)?;
+    let request = endpoint.authorize(request).body(Body::from(body)).map_err(refusal)?;
     let answering = async {
-        let stream = TcpStream::connect(named).await.map_err(|error| failed(&error))?;
+        let stream = endpoint.connect().await.map_err(|error| failed(&error))?;
         let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|error| failed(&error))?;
         tokio::spawn(connection);
         sender.send_request(request).await.map_err(|error| failed(&error))

@@ -4,7 +4,7 @@ use super::backend::{Backend, Engine, Standing};
 use super::config::Settings;
 use super::digest::Integrity;
 use super::events::EventLog;
-use super::members::{Members, Refused};
+use super::members::Members;
 use super::{events, http, hung, machine, refusal};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::PrometheusHandle;
@@ -73,11 +73,13 @@ impl<K: Backend> Member<K> {
         let peers = peers.with_fingerprints(integrity.fingerprints.clone());
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
+        let api = http::Api::load(settings)?;
+        let mut observer = api.observer();
         let withdraw = tell.clone();
         let mut event_log = EventLog::default();
-        let node = Node::builder(K::actor(members.founders()))
+        let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
-            .addresses(members.addresses())
+            .addresses(members.peer_addresses())
             .expecting(K::NODES_MAX)
             .store(store)
             .save_timeout(hung::save_timeout(settings))
@@ -86,6 +88,7 @@ impl<K: Backend> Member<K> {
             .watched_by(move |state| {
                 let standing = K::standing_in(state);
                 event_log.tell(&standing);
+                observer.observe::<K>(state, &standing);
                 tell.send_replace(standing);
             });
         let node = match K::early() {
@@ -100,7 +103,7 @@ impl<K: Backend> Member<K> {
         let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
         let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
-        let serving = tokio::spawn(http::serve(web, settings.limits, (backend.clone(), integrity), metrics, ending));
+        let serving = tokio::spawn(http::serve(web, api, (backend.clone(), integrity), metrics, ending));
         let noting = tokio::spawn(note_from_time_to_time(members.clone()));
         Ok(Member { address, backend, members, beside: [noting, measuring], end, serving })
     }
@@ -134,9 +137,13 @@ impl<K: Backend> Member<K> {
             serving.abort();
         }
         self.beside.iter().for_each(JoinHandle::abort);
-        note(self.members).await;
         let id = self.backend.node().status().id;
-        match timeout(ENDING, self.backend.node().shutdown()).await {
+        let ending = async {
+            // The file is written only while the store is locked.
+            let _ = self.members.save_in_background().await;
+            self.backend.node().shutdown().await
+        };
+        match timeout(ENDING, ending).await {
             Ok(ended) => ended.map_err(refusal),
             Err(_) => Err(Refusal(format!(
                 "node {id} did not shut down within {} s because its disk is unresponsive; acknowledged writes are \
@@ -151,14 +158,7 @@ impl<K: Backend> Member<K> {
 async fn note_from_time_to_time(members: Arc<Members>) {
     loop {
         tokio::time::sleep(NOTING).await;
-        note(members.clone()).await;
-    }
-}
-
-async fn note(members: Arc<Members>) {
-    let noted = tokio::task::spawn_blocking(move || members.keep_what_was_seen()).await;
-    if let Ok(Err(Refused(why))) = noted {
-        tracing::error!("cannot save the progress of the other nodes: {why}");
+        let _ = members.save_in_background().await;
     }
 }
 

@@ -26,7 +26,6 @@ pub struct Registers {
     reach: Reach,
     members: Arc<Members>,
     queue: Arc<Mutex<Line>>,
-    standing: watch::Receiver<Standing>,
     timeout: Duration,
 }
 
@@ -44,8 +43,12 @@ impl Backend for Registers {
     const NODES_MAX: usize = 0;
     type Actor = Replica;
 
-    fn actor(founders: usize) -> Replica {
+    fn actor(founders: usize, _: u64) -> Replica {
         replica(Majority::new(founders))
+    }
+
+    fn registers(state: &<Replica as Actor>::State) -> Option<&super::RegisterStorage> {
+        Some(&state.stored)
     }
 
     fn standing_in(_: &<Replica as Actor>::State) -> Standing {
@@ -55,14 +58,14 @@ impl Backend for Registers {
     fn new(
         node: Handle<Request, Indication>,
         counters: Arc<Counters>,
-        standing: watch::Receiver<Standing>,
+        _: watch::Receiver<Standing>,
         members: Arc<Members>,
         timeout: Duration,
     ) -> Self {
         let status = node.status();
         let queue = Arc::new(Mutex::new(Desk::new(Id::from(status.id), status.incarnation)));
         tokio::spawn(dispatch(node.clone(), queue.clone()));
-        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, queue, standing, timeout }
+        Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, queue, timeout }
     }
 
     fn node(&self) -> &Handle<Request, Indication> {
@@ -109,10 +112,6 @@ impl Backend for Registers {
 
     async fn view(self: &Arc<Self>) -> Result<Keyspace, Failure> {
         Err(SINGLE)
-    }
-
-    fn standings(&self) -> watch::Receiver<Standing> {
-        self.standing.clone()
     }
 
     /// Nobody is needed, as long as a majority is there.

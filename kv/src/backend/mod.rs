@@ -2,7 +2,9 @@
 
 mod abd;
 mod clock;
+mod lag;
 mod log;
+mod membership;
 mod paxos;
 mod quorum;
 mod raft;
@@ -11,9 +13,11 @@ mod reconciler;
 mod versions;
 
 pub use abd::Registers;
+pub use membership::is_gone;
 pub use versions::first_version;
 
 use super::members::{Change, Members};
+use readers::Readers;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 use std::sync::Arc;
@@ -26,7 +30,7 @@ use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, Runnable};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use synod::service::key_value::{Bytes, Command, KeyspaceServer, PaxosServer};
-use synod::stateright::actor::Actor;
+use synod::stateright::actor::{Actor, Id};
 use synod::step::MayPrecedeSave;
 use tokio::sync::watch;
 
@@ -35,6 +39,9 @@ pub type RaftLog = log::Log<KeyspaceServer>;
 
 /// The backend of the engine `paxos`.
 pub type PaxosLog = log::Log<PaxosServer>;
+
+/// The contents of all registers of the engine `abd`.
+pub type RegisterStorage = <<Registers as Backend>::Actor as Actor>::Storage;
 
 /// How many bytes a key has at most.
 pub const KEY_MAX: usize = 1024;
@@ -90,8 +97,13 @@ pub trait Backend: Send + Sync + 'static {
     /// What the node runs.
     type Actor: Runnable<Storage: Patch>;
 
-    /// The actor of a cluster that so many nodes have founded.
-    fn actor(founders: usize) -> Self::Actor;
+    /// The actor of a cluster that so many nodes have founded, which retains `history` bytes of changes.
+    fn actor(founders: usize, history: u64) -> Self::Actor;
+
+    /// Returns the registers in this state, if the backend has registers.
+    fn registers(_: &<Self::Actor as Actor>::State) -> Option<&RegisterStorage> {
+        None
+    }
 
     /// Which messages may leave a node while its disk writes what their step saves, if any may.
     fn early() -> Option<Box<MayPrecedeSave<Self::Actor>>> {
@@ -131,9 +143,6 @@ pub trait Backend: Send + Sync + 'static {
     /// The whole store, as it is at one moment after this is called.
     fn view(self: &Arc<Self>) -> impl Future<Output = Result<Keyspace, Failure>> + Send;
 
-    /// What the node is, whenever that changes.
-    fn standings(&self) -> watch::Receiver<Standing>;
-
     /// The node is about to end: if the others need it, it makes itself dispensable, within a bounded time.
     fn retire(&self) -> impl Future<Output = ()> + Send;
 
@@ -152,7 +161,7 @@ pub type NodeOf<K> = Handle<<<K as Backend>::Actor as Module>::Request, <<K as B
 pub struct Changed {
     /// The node that it is about.
     pub node: usize,
-    /// Whether it is in force. Otherwise it will be: a new node votes once it runs and has caught up.
+    /// Whether it is a removal, and complete.
     pub done: bool,
 }
 
@@ -190,15 +199,19 @@ pub struct Replicated {
     /// What the log has made of the store.
     pub machine: Keyspace,
     /// The nodes that are known to read all that this version writes.
-    pub readers: ProcessSet,
+    pub readers: Readers,
+    /// On a Raft leader, the match index of each follower.
+    pub matched: Vec<(Id, u64)>,
 }
 
 impl Replicated {
-    /// A node that may not be able to read what earlier versions cannot, unless all can.
-    pub fn cannot_read(&self) -> Option<usize> {
-        // Once there is something of that in the log, nobody can go on without.
-        let missing = self.configuration.members().difference(self.readers);
-        missing.iter().next().map(usize::from).filter(|_| !self.machine.is_extended())
+    /// The voters that may be unable to decode the entries that older builds lack.
+    pub fn unconfirmed(&self) -> ProcessSet {
+        match self.machine.is_extended() {
+            // Once the log has such an entry, no node can go on without decoding it.
+            true => ProcessSet::new(),
+            false => self.configuration.voters().difference(self.readers.confirmed),
+        }
     }
 }
 
@@ -248,8 +261,11 @@ pub enum Failure {
 const REFUSED: &str =
     "the other nodes reject this node because its store is empty or a stale copy: remove it and add a new node";
 
-/// What clients of a node are told that is not in the cluster.
-const NO_MEMBER: &str = "this node is not a cluster member: it has not caught up yet, or was removed";
+/// What clients of a learner are told.
+const NO_MEMBER: &str = "this node is not a voting member yet: it has not caught up";
+
+/// What clients of a removed node are told.
+const REMOVED: &str = "this node was removed from the cluster: use another node";
 
 /// What clients of a node are told that cannot save.
 const SUSPENDED: Failure = Failure::NothingDone("this node cannot write to disk (see /status)");

@@ -1,17 +1,18 @@
 //! Log replication with [Multi-Paxos](synod::consensus::multi_paxos), using majority quorums.
 
 use super::log::Consensus;
+use super::readers::Readers;
 use super::{Engine, Replicated, Standing};
 use synod::consensus::multi_paxos::{Role, State};
 use synod::service::key_value::keyspace::Keyspace;
-use synod::service::key_value::{PaxosServer, paxos_server};
+use synod::service::key_value::{PaxosServer, paxos_server_with_history};
 
 impl Consensus for PaxosServer {
     const ENGINE: Engine = Engine::Paxos;
     const CHANGES_MEMBERS: bool = false;
 
-    fn actor(founders: usize) -> PaxosServer {
-        paxos_server(founders)
+    fn actor(founders: usize, history: u64) -> PaxosServer {
+        paxos_server_with_history(founders, history)
     }
 
     fn standing_in(state: &State<Keyspace>) -> Standing {
@@ -34,7 +35,8 @@ impl Consensus for PaxosServer {
                 leads,
                 machine: state.machine.clone(),
                 // Every version that has this engine reads all actions.
-                readers: state.members.members(),
+                readers: Readers { confirmed: state.members.members(), is_initial: true },
+                matched: Vec::new(),
             }),
         }
     }

@@ -2,6 +2,8 @@
 
 #![cfg(unix)]
 
+mod access;
+mod changes;
 mod cluster;
 mod conditions;
 mod cuts;
@@ -20,6 +22,7 @@ mod load;
 mod members;
 mod nodes;
 mod proxy;
+mod quota;
 mod refusals;
 mod repeated;
 mod requests;
@@ -29,7 +32,9 @@ mod script;
 mod store;
 mod tls;
 mod transactions;
+mod upgrades;
 mod watched;
+mod watches;
 
 use nodes::until;
 use std::hash::{BuildHasher, RandomState};

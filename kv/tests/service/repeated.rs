@@ -1,8 +1,10 @@
 //! Requests that come again; and who has to be there before anything is asked for that earlier versions do not know.
 
-use crate::http::{Answer, Headers, ask};
+use crate::http::{Answer, Client, Headers, ask};
 use crate::nodes::{Engine, Nodes, is_healthy};
 use crate::until;
+use std::thread;
+use synod::service::key_value::keyspace::ANSWERS;
 
 fn told(answer: &Answer) -> (u16, Option<&String>) {
     (answer.status, answer.headers.get("etag"))
@@ -43,6 +45,30 @@ fn a_write_that_comes_again_is_answered_as_before_and_not_done_again() {
 }
 
 #[test]
+#[ignore = "makes 10,000 writes"]
+fn since_rejects_only_a_write_that_may_have_been_applied() {
+    let (_nodes, address) = Nodes::single(Engine::Raft);
+    let put = |path, key| ask(address, "PUT", path, &[("Idempotency-Key", key)], "x");
+    assert_eq!(ask(address, "PUT", "/kv/cold", &[], "").headers["etag"], "\"1\"");
+    assert_eq!(put("/kv/once", "a;since=1").status, 200);
+    thread::scope(|scope| {
+        for writer in 0..50 {
+            scope.spawn(move || {
+                let mut client = Client::connect(address).expect("it serves");
+                for turn in 0..=ANSWERS / 50 {
+                    let name = format!("{writer}-{turn}");
+                    let headers = [("Idempotency-Key", name.as_str())];
+                    until("a write", || client.ask("PUT", "/kv/busy", &headers, b"").ok().filter(|a| a.status == 200));
+                }
+            });
+        }
+    });
+    assert_eq!(put("/kv/once", "a;since=1").status, 410);
+    let first = put("/kv/cold", "\"b\";since=1");
+    assert_eq!((first.status, told(&put("/kv/cold", "b;since=1"))), (200, told(&first)));
+}
+
+#[test]
 fn registers_refuse_what_needs_more_than_single_keys() {
     let (_nodes, address) = Nodes::single(Engine::Abd);
     for (method, path, headers, body) in [
@@ -69,7 +95,13 @@ fn registers_refuse_what_needs_more_than_single_keys() {
 #[test]
 fn what_not_all_nodes_are_known_to_read_waits_for_them() {
     let mut nodes = Nodes::found(Engine::Raft, 3);
-    (0..2).for_each(|id| nodes.restart(id));
+    for id in 0..2 {
+        // Older builds do not record their feature level.
+        let file = nodes.data(id).join("synod.members");
+        let text = std::fs::read_to_string(&file).expect("it was written");
+        std::fs::write(file, text.replace("initial_level", "unknown")).expect("a file");
+        nodes.restart(id);
+    }
     let [first, second] = [0, 1].map(|id| nodes.address(id));
     until("two of three are enough", || is_healthy(first).then_some(()));
     let lease = |address| ask(address, "POST", "/leases", &[], "{\"seconds\": 60}");

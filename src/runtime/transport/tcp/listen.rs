@@ -2,8 +2,9 @@
 
 use super::channel::{Channel, Proof, Stream};
 use super::connection::{self, Connection};
+use super::gossip;
 use super::half_open::HalfOpen;
-use super::handshake::{self, Failure, Hello, life};
+use super::handshake::{self, Failure, Hello};
 use super::peers::{Peer, Shared};
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;
@@ -87,7 +88,8 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     stream.set_nodelay(true)?;
     let Channel { mut stream, proof } = shared.protection.accept(stream).await?;
     match recognise(shared, &mut stream, &proof).await {
-        Ok(Known { peer, incarnation, turn, end }) => {
+        Ok(Caller::Gossip(id)) => gossip::answer(shared, &mut stream, id).await.and(Err(Failure::Connected)),
+        Ok(Caller::Peer(Known { peer, incarnation, turn, end })) => {
             handshake::welcome(&mut stream, &shared.identity).await?;
             shared.compare(&mut stream, &peer, incarnation).await?;
             Ok(Met { connection: Connection { stream, incarnation, turn: Some(turn), knows_control: None }, peer, end })
@@ -100,6 +102,13 @@ async fn meet<W>(shared: &Shared<W>, stream: TcpStream) -> Result<Met, Failure> 
     }
 }
 
+/// A node that has dialed, and is not rejected.
+enum Caller {
+    /// It has sent a query, and may go on to [gossip]. It need not be a peer.
+    Gossip(Id),
+    Peer(Known),
+}
+
 /// A peer whose messages are the next to be taken in.
 struct Known {
     peer: Arc<Peer>,
@@ -109,14 +118,17 @@ struct Known {
 }
 
 /// Whether the other side is a peer, in its latest incarnation, and needs a connection.
-async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Known, Failure> {
+async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &Proof) -> Result<Caller, Failure> {
     let hello @ Hello { from, to, incarnation, .. } = handshake::listen(stream, &shared.identity).await?;
     let id = usize::try_from(from).map(Id::from).map_err(|_| Failure::Refused(Refusal::Stranger))?;
     if !proof.allows(&shared.identity, id) {
         return Err(Failure::Refused(Refusal::Identity));
     }
     shared.check_origin(id, &hello)?;
-    let peer = shared.peer(id).ok_or(Failure::Refused(Refusal::Stranger))?;
+    let may_gossip = gossip::is_welcome(shared, &hello);
+    let Some(peer) = shared.peer(id) else {
+        return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Refused(Refusal::Stranger)) };
+    };
     if shared.is_refused() {
         // Whoever were refused by this node would take itself for the one that has lost something.
         return Err(Failure::RefusedByPeer(Refusal::Store));
@@ -124,12 +136,9 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
     if shared.known.as_ref().is_some_and(|known| !known.is_meant(id, to)) {
         return Err(Failure::Refused(Refusal::Node));
     }
-    if !shared.recognises(id, incarnation).await {
-        return Err(Failure::Refused(Refusal::Store));
-    }
-    if incarnation > 0 && life(incarnation) == 0 {
-        // It has only asked.
-        return Err(Failure::Connected);
+    shared.check_store(id, incarnation).await?;
+    if hello.is_query() {
+        return if may_gossip { Ok(Caller::Gossip(id)) } else { Err(Failure::Connected) };
     }
     let end = peer.replace(incarnation).ok_or(Failure::Refused(Refusal::Incarnation))?;
     let turn = tokio::select! {
@@ -139,5 +148,5 @@ async fn recognise<W>(shared: &Shared<W>, stream: &mut Box<dyn Stream>, proof: &
         () = peer.has_common(true), if shared.leads(id) => return Err(Failure::Connected),
         turn = peer.turn.clone().lock_owned() => turn,
     };
-    Ok(Known { peer, incarnation, turn, end })
+    Ok(Caller::Peer(Known { peer, incarnation, turn, end }))
 }

@@ -26,7 +26,8 @@
 //! [`Settings::half_open`] incoming handshakes, and two connections per peer.
 //!
 //! A node that is given its [storage ID](Tcp::with_store) is rejected by its peers if its storage is later replaced or
-//! rolled back.
+//! rolled back. Such nodes can also [exchange their views of the membership](Acquaintances::membership) while they are
+//! not connected.
 //!
 //! Without TLS, anyone who can reach the port and knows the cluster name and IDs can impersonate any node and read its
 //! messages. Expose the port only to a trusted network.
@@ -65,8 +66,11 @@ mod control;
 mod dial;
 mod ended;
 mod error;
+#[cfg(feature = "nodes-tls")]
+mod expiry;
 mod fingerprints;
 pub mod frame;
+mod gossip;
 mod half_open;
 // Public for `proofs/fuzz` alone.
 #[doc(hidden)]
@@ -79,6 +83,8 @@ mod past;
 mod peers;
 mod queue;
 mod receive;
+#[cfg(feature = "nodes-tls")]
+mod reloading;
 mod send;
 mod settings;
 #[cfg(feature = "nodes-tls")]
@@ -153,7 +159,7 @@ impl Tcp {
         self
     }
 
-    /// Requires TLS, with these certificates instead of any that the [`Settings`] name.
+    /// Requires TLS, with these certificates instead of any that the [`Settings`] name. They are not reloaded.
     #[cfg(feature = "nodes-tls")]
     #[must_use]
     pub fn with_tls(mut self, tls: tls::Tls) -> Self {
@@ -164,7 +170,7 @@ impl Tcp {
     fn protection(&self, identity: &Identity) -> Result<Protection, Error> {
         #[cfg(feature = "nodes-tls")]
         if let Some(tls) = &self.tls {
-            return Ok(Protection::Tls(tls.secure(identity)?));
+            return Ok(Protection::Tls(tls::Reloading::fixed(tls.secure(identity)?)));
         }
         protection(&self.settings, identity)
     }
@@ -173,8 +179,10 @@ impl Tcp {
 /// How connections are protected, as the settings say.
 fn protection(settings: &Settings, identity: &Identity) -> Result<Protection, Error> {
     #[cfg(feature = "nodes-tls")]
-    if let Some(TlsFiles { authorities, certificate, key }) = &settings.tls {
-        return Ok(Protection::Tls(tls::Tls::load(authorities, certificate, key)?.secure(identity)?));
+    if let Some(TlsFiles { authorities, certificate, key }) = settings.tls.clone() {
+        let (files, identity) = (vec![authorities.clone(), certificate.clone(), key.clone()], identity.clone());
+        let load = move || tls::Tls::load(&authorities, &certificate, &key)?.secure(&identity);
+        return Ok(Protection::Tls(tls::Reloading::start(files, load)?));
     }
     let _ = (settings, identity);
     Ok(Protection::None)
