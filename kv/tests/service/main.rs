@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+mod access;
 mod changes;
 mod cluster;
 mod conditions;
@@ -21,6 +22,7 @@ mod load;
 mod members;
 mod nodes;
 mod proxy;
+mod quota;
 mod refusals;
 mod repeated;
 mod requests;
@@ -32,6 +34,7 @@ mod tls;
 mod transactions;
 mod upgrades;
 mod watched;
+mod watches;
 
 use nodes::until;
 use std::hash::{BuildHasher, RandomState};
