@@ -5,13 +5,13 @@
 //! version comes from a clock, so it enters through the log, as [`Action::Advance`](super::Action::Advance).
 
 use super::super::KeyValue;
-use super::history::History;
+use super::history::{HISTORY, History};
 use super::{Keyspace, Reply};
 
 impl Keyspace {
     /// Creates a store with the keys of a backup. It [awaits](Keyspace::awaits_advance) a new version.
     pub fn restored(map: KeyValue) -> Self {
-        let history = History::after(map.version());
+        let history = History::new(HISTORY, map.version());
         Keyspace { map, history, is_extended: true, awaits_advance: true, ..Keyspace::default() }
     }
 
@@ -26,7 +26,7 @@ impl Keyspace {
             let version = to.max(self.map.version() + 1);
             self.map = std::mem::take(&mut self.map).with_version(version);
             // Earlier versions may be the old cluster's, whose changes are unknown.
-            self.history = History::after(version);
+            self.history = History::new(self.history.limit(), version);
         }
         Reply::Done { version: self.map.version() }
     }
