@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 /// Holds each of the two calls while the working directory has a file of its name, and then creates the file `held`.
-const LIBRARY: &str = r#"
+pub const LIBRARY: &str = r#"
 #include <fcntl.h>
 #include <sys/syscall.h>
 #include <unistd.h>

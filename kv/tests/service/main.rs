@@ -20,6 +20,8 @@ mod limits;
 mod lists;
 mod load;
 mod members;
+#[cfg(target_os = "linux")]
+mod mixed;
 mod nodes;
 mod proxy;
 mod quota;

@@ -151,6 +151,8 @@ pub struct Nodes {
     nodes: Vec<Option<Running>>,
     /// The program with which nodes are started.
     pub program: PathBuf,
+    /// A shared library that nodes are started with.
+    pub preload: Option<PathBuf>,
 }
 
 impl Nodes {
@@ -200,6 +202,18 @@ impl Nodes {
         nodes
     }
 
+    /// Nodes with these views of the ports that are not started yet, and empty or restored from a backup.
+    pub fn found_from(engine: Engine, views: &[Vec<u16>], backup: Option<&Path>) -> Self {
+        let Some(backup) = backup else { return Self::found_as((engine, TIMEOUT), views, |_| String::new()) };
+        let nodes = Self::configure((engine, TIMEOUT), views, |_| String::new());
+        for id in 0..views.len() {
+            let config = fs::read_to_string(nodes.config(id)).expect("it was written");
+            fs::write(nodes.config(id), renamed(&config, "\"restored\"")).expect("a file");
+            done(nodes.command("restore", id).arg(backup));
+        }
+        nodes
+    }
+
     fn found_as(kind: (Engine, f64), views: &[Vec<u16>], more: impl Fn(usize) -> String) -> Self {
         let nodes = Self::configure(kind, views, more);
         nodes.init();
@@ -214,7 +228,7 @@ impl Nodes {
             let config = configuration(id, &addresses, &data, engine, timeout);
             fs::write(folder.path().join(format!("node-{id}.toml")), config + &more(id)).expect("a file");
         }
-        Nodes { folder, nodes: views.iter().map(|_| None).collect(), program: crate::PROGRAM.into() }
+        Nodes { folder, nodes: views.iter().map(|_| None).collect(), program: crate::PROGRAM.into(), preload: None }
     }
 
     fn init(&self) {
@@ -248,8 +262,13 @@ impl Nodes {
         }
         addresses.push(format!("127.0.0.1:{}", free_port()));
         let config = configuration(id, &addresses, &self.data(id), Engine::Raft.name(), TIMEOUT);
-        fs::write(self.config(id), config + more).expect("a file");
-        done(synod(["init", "--join", &through.to_string(), "--config"]).arg(self.config(id)));
+        fs::write(self.config(id), renamed(&config, &roll["cluster"].to_string()) + more).expect("a file");
+        // The addition may time out while the leader changes, and the command may be repeated.
+        until("the node joins", || {
+            let joined = self.command("init", id).args(["--join", &through.to_string()]).output().expect("it starts");
+            print!("{}", String::from_utf8_lossy(&joined.stderr));
+            joined.status.success().then_some(())
+        });
         self.nodes.push(None);
         id
     }
@@ -257,6 +276,11 @@ impl Nodes {
     /// The folder of a node's store.
     pub fn data(&self, id: usize) -> PathBuf {
         self.folder.path().join(format!("data-{id}"))
+    }
+
+    /// The directory in which a node with a preloaded library runs.
+    pub fn working_directory(&self, id: usize) -> PathBuf {
+        self.folder.path().join(format!("cwd-{id}"))
     }
 
     pub fn config(&self, id: usize) -> PathBuf {
@@ -278,6 +302,10 @@ impl Nodes {
         let mut command = self.command("serve", id);
         let reloading = "synod::runtime::transport::tcp::reloading=info";
         command.env("SYNOD_LOG", format!("synod::runtime::node=trace,{reloading},synod::service=info"));
+        if let Some(library) = &self.preload {
+            fs::create_dir_all(self.working_directory(id)).expect("a directory");
+            command.env("LD_PRELOAD", library).current_dir(self.working_directory(id));
+        }
         self.nodes[id] = Some(Running::start(&mut command, &self.log(id)));
     }
 
@@ -327,6 +355,11 @@ fn configuration(id: usize, addresses: &[String], data: &Path, engine: &str, tim
          [timers]\nscale = {SCALE}\n\
          [application]\nhttp = \"127.0.0.1:0\"\nengine = {engine:?}\ntimeout = {timeout}\n"
     )
+}
+
+/// The same configuration for the cluster with this quoted name.
+fn renamed(configuration: &str, name: &str) -> String {
+    configuration.replace("cluster = \"test\"", &format!("cluster = {name}"))
 }
 
 /// Whether a node says that it can answer clients.
