@@ -73,9 +73,9 @@ impl<K: Backend> Member<K> {
         let peers = peers.with_fingerprints(integrity.fingerprints.clone());
         let counters = Transport::<Wire<K>>::counters(&peers);
         let (tell, standing) = watch::channel(Standing::REPLICA);
-        let withdraw = tell.clone();
         let api = http::Api::load(settings)?;
         let mut observer = api.observer();
+        let withdraw = tell.clone();
         let mut event_log = EventLog::default();
         let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
