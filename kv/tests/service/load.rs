@@ -5,7 +5,7 @@ use crate::http::{Answer, Client};
 use crate::nodes::Engine;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
@@ -31,6 +31,8 @@ pub struct Load {
     stop: Arc<AtomicBool>,
     started: Instant,
     recorder: Arc<Mutex<Recorder>>,
+    /// How many operations have had a definite outcome.
+    completed: Arc<AtomicUsize>,
     clients: Vec<JoinHandle<()>>,
 }
 
@@ -50,6 +52,7 @@ pub struct Worked {
 impl Load {
     pub fn start(engine: Engine, places: &Places, seed: u64) -> Self {
         let (stop, recorder) = (Arc::new(AtomicBool::new(false)), Arc::new(Mutex::new(Recorder::default())));
+        let completed = Arc::new(AtomicUsize::new(0));
         let client = |number| {
             let worker = Worker {
                 number,
@@ -59,11 +62,18 @@ impl Load {
                 compares: engine != Engine::Abd,
                 seen: vec![None; KEYS],
                 recorder: recorder.clone(),
+                completed: completed.clone(),
             };
             let stop = stop.clone();
             thread::spawn(move || worker.work(&stop))
         };
-        Load { clients: (0..CLIENTS).map(client).collect(), stop, started: Instant::now(), recorder }
+        Load { clients: (0..CLIENTS).map(client).collect(), stop, started: Instant::now(), recorder, completed }
+    }
+
+    /// Waits until the clients have completed this many more operations.
+    pub fn await_operations(&self, count: usize) {
+        let goal = self.completed.load(Relaxed) + count;
+        crate::until("the clients make progress", || (self.completed.load(Relaxed) >= goal).then_some(()));
     }
 
     /// Ends it, when every client has its answer or has given up, and judges what they have seen.
@@ -101,6 +111,7 @@ struct Worker {
     /// The version of each key that it has seen last.
     seen: Vec<Option<String>>,
     recorder: Arc<Mutex<Recorder>>,
+    completed: Arc<AtomicUsize>,
 }
 
 impl Worker {
@@ -151,7 +162,10 @@ impl Worker {
             }
         }
         match outcome(method, answer) {
-            Told::Outcome(outcome) => locked(&self.recorder).answer(ticket, outcome),
+            Told::Outcome(outcome) => {
+                locked(&self.recorder).answer(ticket, outcome);
+                self.completed.fetch_add(1, Relaxed);
+            }
             Told::NothingDone => locked(&self.recorder).refuse(ticket),
             Told::Unknown => {}
         }

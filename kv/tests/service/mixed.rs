@@ -21,6 +21,9 @@ use synod::random::Random;
 
 const FOUNDERS: usize = 3;
 
+/// The number of operations that clients must complete after each kill.
+const OPERATIONS: usize = 100;
+
 #[test]
 fn raft_stays_linearizable_under_mixed_faults() {
     run(Engine::Raft);
@@ -79,12 +82,13 @@ impl Trial {
 
     fn suffer(&mut self, rounds: usize) {
         let load = Load::start(self.engine, &self.places, self.random.below(1 << 30) as u64);
+        load.await_operations(OPERATIONS);
         for _ in 0..rounds {
             let slow = self.random.below(FOUNDERS);
             self.links[slow].delay(Duration::from_millis(1 + self.random.below(10) as u64));
-            self.kill_during_a_hang();
+            self.kill_during_a_hang(&load);
             if self.engine == Engine::Raft {
-                self.replace_a_member();
+                self.replace_a_member(&load);
             }
             self.links[slow].delay(Duration::ZERO);
         }
@@ -98,7 +102,7 @@ impl Trial {
     }
 
     /// Hangs the disk of one member, and kills a member (perhaps the same) before the disk recovers.
-    fn kill_during_a_hang(&mut self) {
+    fn kill_during_a_hang(&mut self, load: &Load) {
         let [hung, victim] = [(); 2].map(|()| self.members[self.random.below(self.members.len())]);
         let [hold, held] = ["fdatasync", "held"].map(|name| self.nodes.working_directory(hung).join(name));
         fs::write(&hold, "").expect("a file");
@@ -109,11 +113,12 @@ impl Trial {
         fs::remove_file(hold).expect("it is there");
         let address = self.nodes.resume(victim);
         locked(&self.places)[victim] = Some(address);
+        load.await_operations(OPERATIONS);
         fs::remove_file(held).ok();
     }
 
     /// Adds a node and removes another, with a kill and a hang while each change may be incomplete.
-    fn replace_a_member(&mut self) {
+    fn replace_a_member(&mut self, load: &Load) {
         let gone = self.members[self.random.below(self.members.len())];
         let through = *self.members.iter().find(|id| **id != gone).expect("there are three");
         await_voters(self.address(through), &self.members);
@@ -121,7 +126,7 @@ impl Trial {
         let address = self.nodes.address(new);
         locked(&self.places)[new] = Some(address);
         self.members.push(new);
-        self.kill_during_a_hang();
+        self.kill_during_a_hang(load);
         await_voters(self.address(through), &self.members);
 
         until("the removal is recorded", || {
@@ -130,7 +135,7 @@ impl Trial {
         });
         self.members.retain(|id| *id != gone);
         locked(&self.places)[gone] = None;
-        self.kill_during_a_hang();
+        self.kill_during_a_hang(load);
         await_voters(self.address(through), &self.members);
         self.nodes.kill(gone);
     }

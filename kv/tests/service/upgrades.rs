@@ -41,6 +41,7 @@ fn upgrade(engine: Engine) -> (Nodes, std::net::SocketAddr) {
     for id in 0..3 {
         let key = format!("step-{id}");
         until("the old node writes", || write(addresses[id], &key, "old").then_some(()));
+        load.await_operations(100);
         locked(&places)[id] = None;
         nodes.stop(id);
         addresses[id] = nodes.resume(id);
@@ -54,6 +55,5 @@ fn upgrade(engine: Engine) -> (Nodes, std::net::SocketAddr) {
     }
     let worked = load.end();
     assert!(worked.objection.is_none(), "{}", worked.objection.unwrap_or_default());
-    assert!(worked.operations > 0);
     (nodes, addresses[0])
 }
