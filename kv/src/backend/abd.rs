@@ -84,6 +84,7 @@ impl Backend for Registers {
         let deadline = Instant::now() + self.timeout;
         unhindered(|| self.hindrance(), deadline).await.map_err(Failure::NothingDone)?;
         let (tell, told) = oneshot::channel();
+        let is_read = matches!(operation, Operation::Read);
         let waiting = self.submit(key, operation, tell)?;
         let answer = tokio::select! {
             answer = timeout_at(deadline, told) => answer.ok().and_then(Result::ok),
@@ -92,8 +93,9 @@ impl Backend for Registers {
         match answer {
             Some(outcome) => Ok(outcome.into()),
             None => Err(match waiting.leave() {
-                Withdrawn::WithoutEffect => Failure::NothingDone("timed out waiting for a majority"),
-                Withdrawn::Unknown => Failure::Unknown,
+                // A read can be answered between the timeout and its withdrawal, and still has no effect.
+                Withdrawn::Unknown if !is_read => Failure::Unknown,
+                _ => Failure::NothingDone("timed out waiting for a majority"),
             }),
         }
     }

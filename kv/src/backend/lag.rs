@@ -20,7 +20,7 @@ use tokio::time::{sleep, timeout};
 const INTERVAL: Duration = Duration::from_millis(500);
 
 /// What a node that lags reports.
-pub const BEHIND: &str = "this node has not caught up with the leader";
+pub const BEHIND: &str = "this node cannot answer reads in time: it is catching up with the leader, or stalled";
 
 /// Sets `is_current` to whether the last read was answered within half the clients' timeout. Runs until the node stops.
 pub async fn probe(

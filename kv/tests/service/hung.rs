@@ -71,8 +71,9 @@ fn hang_resume_and_stop(engine: Engine) {
 
     node.hold("fdatasync");
     assert_ne!(put("2"), 200);
-    let health = until("the node is unhealthy", || Some(get("/healthz")).filter(|health| health.status == 503));
-    assert!(health.text().contains("the disk is unresponsive"), "{}", health.text());
+    // Before the save is overdue, the node may report that its reads are late.
+    let names_disk = || Some(get("/healthz")).filter(|health| health.text().contains("the disk is unresponsive"));
+    assert_eq!(until("the node reports its disk", names_disk).status, 503);
     until("synod_suspended", || has_metric("synod_suspended{", " 1"));
     assert_eq!(put("3"), 503);
     if let Some(mut watcher) = watcher {
