@@ -1,5 +1,6 @@
 //! Flow control of Raft, Multi-Paxos and total order broadcast with default settings, by the bytes on each link.
 
+mod catch_up;
 mod network;
 mod state_transfer;
 

@@ -408,3 +408,55 @@ mod flow_control {
         assert_eq!(cluster.told[1].len(), 10);
     }
 }
+
+/// A machine without state that reports a size, and has a snapshot of many parts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Large;
+
+impl StateMachine for Large {
+    type Command = ();
+    type Output = ();
+    type Part = ();
+
+    fn apply(&mut self, (): &()) {}
+
+    fn size(&self) -> u64 {
+        40
+    }
+
+    fn snapshot(&self) -> Vec<()> {
+        vec![(); 8]
+    }
+
+    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
+}
+
+/// A snapshot is due after 20 commands.
+#[test]
+fn a_leader_postpones_compaction_while_a_follower_receives_its_snapshot() {
+    let compaction = Compaction { after: 1, keep: 0, ahead: 0 };
+    let server = MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Large).snapshots(compaction);
+    let mut cluster = Cluster::new(vec![server; 3]);
+    cluster.timeout(0, Timer::Election);
+    let write = |cluster: &mut Cluster<MultiPaxos<Large, ReadWrite>>, numbers: std::ops::Range<u64>| {
+        for number in numbers {
+            cluster.settle_but(|_, to| to == 2);
+            cluster.request(0, Request::Propose { number, command: () });
+        }
+        cluster.settle_but(|_, to| to == 2);
+        cluster.processes[0].state.acceptor.durable.log.base().index
+    };
+    let base = write(&mut cluster, 0..21);
+    assert!(base > 0);
+    for _ in 0..100 {
+        if cluster.processes[0].state.transfers.values().any(|transfer| transfer.number > 0) {
+            break;
+        }
+        if cluster.in_flight.is_empty() {
+            cluster.timeout(0, Timer::Heartbeat);
+        }
+        cluster.deliver(0);
+    }
+    assert_eq!(write(&mut cluster, 21..51), base);
+    assert!(write(&mut cluster, 51..61) > base, "the entries outweigh the machine");
+}

@@ -40,7 +40,8 @@ const KEPT: u64 = 2 * FLIGHT as u64 * MESSAGE;
 /// Creates a Raft server for a key-value store replicated on `count` servers.
 ///
 /// A message carries either a single command or snapshot part, or a batch of up to about 1 MiB. Compaction limits the
-/// log to about a third of the store's size plus 16 MiB, or to 48 MiB if that is larger.
+/// log to about a third of the store's size plus 16 MiB, or to 48 MiB if that is larger. It may reach twice the store's
+/// size while a follower catches up from a snapshot.
 ///
 /// ```
 /// use synod::consensus::raft::{Indication, Request, Timer};

@@ -86,6 +86,7 @@
 //!   `an_entry_of_the_own_term_commits_those_before_it`
 //!   `an_entry_of_an_earlier_term_is_not_committed_by_counting`
 
+mod catch_up;
 mod check_quorum;
 mod client_sessions;
 mod cluster;

@@ -1,14 +1,14 @@
 //! Server 2 is behind the compacted log, and its link carries only a few times what clients write.
 
-use crate::by_hand::Cluster;
-use crate::consensus::multi_paxos::{self, MultiPaxos};
-use crate::consensus::raft::{self, Raft};
-use crate::consensus::replicated_log::compaction::Compaction;
-use crate::consensus::replicated_log::snapshot::Part;
-use crate::consensus::replicated_log::{Configuration, Request, StateMachine};
-use crate::event::Module;
-use crate::quorum::{Majority, ProcessSet};
 use std::collections::{BTreeSet, VecDeque};
+use synod::by_hand::Cluster;
+use synod::consensus::multi_paxos::{self, MultiPaxos};
+use synod::consensus::raft::{self, Raft};
+use synod::consensus::replicated_log::compaction::Compaction;
+use synod::consensus::replicated_log::snapshot::Part;
+use synod::consensus::replicated_log::{Configuration, Request, StateMachine};
+use synod::event::Module;
+use synod::quorum::{Majority, ProcessSet};
 
 const SIZE: u64 = 200;
 

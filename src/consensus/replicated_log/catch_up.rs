@@ -57,6 +57,3 @@ impl<C, P> CatchUp<'_, C, P> {
         !catching_up.is_empty()
     }
 }
-
-#[cfg(test)]
-mod tests;
