@@ -146,6 +146,8 @@ mod verify;
 
 pub use actor::{by_hand, crash_stop, event, stack, step};
 pub use batch::map_reduce;
+#[doc(hidden)]
+pub use util::encoding;
 pub use util::{
     bytes, copies, in_order, merkle, patch, quorum, random, received, rename, sharding, shared_map, signature, size,
 };

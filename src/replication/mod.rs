@@ -20,6 +20,7 @@
 pub mod active;
 pub mod chain;
 pub mod dynamo;
+pub mod group;
 pub mod primary_backup;
 pub mod raid;
 pub mod view;

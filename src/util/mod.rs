@@ -2,6 +2,8 @@
 
 pub mod bytes;
 pub mod copies;
+#[doc(hidden)]
+pub mod encoding;
 pub mod in_order;
 pub mod merkle;
 pub mod patch;
