@@ -35,6 +35,7 @@ use crate::event::{Data, Emit, Event};
 use crate::in_order::InOrder;
 use crate::link::perfect::{self, Frame, Outgoing, PerfectLinks, Retransmit};
 use crate::link::{Deliver, Send};
+use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -54,7 +55,7 @@ impl<M> OrderedLinks<M> {
 }
 
 /// The state of a process's links.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct State<M> {
     /// The number of times that the process has restarted.
     pub incarnation: u64,
@@ -65,7 +66,7 @@ pub struct State<M> {
 }
 
 /// The messages that one process has received from another.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Incoming<M> {
     /// The latest known incarnation of the sender.
     pub incarnation: u64,

@@ -90,7 +90,7 @@ pub enum Message {
 }
 
 /// The state of a process.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
 pub struct State {
     /// The status of the local application.
     pub visitor: Visitor,

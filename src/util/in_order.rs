@@ -3,6 +3,7 @@
 #![doc(alias("reorder buffer"))]
 
 use crate::rename::Rename;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// A buffer that accepts values numbered from 0 in any order, and yields each once, in order.
@@ -21,7 +22,7 @@ use std::collections::BTreeMap;
 /// letters.insert(0, 'a');
 /// assert_eq!([letters.take_next(), letters.take_next()], [Some((0, 'a')), Some((1, 'b'))]);
 /// ```
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct InOrder<T> {
     /// The number below which every value was taken, or passed over.
     next: u64,

@@ -56,7 +56,7 @@ impl<A, B> Both<A, B> {
 }
 
 /// The states of two modules and their last saved values.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct BothState<A, B, S> {
     /// The state of the first module.
     pub first: A,

@@ -31,7 +31,7 @@ impl<L, B> Default for Saved<L, B> {
 }
 
 /// The state of a stack: the states of its parts, and the values that they have saved.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct State<L, B, S> {
     /// The state of the layer.
     pub layer: L,

@@ -5,11 +5,12 @@ use crate::commit::{Decision, Transaction, Vote};
 use crate::event::Emit;
 use crate::quorum::ProcessSet;
 use crate::rename::Rename;
+use serde::{Deserialize, Serialize};
 use stateright::actor::{Id, Out};
 use std::collections::BTreeMap;
 
 /// The phase that a transaction has reached, as its coordinator sees it.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub enum Round {
     /// Phase 1: votes are collected.
     Voting {

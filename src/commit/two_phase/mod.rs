@@ -139,7 +139,7 @@ pub enum Timer {
 }
 
 /// The state of a process.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
 pub struct State {
     /// The durable part of the state, always equal to what is saved.
     pub log: Log,

@@ -1,9 +1,10 @@
 //! The receiving end of a link.
 
 use crate::received::Received;
+use serde::{Deserialize, Serialize};
 
 /// The messages that one process has received from another.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
 pub struct Incoming {
     /// The latest known incarnation of the sender.
     pub incarnation: u64,

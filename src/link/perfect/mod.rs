@@ -157,7 +157,7 @@ pub enum Frame<M> {
 pub struct Retransmit;
 
 /// The state of a process's links.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct State<M> {
     /// The number of times that the process has restarted.
     pub incarnation: u64,

@@ -1,6 +1,7 @@
 //! The sending end of a link.
 
 use crate::size;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::ops::Range;
@@ -15,7 +16,7 @@ const PROBES: u64 = 512;
 ///
 /// Invariant: the first sequence number in `unacknowledged` is smaller than `next`. Messages numbered `next` or higher
 /// are held back, and the last of those has the highest number assigned so far.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Outgoing<M> {
     /// The sequence number of the first message that is held back or, if there is none, of the next new message.
     pub next: u64,
