@@ -1,0 +1,214 @@
+//! The systems of [`synod::replication::group`].
+//!
+//! With unbounded delays, a group is searched on an [ideal log](ideal). On Raft and Multi-Paxos, it is searched with
+//! bounded delays. The endless systems have real logs and all faults, and are meant for the simulation.
+
+pub mod ideal;
+pub mod probe;
+pub mod properties;
+pub mod protocols;
+pub mod spec;
+
+use crate::Algorithm;
+use crate::live::any_network;
+use ideal::{Ideal, crashing};
+use probe::Request::{self, Cancel, Ping, Set, SetBoth, Toss, Withdraw};
+use probe::{Input, Probe, Timer, UNIT};
+use properties::{Probed, Properties, safe};
+use stateright::actor::Id;
+use std::ops::Range;
+use std::time::Duration;
+use synod::commit::two_phase::TwoPhase;
+use synod::consensus::multi_paxos::MultiPaxos;
+use synod::consensus::raft::{Raft, compaction::Compaction};
+use synod::event::{Data, Module};
+use synod::quorum::Majority;
+use synod::replication::group::{Group, Layout, Log, Machine, Replicable};
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
+
+/// Returns the registry entry for replicated groups.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "group",
+        family: "replication",
+        summary: "runs any actor on a Raft or Multi-Paxos group, as one process that never crashes",
+        spec: "Group.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// ideal log; a timer is set at one of three replicas and cancelled at another; any replica crashes
+    timers: verified(0, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
+    /// ideal log; a choice is requested at one of three replicas and withdrawn at another; any replica crashes
+    choices: verified(0, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(Input::Random(true)));
+    /// ideal log; a live leader is replaced while a choice is requested twice
+    two_leaders: verified(0, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
+    /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
+    resets: verified(0, timely(ideal(2, true, &[&[Set], &[SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
+    /// ideal log; an unreplicated process pings a group whose leader stays: it gets exactly one pong
+    messages: verified(0, answered(answered_once(ideal(3, false, &[&[Set], &[], &[], &[], &[Ping]]))));
+    /// Raft, bounded delays; a follower's request sets a timer; any of three replicas crashes
+    raft: verified(0, timely(on_raft(3, timed, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
+    /// as `raft`, on Multi-Paxos
+    multi_paxos: verified(0, timely(on_multi_paxos(3, true, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
+    /// Raft with a snapshot after each input, bounded delays; the only replica restarts, and its timer and choice survive
+    restart: verified(0, restarting(on_raft(1, timed_compacting, &[&[Set, Toss]])).fair_recovery().live(1));
+    /// Raft with a snapshot after each input, bounded delays; either of two replicas restarts; each timer fires twice
+    restarts: verified(0, restarting(on_raft(2, timed_compacting, &[&[Set], &[]])).firings(2)).slow();
+    /// Raft, bounded delays; a ping to a group of two replicas; a message is lost and one is duplicated
+    lossy: verified(
+        0,
+        timely(on_raft(2, timed, &[&[], &[], &[Ping]]))
+            .network(Network::unordered().loss(1).duplication(1))
+            .live(2)
+            .handling(Input::Message(Id::from(1), probe::Message::Ping)),
+    );
+    /// two-phase commit on Raft, bounded delays; any of the coordinator's three replicas crashes, and nothing blocks
+    two_phase: verified(0, deciding(Layout::new().group(3).single()));
+    /// the lock server on the ideal log, bounded delays; either of its replicas crashes, and both clients get the lock
+    central: verified(
+        0,
+        crashing(timely(protocols::lock(ideal::nodes(protocols::locks(), 2, false), 1)), 2)
+            .network(Network::fifo())
+            .eventually_always("a free lock is granted")
+            .history(protocols::is_granted),
+    );
+    /// three replicas on Raft with snapshots, every kind of input, and all faults
+    everything: endless(hostile(on_raft(3, compacting, EVERYTHING)));
+    /// as `everything`, on Multi-Paxos
+    everything_on_multi_paxos: endless(hostile(on_multi_paxos(3, false, EVERYTHING)));
+    /// two-phase commit with two participants on Raft with snapshots, and all faults
+    two_phase_with_all_faults: endless(hostile(protocols::commit(Layout::new().group(3).singles(2), compacting)));
+    /// the lock server on Raft with snapshots, ten entries, and all faults
+    central_with_all_faults: endless(hostile(protocols::lock(locks_on_raft(), 5)));
+    /// ideal log, reliable network: expects that a message is lost when the leader changes
+    lost_message: violated(0, "the ping is answered", 0, answered(ideal(2, true, &[&[], &[], &[], &[Ping]])));
+    /// ideal log, reliable network: expects that a message is duplicated when the leader changes
+    repeated_message: violated(
+        0,
+        "the ping is answered at most once",
+        0,
+        answered_once(ideal(2, true, &[&[], &[], &[], &[Ping]])),
+    );
+    /// as `two_phase`, with an unreplicated coordinator: expects that the participant blocks
+    unreplicated: violated(0, "everyone decides", 0, deciding(Layout::new().singles(2)));
+    /// Raft, bounded delays: expects that a group stops when one of its two replicas crashes
+    no_majority: violated(
+        0,
+        "every request, timer and choice is handled",
+        0,
+        timely(on_raft(2, timed, &[&[Set]])).crash_stop(Faults::at_most(1).among([1])).live(2),
+    );
+}
+
+const TIMEOUT: Input = Input::Timeout(Timer::Long);
+
+const EVERYTHING: &[&[Request]] =
+    &[&[Set, Toss, Cancel, SetBoth], &[Toss, Withdraw, Set, Toss], &[SetBoth, Toss, Cancel, Set], &[Ping, Ping]];
+
+/// Returns a system with a script for each node.
+fn scripted<L: Log<Probe>>(nodes: Vec<Group<Probe, L>>, replicas: usize, scripts: &[&[Request]]) -> Probed<L> {
+    let add = |system: Probed<L>, (node, script): (usize, &&[Request])| {
+        system.script(node, Script::at_any_time(script.to_vec()))
+    };
+    scripts.iter().enumerate().fold(safe(nodes, replicas).network(Network::fifo()), add)
+}
+
+/// Returns the replicas, the sequencer and an unreplicated process.
+fn ideal(replicas: usize, rotates: bool, scripts: &[&[Request]]) -> Probed<Ideal<Probe>> {
+    scripted(ideal::nodes(vec![Probe; 2], replicas, rotates), replicas, scripts)
+}
+
+/// Returns the replicas, and an unreplicated process if it has a script.
+fn layout(replicas: usize, scripts: &[&[Request]]) -> Layout {
+    Layout::new().group(replicas).singles(scripts.len().saturating_sub(replicas))
+}
+
+fn on_raft(
+    replicas: usize,
+    tune: fn(Group<Probe>, Id) -> Group<Probe>,
+    scripts: &[&[Request]],
+) -> Probed<Raft<Machine<Probe>>> {
+    let layout = layout(replicas, scripts);
+    let create = |actor, layout: &Layout, node| tune(Group::raft(actor, layout, node), node);
+    scripted(layout.replicate(vec![Probe; layout.processes()], create), replicas, scripts)
+}
+
+fn on_multi_paxos(
+    replicas: usize,
+    is_timed: bool,
+    scripts: &[&[Request]],
+) -> Probed<MultiPaxos<Machine<Probe>, Majority>> {
+    let layout = layout(replicas, scripts);
+    let create = |actor, layout: &Layout, node| {
+        Group::multi_paxos(actor, layout, node).configure(|paxos| match is_timed {
+            true => paxos.heartbeat_interval(HEARTBEAT).election_timeout(election_timeout(node)),
+            false => paxos.snapshots(Compaction { after: 1, keep: 0, ahead: 0 }),
+        })
+    };
+    scripted(layout.replicate(vec![Probe; layout.processes()], create), replicas, scripts)
+}
+
+const HEARTBEAT: Duration = Duration::from_millis(100);
+
+/// The replicas stand for election in the order of their IDs, which saves states.
+fn election_timeout(node: Id) -> Range<Duration> {
+    let timeout = HEARTBEAT * (2 + usize::from(node) as u32);
+    timeout..timeout
+}
+
+/// Takes a snapshot after each input.
+fn compacting<A: Replicable>(group: Group<A>, _: Id) -> Group<A> {
+    group.configure(|raft| raft.snapshots(2, 0))
+}
+
+fn timed<A: Replicable>(group: Group<A>, node: Id) -> Group<A> {
+    group.configure(|raft| raft.heartbeat_interval(HEARTBEAT).election_timeout(election_timeout(node)))
+}
+
+fn timed_compacting(group: Group<Probe>, node: Id) -> Group<Probe> {
+    compacting(timed(group, node), node)
+}
+
+fn locks_on_raft() -> Vec<Group<protocols::Lock>> {
+    let create = |actor, layout: &Layout, node| compacting(Group::raft(actor, layout, node), node);
+    Layout::new().group(3).singles(2).replicate(protocols::locks(), create)
+}
+
+/// Returns a transaction in which a node of the coordinator crashes.
+fn deciding(layout: Layout) -> System<Group<TwoPhase>, protocols::Outcomes> {
+    let coordinator = 0..layout.nodes_of(Id::from(0)).len();
+    timely(protocols::commit(layout, timed))
+        .network(Network::fifo())
+        .crash_stop(Faults::at_most(1).among(coordinator))
+        .eventually_always("everyone decides")
+        .history(protocols::everyone_decides)
+}
+
+/// Lets timers expire only when no message can be delivered.
+fn timely<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
+    system.timing(Timing::Synchronous { unit: UNIT })
+}
+
+fn restarting<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
+    timely(system)
+        .network(Network::fifo().loss(Limit::Unlimited))
+        .crash_recovery(1)
+        .sometimes("a replica loads a snapshot")
+        .history(|history| history.has_skipped)
+}
+
+fn hostile<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
+    system.network(any_network()).crash_recovery(Faults::unlimited().among(0..3))
+}
+
+fn answered(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {
+    system.finally("the ping is answered").history(|history| history.pongs > 0)
+}
+
+fn answered_once(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {
+    system.always("the ping is answered at most once").history(|history| history.pongs <= 1)
+}

@@ -1,0 +1,113 @@
+//! An actor that uses every kind of input, and records them.
+
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::time::Duration;
+use synod::event::{Emit, Event};
+
+/// The time unit of the systems.
+pub const UNIT: Duration = Duration::from_millis(50);
+
+/// A request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Request {
+    /// Sets the long timer.
+    Set,
+    /// Sets both timers.
+    SetBoth,
+    /// Cancels the long timer.
+    Cancel,
+    /// Asks for a random bit.
+    Toss,
+    /// Withdraws the choice.
+    Withdraw,
+    /// Sends a ping to process 0.
+    Ping,
+}
+
+/// A message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Message {
+    /// Asks for a pong.
+    Ping,
+    /// Answers a ping.
+    Pong,
+}
+
+/// A timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Timer {
+    /// Runs for two units.
+    Short,
+    /// Runs for four units.
+    Long,
+}
+
+/// An input, which is also the indication that reports it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Input {
+    /// A request.
+    Request(Request),
+    /// A message with its sender.
+    Message(Id, Message),
+    /// A timeout.
+    Timeout(Timer),
+    /// A random bit.
+    Random(bool),
+}
+
+/// The actor. Its state is the sequence of its inputs.
+#[derive(Clone, Debug)]
+pub struct Probe;
+
+impl Actor for Probe {
+    type Msg = Event<Request, Input, Message>;
+    type State = Vec<Input>;
+    type Storage = ();
+    type Timer = Timer;
+    type Random = bool;
+
+    fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) -> Vec<Input> {
+        Vec::new()
+    }
+
+    fn on_msg(&self, id: Id, inputs: &mut Cow<Vec<Input>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let input = match event {
+            Event::Request(request) => Input::Request(request),
+            Event::Wire(message) => Input::Message(from, message),
+            Event::Indication(_) => return,
+        };
+        handle(id, inputs.to_mut(), input, out);
+    }
+
+    fn on_timeout(&self, id: Id, inputs: &mut Cow<Vec<Input>>, timer: &Timer, out: &mut Out<Self>) {
+        handle(id, inputs.to_mut(), Input::Timeout(*timer), out);
+    }
+
+    fn on_random(&self, id: Id, inputs: &mut Cow<Vec<Input>>, bit: &bool, out: &mut Out<Self>) {
+        handle(id, inputs.to_mut(), Input::Random(*bit), out);
+    }
+
+    fn name(&self) -> String {
+        "Probe".to_string()
+    }
+}
+
+fn handle(id: Id, inputs: &mut Vec<Input>, input: Input, out: &mut Out<Probe>) {
+    inputs.push(input);
+    out.indicate(id, input);
+    match input {
+        Input::Request(Request::Set) => out.set_timer(Timer::Long, 4 * UNIT..4 * UNIT),
+        Input::Request(Request::SetBoth) => {
+            out.set_timer(Timer::Short, 2 * UNIT..2 * UNIT);
+            out.set_timer(Timer::Long, 4 * UNIT..4 * UNIT);
+        }
+        Input::Request(Request::Cancel) => out.cancel_timer(Timer::Long),
+        Input::Request(Request::Toss) => out.choose_random("coin", vec![false, true]),
+        Input::Request(Request::Withdraw) => out.choose_random("coin", Vec::new()),
+        Input::Request(Request::Ping) => out.wire(Id::from(0), Message::Ping),
+        Input::Message(from, Message::Ping) => out.wire(from, Message::Pong),
+        Input::Message(_, Message::Pong) | Input::Timeout(_) | Input::Random(_) => {}
+    }
+}
