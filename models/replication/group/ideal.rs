@@ -41,12 +41,13 @@ pub struct Ideal<A: Replicable> {
     replicas: usize,
     /// Whether the sequencer replaces a live leader once, after one unit of time.
     rotates: bool,
+    is_recording: bool,
 }
 
 /// The state of a replica or of the sequencer.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State<C, M> {
-    /// The entries that the node has ordered or applied.
+    /// The entries that the node has ordered or applied, if it is [recording](Ideal::recording).
     pub log: Vec<Entry<C>>,
     machine: M,
     leader: Id,
@@ -95,7 +96,7 @@ impl<A: Replicable> Actor for Ideal<A> {
                     Entry::Leader(leader) => state.leader = *leader,
                     Entry::Command(command) => state.machine.apply(command),
                 }
-                state.log.push(entry);
+                state.log.extend(self.is_recording.then_some(entry));
             }
             Event::Wire(Message::Down(replica)) if id == self.sequencer() => {
                 state.down.insert(replica);
@@ -120,7 +121,7 @@ impl<A: Replicable> Actor for Ideal<A> {
 pub fn nodes<A: Replicable + Clone>(actors: Vec<A>, replicas: usize, rotates: bool) -> Vec<Group<A, Ideal<A>>> {
     let layout = Layout::new().group_with_learners(replicas, 1).singles(actors.len() - 1);
     layout.replicate(actors, |actor, layout, node| {
-        Group::with_log(actor, layout, node, |machine, _| Ideal { machine, replicas, rotates })
+        Group::with_log(actor, layout, node, |machine, _| Ideal { machine, replicas, rotates, is_recording: false })
     })
 }
 
@@ -134,13 +135,18 @@ pub fn crashing<A: Replicable, H: Data>(
 }
 
 impl<A: Replicable> Ideal<A> {
+    /// Keeps the entries in the state.
+    pub fn recording(self) -> Self {
+        Ideal { is_recording: true, ..self }
+    }
+
     fn sequencer(&self) -> Id {
         Id::from(self.replicas)
     }
 
     fn append(&self, state: &mut StateOf<A>, entry: Entry<CommandOf<A>>, out: &mut Out<Self>) {
         out.wire_all(processes(self.replicas), &Message::Apply(entry.clone()));
-        state.log.push(entry);
+        state.log.extend(self.is_recording.then_some(entry));
     }
 
     fn appoint_next(&self, state: &mut StateOf<A>, out: &mut Out<Self>) {

@@ -15,6 +15,7 @@ use ideal::{Ideal, crashing};
 use probe::Request::{self, Cancel, Ping, Set, SetBoth, Toss, Withdraw};
 use probe::{Input, Probe, Timer, UNIT};
 use properties::{Probed, Properties, safe};
+use protocols::Lock;
 use stateright::actor::Id;
 use std::ops::Range;
 use std::time::Duration;
@@ -41,41 +42,37 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// ideal log; a timer is set at one of three replicas and cancelled at another; any replica crashes
-    timers: verified(0, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
+    timers: verified(13_881, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
     /// ideal log; a choice is requested at one of three replicas and withdrawn at another; any replica crashes
-    choices: verified(0, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(Input::Random(true)));
+    choices: verified(28_168, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(Input::Random(true)));
     /// ideal log; a live leader is replaced while a choice is requested twice
-    two_leaders: verified(0, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
+    two_leaders: verified(6_811, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
     /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
-    resets: verified(0, timely(ideal(2, true, &[&[Set], &[SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
+    resets: verified(478, timely(ideal(2, true, &[&[Set], &[SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
     /// ideal log; an unreplicated process pings a group whose leader stays: it gets exactly one pong
-    messages: verified(0, answered(answered_once(ideal(3, false, &[&[Set], &[], &[], &[], &[Ping]]))));
+    messages: verified(1_740, answered(answered_once(ideal(3, false, &[&[Set], &[], &[], &[], &[Ping]]))));
     /// Raft, bounded delays; a follower's request sets a timer; any of three replicas crashes
-    raft: verified(0, timely(on_raft(3, timed, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
+    raft: verified(3_023, timely(on_raft(3, timed, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
     /// as `raft`, on Multi-Paxos
-    multi_paxos: verified(0, timely(on_multi_paxos(3, true, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
+    multi_paxos: verified(6_211, timely(on_multi_paxos(3, true, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
     /// Raft with a snapshot after each input, bounded delays; the only replica restarts, and its timer and choice survive
-    restart: verified(0, restarting(on_raft(1, timed_compacting, &[&[Set, Toss]])).fair_recovery().live(1));
+    restart: verified(368, restarting(on_raft(1, timed_compacting, &[&[Set, Toss]])).fair_recovery().live(1));
     /// Raft with a snapshot after each input, bounded delays; either of two replicas restarts; each timer fires twice
-    restarts: verified(0, restarting(on_raft(2, timed_compacting, &[&[Set], &[]])).firings(2)).slow();
+    restarts: verified(125_820, restarting(on_raft(2, timed_compacting, &[&[Set], &[]])).firings(2)).slow();
     /// Raft, bounded delays; a ping to a group of two replicas; a message is lost and one is duplicated
     lossy: verified(
-        0,
+        4_250,
         timely(on_raft(2, timed, &[&[], &[], &[Ping]]))
             .network(Network::unordered().loss(1).duplication(1))
             .live(2)
             .handling(Input::Message(Id::from(1), probe::Message::Ping)),
     );
     /// two-phase commit on Raft, bounded delays; any of the coordinator's three replicas crashes, and nothing blocks
-    two_phase: verified(0, deciding(Layout::new().group(3).single()));
-    /// the lock server on the ideal log, bounded delays; either of its replicas crashes, and both clients get the lock
-    central: verified(
-        0,
-        crashing(timely(protocols::lock(ideal::nodes(protocols::locks(), 2, false), 1)), 2)
-            .network(Network::fifo())
-            .eventually_always("a free lock is granted")
-            .history(protocols::is_granted),
-    );
+    two_phase: verified(119_914, deciding(Layout::new().group(3).single()));
+    /// the lock server on Raft, bounded delays; the server releases the lock to a client; its leader may crash
+    central: verified(174_772, granting(protocols::lock(locks(1, timed), [(1, 2), (3, 1)])));
+    /// as `central`, but the client releases the lock and the server waits for it
+    central_release: verified(672_937, granting(protocols::lock(locks(1, timed), [(1, 1), (3, 2)]))).slow();
     /// three replicas on Raft with snapshots, every kind of input, and all faults
     everything: endless(hostile(on_raft(3, compacting, EVERYTHING)));
     /// as `everything`, on Multi-Paxos
@@ -83,23 +80,23 @@ systems! {
     /// two-phase commit with two participants on Raft with snapshots, and all faults
     two_phase_with_all_faults: endless(hostile(protocols::commit(Layout::new().group(3).singles(2), compacting)));
     /// the lock server on Raft with snapshots, ten entries, and all faults
-    central_with_all_faults: endless(hostile(protocols::lock(locks_on_raft(), 5)));
+    central_with_all_faults: endless(hostile(protocols::lock(locks(2, compacting), [(3, 10), (4, 10)])));
     /// ideal log, reliable network: expects that a message is lost when the leader changes
-    lost_message: violated(0, "the ping is answered", 0, answered(ideal(2, true, &[&[], &[], &[], &[Ping]])));
+    lost_message: violated(94, "the ping is answered", 6, answered(ideal(2, true, &[&[], &[], &[], &[Ping]])));
     /// ideal log, reliable network: expects that a message is duplicated when the leader changes
     repeated_message: violated(
-        0,
+        176,
         "the ping is answered at most once",
-        0,
+        11,
         answered_once(ideal(2, true, &[&[], &[], &[], &[Ping]])),
     );
     /// as `two_phase`, with an unreplicated coordinator: expects that the participant blocks
-    unreplicated: violated(0, "everyone decides", 0, deciding(Layout::new().singles(2)));
+    unreplicated: violated(75, "everyone decides", 5, deciding(Layout::new().singles(2)));
     /// Raft, bounded delays: expects that a group stops when one of its two replicas crashes
     no_majority: violated(
-        0,
+        84,
         "every request, timer and choice is handled",
-        0,
+        4,
         timely(on_raft(2, timed, &[&[Set]])).crash_stop(Faults::at_most(1).among([1])).live(2),
     );
 }
@@ -173,9 +170,18 @@ fn timed_compacting(group: Group<Probe>, node: Id) -> Group<Probe> {
     compacting(timed(group, node), node)
 }
 
-fn locks_on_raft() -> Vec<Group<protocols::Lock>> {
-    let create = |actor, layout: &Layout, node| compacting(Group::raft(actor, layout, node), node);
-    Layout::new().group(3).singles(2).replicate(protocols::locks(), create)
+/// Returns a lock server with three replicas on Raft, and its clients.
+fn locks(clients: usize, tune: fn(Group<Lock>, Id) -> Group<Lock>) -> Vec<Group<Lock>> {
+    let create = |actor, layout: &Layout, node| tune(Group::raft(actor, layout, node), node);
+    Layout::new().group(3).singles(clients).replicate(protocols::locks(1 + clients), create)
+}
+
+fn granting<A: Module>(system: System<A, protocols::Visits>) -> System<A, protocols::Visits> {
+    timely(system)
+        .network(Network::fifo())
+        .crash_stop(Faults::at_most(1).among([0]))
+        .eventually_always("a free lock is granted")
+        .history(protocols::is_granted)
 }
 
 /// Returns a transaction in which a node of the coordinator crashes.

@@ -63,9 +63,9 @@ pub fn everyone_decides(outcomes: &Outcomes) -> bool {
 /// A process of the lock service.
 pub type Lock = Linked<Central>;
 
-/// Returns the lock server and two clients. Perfect links give them the reliable links that they assume.
-pub fn locks() -> Vec<Lock> {
-    vec![linked(Central::new(), PerfectLinks::new().interval(4 * UNIT..4 * UNIT)); 3]
+/// Returns the lock server and its clients. Perfect links give them the reliable links that they assume.
+pub fn locks(processes: usize) -> Vec<Lock> {
+    vec![linked(Central::new(), PerfectLinks::new().interval(4 * UNIT..4 * UNIT)); processes]
 }
 
 /// The history of a lock.
@@ -76,22 +76,24 @@ pub struct Visits {
     tokens: Vec<u64>,
 }
 
-/// Returns a system in which the clients, nodes 3 and 4, each enter `visits` times.
-pub fn lock<L: Log<Lock>>(nodes: Vec<Group<Lock, L>>, visits: usize) -> System<Group<Lock, L>, Visits> {
-    let script = || Script::in_turn([mutex::Request::Enter, mutex::Request::Leave].repeat(visits), |_, _| true);
-    System::new(nodes)
-        .script(3, script())
-        .script(4, script())
-        .observing(Visits::default(), |visits, seen| match *seen {
-            Observation::Request { process, request: mutex::Request::Enter } => _ = visits.waiting.insert(process),
-            Observation::Request { process, request: mutex::Request::Leave } => _ = visits.inside.remove(&process),
-            Observation::Indication {
-                process,
-                indication: Indication::Local(mutex::Indication::Entered { number }),
-            } => {
-                visits.waiting.remove(&process);
-                visits.inside.insert(process);
-                visits.tokens.push(number);
+/// Returns a system in which two nodes enter and leave in turn. Each is given with its number of requests. A replica
+/// enters on behalf of the server.
+pub fn lock<L: Log<Lock>>(nodes: Vec<Group<Lock, L>>, clients: [(usize, usize); 2]) -> System<Group<Lock, L>, Visits> {
+    let visits = [mutex::Request::Enter, mutex::Request::Leave].into_iter().cycle();
+    let script = |requests| Script::in_turn(visits.clone().take(requests), |_, _| true);
+    let is_client = move |node| clients.iter().any(|(client, _)| Id::from(*client) == node);
+    clients
+        .iter()
+        .fold(System::new(nodes), |system, &(node, requests)| system.script(node, script(requests)))
+        .observing(Visits::default(), move |visits, seen| match seen {
+            Observation::Request { process, request: mutex::Request::Enter } => _ = visits.waiting.insert(*process),
+            Observation::Request { process, request: mutex::Request::Leave } => _ = visits.inside.remove(process),
+            Observation::Indication { process, indication } if is_client(*process) => {
+                if let Some(mutex::Indication::Entered { number }) = indication.inner() {
+                    visits.waiting.remove(process);
+                    visits.inside.insert(*process);
+                    visits.tokens.push(*number);
+                }
             }
             _ => {}
         })

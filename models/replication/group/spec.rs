@@ -1,6 +1,6 @@
 //! The refinement mapping to `tla/replication/Group.tla`.
 
-use super::ideal::{self, Entry};
+use super::ideal::{self, Entry, Ideal};
 use super::probe::Request::{self, Cancel, Ping, Set};
 use super::probe::{self, Input, Probe};
 use crate::conformance::value::*;
@@ -12,8 +12,8 @@ use tla_eval::Value;
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let timers = conforming("MCGroup", 2, &[&[Set], &[Set]]).taking(0);
-    let messages = conforming("MCGroupMessages", 2, &[&[], &[], &[], &[Ping]]).taking(0);
+    let timers = conforming("MCGroup", 2, &[&[Set], &[Set]]).taking(4_173);
+    let messages = conforming("MCGroupMessages", 2, &[&[], &[], &[], &[Ping]]).taking(371);
     let sampled = conforming("MCGroup", 3, &[&[Set, Cancel], &[Set], &[Cancel, Set], &[], &[Ping, Ping]])
         .constant("N", number(3))
         .constant("Requests", number(5))
@@ -24,7 +24,8 @@ pub fn suite() -> Suite {
 
 fn conforming(config: &'static str, replicas: usize, scripts: &[&[Request]]) -> Conformance {
     let (sequencer, client) = (Id::from(replicas), Id::from(replicas + 1));
-    Conformance::new("Group", config, super::ideal(replicas, true, scripts), move |seen| {
+    let nodes = ideal::nodes(vec![Probe; 2], replicas, true).into_iter().map(|node| node.configure(Ideal::recording));
+    Conformance::new("Group", config, super::scripted(nodes.collect(), replicas, scripts), move |seen| {
         let each = |value: &dyn Fn(Id) -> Value| by_process(processes(replicas).map(value));
         let state = |node| seen.processes.get(node).state().expect("no node crashes");
         let log = |node| state(node).log().expect("the node belongs to the group");

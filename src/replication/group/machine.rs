@@ -205,7 +205,8 @@ impl<A: Replicable> Machine<A> {
     /// Measures the state after commands of its own size, so that the amortized cost per command is constant.
     fn measure(&mut self, weight: u64) {
         let (size, since) = (self.measured.0, self.measured.1 + weight);
-        self.measured = if since > size { (size::of(&self.process), 0) } else { (size, since) };
+        let is_due = since > size.max(PART_BYTES as u64);
+        self.measured = if is_due { (size::of(&self.process), 0) } else { (size, since) };
     }
 }
 

@@ -1,4 +1,49 @@
 //! Replicated groups: Raft or Multi-Paxos runs any actor as one process that never crashes.
+//!
+//! Verify a protocol with reliable processes, then assign nodes to them with a [`Layout`]. The actor's requests,
+//! messages, timeouts and random choices go through its group's log, so every replica holds the same copy of its state.
+//! The leader sends its messages and runs its timers. Unreplicated processes run the same type, without a log.
+//!
+//! ```
+//! use synod::link::perfect::PerfectLinks;
+//! use synod::mutex::{Request, central::Central};
+//! use synod::replication::group::{Group, Layout};
+//! use synod::stack::linked;
+//! use synod::system::{Script, System};
+//!
+//! let processes = vec![linked(Central::new(), PerfectLinks::new()); 3];
+//! // The lock server runs on nodes 0 to 2, and its clients on nodes 3 and 4.
+//! let nodes = Layout::new().group(3).singles(2).replicate(processes, Group::raft);
+//! let system = System::new(nodes).script(3, Script::at_any_time([Request::Enter])).crash_stop(1);
+//! assert_eq!(system.process_count(), 5);
+//! ```
+//!
+//! **Guarantees** that a group behaves as the actor does in one process that never crashes, on fair-loss links:
+//!
+//! - The actor starts once, without storage. All replicas apply the same inputs in the same order.
+//! - The requests at one replica are applied in order and at most once. They are applied exactly once, or
+//!   [refused](Refusal), if that replica stays up and a majority is reachable.
+//! - Every replica emits the actor's [indications](Indication), numbered, except for those that a snapshot covers.
+//! - A timer fires once and never early, but may be arbitrarily late: a new leader starts all timers again.
+//! - Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does not
+//!   tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
+//!
+//! **Model**: that of the log. Replicas are crash-recovery processes with stable storage, and a group of 2f+1 voters
+//! tolerates f failures. The layout never changes. An input on which the actor panics stops every replica.
+//!
+//! **Faults**: crash, restart, loss, duplication, reordering.
+//!
+//! **Source**: state machine replication, as in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3;
+//! section 8.2 describes Spanner, whose two-phase commit runs on such groups.
+//!
+//! **Cost** of an input: one entry of the log, which batches and pipelines them. A message to a group goes to each of
+//! its voters. A snapshot encodes the whole state, after inputs of 4 MiB or of about half the state's size, whichever
+//! is more. So the amortized cost of a step does not depend on the size of the state.
+//!
+//! **Checked by** systems of one to three replicas, on the interface of a log and, with bounded delays, on Raft and
+//! Multi-Paxos; simulation with all faults at once; conformance to `tla/replication/Group.tla`; the harness
+//! `proofs/replication/group.rs`; and mutation testing. `docs/groups.md` says which check covers what, and
+//! `docs/runs/group.md` shows what a group does not guarantee.
 
 #![doc(alias("replicated state machine", "Paxos group", "Raft group", "replicated actor"))]
 
@@ -10,6 +55,8 @@ mod machine;
 mod replica;
 mod state;
 mod storage;
+#[cfg(test)]
+mod tests;
 
 pub use interface::{Choice, Indication, Message, Refusal, Timer};
 pub use layout::Layout;

@@ -51,6 +51,7 @@ impl<A: Replicable, L: Log<A>> Server<'_, A, L> {
 
     /// Every voter gets the message, so only a leader proposes it. While the log is full, it counts as lost.
     pub fn on_message(&mut self, from: Id, message: A::Wire) {
+        // Without this: mutant every_replica_proposes.
         if self.state.is_leader && self.state.waiting.is_empty() && size::of(&message) <= self.group.input_limit {
             self.submit(Command::Message(from, message));
         }
@@ -146,6 +147,7 @@ impl<A: Replicable, L: Log<A>> Server<'_, A, L> {
                     self.out.indicate(node, Indication::Replicated { number, indication });
                 }
                 Output::Skip(next) => self.out.indicate(node, Indication::Skipped { next }),
+                // Without this: mutant every_replica_sends.
                 Output::Send(..) | Output::Timer(_) | Output::Choice(_) if !self.state.is_leader => {}
                 Output::Send(to, message) => self.group.send(to, message, self.out),
                 Output::Timer(timer) => self.mirror_timer(timer),
