@@ -7,8 +7,17 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use synod::consensus::replicated_log::{Indication, Refusal, Request, StateMachine};
 use synod::event::{Emit, Event};
-use synod::replication::group;
-use synod::stack::{Layer, Outputs};
+use synod::replication::group::{self, Group, Layout, Log};
+use synod::stack::{Layer, Outputs, Stack};
+
+/// Returns node `id` of a group of `n`.
+pub fn replicated<L: Log<Bookkeeper>>(
+    n: usize,
+    id: usize,
+    create: fn(Bookkeeper, &Layout, Id) -> Group<Bookkeeper, L>,
+) -> Stack<Responses, Group<Bookkeeper, L>> {
+    Stack::new(Responses, create(Bookkeeper, &Layout::new().group(n), Id::from(id)))
+}
 
 /// Applies each numbered command to a [`Ledger`], and indicates the output under that number.
 #[derive(Clone, Debug)]

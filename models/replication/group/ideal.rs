@@ -10,7 +10,7 @@ use std::borrow::Cow;
 use synod::consensus::replicated_log::{Indication, Request, StateMachine};
 use synod::event::{Data, Emit, Event, processes};
 use synod::quorum::ProcessSet;
-use synod::replication::group::{self, CommandOf, Group, Layout, LogState, Machine, Replicable};
+use synod::replication::group::{CommandOf, Group, Layout, LogState, Machine, Message as NodeMessage, Replicable};
 use synod::system::{Faults, System};
 
 /// An entry of the log.
@@ -130,7 +130,7 @@ pub fn crashing<A: Replicable, H: Data>(
     system: System<Group<A, Ideal<A>>, H>,
     replicas: usize,
 ) -> System<Group<A, Ideal<A>>, H> {
-    let notification = |node| group::Message::Log(Message::Down(node));
+    let notification = |node| NodeMessage::Log(Message::Down(node));
     system.crash_stop(Faults::at_most(1).among(0..replicas)).crash_notifications(notification)
 }
 

@@ -38,7 +38,7 @@ pub enum Message {
 /// A timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// Runs for two units.
+    /// Runs for three units.
     Short,
     /// Runs for four units.
     Long,
@@ -100,7 +100,7 @@ fn handle(id: Id, inputs: &mut Vec<Input>, input: Input, out: &mut Out<Probe>) {
     match input {
         Input::Request(Request::Set) => out.set_timer(Timer::Long, 4 * UNIT..4 * UNIT),
         Input::Request(Request::SetBoth) => {
-            out.set_timer(Timer::Short, 2 * UNIT..2 * UNIT);
+            out.set_timer(Timer::Short, 3 * UNIT..3 * UNIT);
             out.set_timer(Timer::Long, 4 * UNIT..4 * UNIT);
         }
         Input::Request(Request::Cancel) => out.cancel_timer(Timer::Long),
