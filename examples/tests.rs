@@ -115,6 +115,12 @@ fn a_cart_survives_a_partition_and_a_sixth_server_takes_a_sixth() {
 }
 
 #[test]
+fn a_replicated_lock_server_survives_its_replicas() {
+    let output = run(env!("CARGO_BIN_EXE_replicated_lock"));
+    assert!(output.lines().map(|line| line.rsplit(' ').next()).eq(["0", "1", "2"].map(Some)), "{output}");
+}
+
+#[test]
 fn go_programs_have_the_outcomes_of_the_textbook() {
     // 120 is 5!, and 326 is the number of ordered subsets of five numbers.
     let expected = r#"main_exits: 326 different outputs; "five numbers are printed" is violated

@@ -5,6 +5,7 @@ use crate::workloads::{
 };
 use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, whole};
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::time::Duration;
 use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
 use synod::broadcast::{
@@ -16,7 +17,7 @@ use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction
 use synod::consensus::{impatient::Impatient, multi_paxos::MultiPaxos, paxos::Paxos};
 use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
 use synod::detector::ping::Ping;
-use synod::event::{Data, Module};
+use synod::event::{Data, Emit, Event, Module};
 use synod::generals::two_generals::General;
 use synod::link::call::{Call, Calls};
 use synod::link::{self, mailbox::Mailboxes, ordered::OrderedLinks, perfect::PerfectLinks, tcp::Tcp};
@@ -28,6 +29,7 @@ use synod::register::bitwise::Bitwise;
 use synod::register::{announcing::Announcing, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders};
 use synod::register::{many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed};
 use synod::replication::dynamo::{self, Dynamo};
+use synod::replication::group::{self, Group, Layout};
 use synod::replication::view::{self, View};
 use synod::replication::{active::Active, chain::Chain, primary_backup::PrimaryBackup};
 use synod::service::job_handler::{self, Handle, JobHandler};
@@ -35,6 +37,7 @@ use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership
 use synod::shared_memory::{eager_release::EagerRelease, lazy_release::LazyRelease, release};
 use synod::signature::Ideal;
 use synod::stack::{Both, Linked, Many, Stack, linked};
+use synod::stateright::actor::{Actor, Id, Out};
 use synod::time::clock::Clock;
 use synod::transaction::locking::{Control, Locking, Sharded};
 use synod::transaction::{Placement, commit_wait::CommitWait, optimistic::Optimistic};
@@ -128,6 +131,27 @@ impl StateMachine for Sum {
     }
 }
 
+/// The same as an actor.
+struct Adder;
+
+impl Actor for Adder {
+    type Msg = Event<Value, u64, ()>;
+    type State = Sum;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) -> Sum {
+        Sum(0)
+    }
+
+    fn on_msg(&self, id: Id, sum: &mut Cow<Sum>, _: Id, event: Self::Msg, out: &mut Out<Self>) {
+        if let Event::Request(value) = event {
+            out.indicate(id, sum.to_mut().apply(&value));
+        }
+    }
+}
+
 fn replication() -> Vec<Algorithm> {
     const PROPOSALS: Requests<raft::Request<Value>, raft::Indication<u64>> = Requests {
         request: |number| raft::Request::Propose { number, command: Value(number) },
@@ -173,6 +197,12 @@ fn replication() -> Vec<Algorithm> {
                 finishes: |_, response| u64::from(matches!(response, dynamo::Indication::Done(_))),
             };
             run(|_| Dynamo::new(N, 0..N, (3, 2, 2)).expect("the quorums are possible"), PUTS, changes, load)
+        }),
+        Algorithm::new("group", |load| {
+            const ADDITIONS: Requests<Value, group::Indication<Value, u64>> =
+                Requests { request: Value, finishes: |id, sum| u64::from(id == 0 && sum.inner().is_some()) };
+            let group = |id: usize| Group::raft(Adder, &Layout::new().group(N), id.into());
+            run(|id| group(id).configure(|raft| raft.window(WINDOW)), ADDITIONS, changes, load)
         }),
         Algorithm::new("active", |load| {
             let layer = || Active::new((), |(), command: &Value| command.clone());

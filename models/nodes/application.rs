@@ -10,7 +10,7 @@ use synod::event::{Emit, Event};
 use synod::link::{Deliver, Send};
 
 /// A state machine that counts its commands and keeps the latest ones. The empty command is a query.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Ledger {
     head: Head,
     /// Gives snapshots a size: with commands of 64 kB they exceed the transport's frames.

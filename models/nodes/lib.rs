@@ -15,6 +15,7 @@
 pub mod application;
 mod deployment;
 mod erased;
+mod group;
 mod payload;
 pub mod problem;
 mod table;

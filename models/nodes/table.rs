@@ -2,6 +2,7 @@
 
 use crate::application::{Counting, Head, Ledger};
 use crate::deployment::{AsWhole, ByChanges, Probe};
+use crate::group::replicated;
 use crate::problem::{Cells, Consistency, Crdt, Machine, Order, Problem, Reach, SERVER};
 use crate::{Deployment, Erased, Faults, Links, Payload, Tolerance};
 use stateright::actor::Id;
@@ -38,6 +39,7 @@ use synod::register::{
     announcing::Announcing, bitwise::Bitwise, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
     many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
 };
+use synod::replication::group::Group;
 use synod::replication::{active::Active, chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, view::View};
 use synod::service::job_handler::JobHandler;
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
@@ -231,6 +233,11 @@ pub fn deployments() -> Vec<Deployment> {
         );
         dynamo: Problem::Siblings { fresh: false }, Transport, Faults { stopped: 1, ..RECOVERS } => dynamo(n);
         dynamo: Problem::Siblings { fresh: true }, Transport, Faults { stopped: 1, ..RECOVERS } => dynamo(n).strict();
+        group: StateMachine(Machine::Log), Transport, RECOVERS => replicated(n, id, Group::raft);
+        group: StateMachine(Machine::Log), Transport, RECOVERS => replicated(n, id, |actor, layout, node| {
+            Group::multi_paxos(actor, layout, node)
+                .configure(|paxos| paxos.snapshots(Compaction { after: 2048, keep: 256, ahead: 0 }))
+        });
 
         last_writer: Problem::Crdt(Crdt::LastWriter), Transport, RECOVERS =>
             Stack::new(Replica::on_log(LastWriter::<P, P>::default()), Logged::new(n));
