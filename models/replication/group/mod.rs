@@ -48,7 +48,7 @@ systems! {
     /// ideal log; a live leader is replaced while a choice is requested twice
     two_leaders: verified(6_811, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
     /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
-    resets: verified(478, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
+    resets: verified(160, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
     /// ideal log; an unreplicated process pings a group whose leader stays: it gets exactly one pong
     messages: verified(1_740, answered(answered_once(ideal(3, false, &[&[Set], &[], &[], &[], &[Ping]]))));
     /// Raft, bounded delays; a follower's request sets a timer; any of three replicas crashes
