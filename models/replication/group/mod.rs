@@ -42,11 +42,11 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// ideal log; a timer is set at one of three replicas and cancelled at another; any replica crashes
-    timers: verified(13_881, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
+    timers: verified(13_145, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
     /// ideal log; a choice is requested at one of three replicas and withdrawn at another; any replica crashes
-    choices: verified(28_168, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(Input::Random(true)));
+    choices: verified(26_543, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(Input::Random(true)));
     /// ideal log; a live leader is replaced while a choice is requested twice
-    two_leaders: verified(6_811, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
+    two_leaders: verified(6_060, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
     /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
     resets: verified(160, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
     /// ideal log; an unreplicated process pings a group whose leader stays: it gets exactly one pong
@@ -85,7 +85,7 @@ systems! {
     lost_message: violated(94, "the ping is answered", 6, answered(ideal(2, true, &[&[], &[], &[], &[Ping]])));
     /// ideal log, reliable network: expects that a message is duplicated when the leader changes
     repeated_message: violated(
-        176,
+        170,
         "the ping is answered at most once",
         11,
         answered_once(ideal(2, true, &[&[], &[], &[], &[Ping]])),

@@ -90,7 +90,6 @@ impl<A: Replicable, L: Log<A>> Group<A, L> {
     /// Sends a message of the actor to a logical process. The sender does not know which of its voters leads.
     pub(super) fn send(&self, to: Id, message: A::Wire, out: &mut Out<Self>) {
         let voters = self.layout.voters_of(to);
-        assert!(voters.len() > 0, "{}", Misuse::UnknownProcess { process: self.process, to });
         let messages = std::iter::repeat_n(message, voters.len());
         voters.zip(messages).for_each(|(node, message)| out.wire(node, Message::Actor(message)));
     }
@@ -116,7 +115,10 @@ impl<A: Replicable, L: Log<A>> Group<A, L> {
         let process = self.process;
         for command in commands {
             match command {
-                Command::Send(to, Event::Wire(message)) => self.send(to, message, out),
+                Command::Send(to, Event::Wire(message)) => {
+                    assert!(usize::from(to) < self.layout.processes(), "{}", Misuse::UnknownProcess { process, to });
+                    self.send(to, message, out);
+                }
                 Command::Send(to, Event::Indication(indication)) => {
                     assert!(to == process, "{}", Misuse::ForeignIndication { process, to });
                     out.indicate(self.node, Indication::Local(indication));

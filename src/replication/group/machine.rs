@@ -25,6 +25,9 @@ const FORMAT: &[u8] = b"group 1";
 const PART_BYTES: usize = 256 << 10;
 /// The weight of a command apart from its content.
 const ENTRY_BYTES: u64 = 32;
+/// The number of processes that a step assumes. A message to an unknown process is lost, because an error would recur
+/// at every replica and every restart.
+const ANY_PROCESS: usize = usize::MAX;
 
 /// An input of the actor, as an entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -77,7 +80,6 @@ struct Process<S, T: Ord + Clone, R> {
 struct Program<A: Module> {
     actor: Arc<A>,
     id: Id,
-    processes: usize,
     /// The messages that the actor sends when it starts.
     first_messages: Vec<(Id, A::Wire)>,
 }
@@ -93,10 +95,11 @@ pub struct Machine<A: Module> {
 }
 
 impl<A: Replicable> Machine<A> {
-    /// Starts `actor` as process `id` of `processes`. Every replica computes the same result.
-    pub(super) fn new(actor: Arc<A>, id: Id, processes: usize) -> Self {
-        let (state, mut effects) = step::start(&*actor, id, processes, &None).unwrap_or_else(|error| panic!("{error}"));
-        let program = Arc::new(Program { actor, id, processes, first_messages: std::mem::take(&mut effects.sent) });
+    /// Starts `actor` as process `id`. Every replica computes the same result.
+    pub(super) fn new(actor: Arc<A>, id: Id) -> Self {
+        let (state, mut effects) =
+            step::start(&*actor, id, ANY_PROCESS, &None).unwrap_or_else(|error| panic!("{error}"));
+        let program = Arc::new(Program { actor, id, first_messages: std::mem::take(&mut effects.sent) });
         let (timers, choices) = Default::default();
         let process = Process { state, timers, choices, serial: 0, steps: 0, indications: 0 };
         let mut machine = Machine { program, process, outputs: Vec::new(), measured: (0, 0) };
@@ -160,10 +163,10 @@ impl<A: Replicable> Machine<A> {
     }
 
     fn step(&mut self, input: InputOf<A>) {
-        let Program { actor, id, processes, .. } = &*self.program;
+        let Program { actor, id, .. } = &*self.program;
         let mut effects = Effects::none();
         inner::handle::<A>(&mut self.process.state, |state, _| {
-            step::advance(&**actor, *id, *processes, state, input, &mut effects, &mut Room::default())
+            step::advance(&**actor, *id, ANY_PROCESS, state, input, &mut effects, &mut Room::default())
                 .unwrap_or_else(|error| panic!("{error}"));
         });
         self.process.steps += 1;

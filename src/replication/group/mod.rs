@@ -34,7 +34,7 @@
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: state machine replication, as in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3;
-//! section 8.2 describes Spanner, whose two-phase commit runs on such groups.
+//! section 8.2 describes Spanner, which combines it with two-phase commit.
 //!
 //! **Cost** of an input: one entry of the log, which batches and pipelines them. A message to a group goes to each of
 //! its voters. A snapshot encodes the whole state, after inputs of 4 MiB or of about half the state's size, whichever
@@ -176,7 +176,7 @@ impl<A: Replicable, L> Group<A, L> {
             let voters = ProcessSet::all(layout.voters_of(process).len());
             let learners = ProcessSet::all(layout.nodes_of(process).len()).difference(voters);
             let members = Configuration::with_learners(voters, learners).expect("a group has a voter");
-            log(Machine::new(actor.clone(), process, layout.processes()), members)
+            log(Machine::new(actor.clone(), process), members)
         });
         let first = layout.nodes_of(process).next().map_or(0, usize::from);
         Group { actor, log, layout: layout.clone(), node, process, first, backlog: BACKLOG, input_limit: INPUT_LIMIT }

@@ -55,6 +55,16 @@ fn inputs_above_the_limit_do_not_reach_the_log() {
     assert_eq!(values(&nodes, 0), ["0:ab".to_string(), format!("1:{fitting}")]);
 }
 
+#[test]
+fn a_group_survives_a_message_to_an_unknown_process() {
+    let mut nodes = start(Layout::new().group(2), |group| group);
+    elect(&mut nodes, 0);
+    nodes.request(0, Request::Send(1, "a".into()));
+    nodes.request(0, keep("b"));
+    nodes.settle();
+    assert_eq!(values(&nodes, 0), ["0:b"]);
+}
+
 fn node(layout: Layout, node: usize) -> Group<Archive> {
     Group::raft(Archive::default(), &layout, Id::from(node))
 }

@@ -4,7 +4,7 @@ mod limits;
 mod processes;
 mod snapshots;
 
-use super::{Group, Indication, Layout, Machine, Message, Refusal, Storage, Timer};
+use super::{Command, Group, Indication, Layout, Machine, Message, Refusal, Storage, Timer};
 use crate::by_hand::Cluster;
 use crate::bytes::Bytes;
 use crate::consensus::raft;

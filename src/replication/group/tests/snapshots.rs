@@ -83,14 +83,14 @@ fn a_store_rebuilds_a_replica_from_changes_and_pieces() {
 }
 
 fn machine() -> Machine<Archive> {
-    Machine::new(Arc::new(Archive::default()), Id::from(0), 1)
+    Machine::new(Arc::new(Archive::default()), Id::from(0))
 }
 
 /// Later versions must read these bytes.
 #[test]
 fn the_format_of_snapshots_is_stable() {
     let mut machine = machine();
-    machine.apply(&super::super::Command::Request(keep("a")));
+    machine.apply(&Command::Request(keep("a")));
     let state = [1, 0, 0, 1, b'a'];
     let (timers, choices, serial, steps, indications) = (0, 0, 0, 1, 1);
     let encoded = [&state[..], &[timers, choices, serial, steps, indications]].concat();
