@@ -1,6 +1,7 @@
 //! Single runs of groups, driven manually.
 
 mod limits;
+mod machine;
 mod processes;
 mod snapshots;
 
@@ -16,7 +17,7 @@ use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
 
-/// Keeps the values that it is given, and indicates their number. It greets another process when it starts.
+/// Keeps the values that it is given, and indicates their number. At its start, it may greet a process.
 #[derive(Clone, Debug, Default)]
 struct Archive {
     greets: Option<usize>,
@@ -41,9 +42,12 @@ impl Actor for Archive {
     type Timer = ();
     type Random = u8;
 
-    fn on_start(&self, _: Id, stored: &Option<Values>, out: &mut Out<Self>) -> Values {
+    fn on_start(&self, id: Id, stored: &Option<Values>, out: &mut Out<Self>) -> Values {
         crash_stop::assume("archive", out);
-        out.wire_all(self.greets.map(Id::from), &"hello".into());
+        if let Some(process) = self.greets {
+            out.wire(Id::from(process), "hello".into());
+            out.indicate(id, 0);
+        }
         stored.clone().unwrap_or_default()
     }
 
@@ -100,6 +104,10 @@ fn spread(nodes: &mut Nodes, leader: usize) {
 
 fn keep(value: &str) -> Request {
     Request::Keep(value.into())
+}
+
+fn large() -> Request {
+    Request::Keep(vec![7; 64 << 10].into())
 }
 
 /// Returns the values at a node as `SENDER:VALUE`.

@@ -31,6 +31,7 @@ fn actors_see_only_logical_ids() {
     assert_eq!(values(&nodes, 0), ["0:d", "2:c"]);
     let leaders = nodes.processes.iter().map(|node| node.state.leader().map(usize::from));
     assert!(leaders.eq([None, Some(2), Some(2), Some(2), Some(5), Some(5)]));
+    assert_eq!([0, 1, 2].map(|node| nodes.processes[node].state.is_leader()), [false, false, true]);
     assert_eq!([0, 4].map(|node| nodes.processes[node].state.steps()), [0, 3]);
 }
 
@@ -49,7 +50,9 @@ fn a_learner_takes_requests_and_applies_the_log_but_never_leads() {
 fn the_first_leader_sends_the_messages_of_the_start() {
     let actors = [Archive { greets: Some(1) }, Archive { greets: Some(1) }];
     let mut nodes = Cluster::new(Layout::new().group(3).single().replicate(actors, Group::raft));
+    assert_eq!(nodes.told[2], [Indication::Replicated { number: 0, indication: 0 }]);
     elect(&mut nodes, 0);
+    assert_eq!(values(&nodes, 3), ["1:hello", "0:hello"]);
     nodes.request(0, keep("a"));
     spread(&mut nodes, 0);
     nodes.timeout(2, Timer::Log(raft::Timer::Election));

@@ -1,16 +1,8 @@
 //! Snapshots and incremental saves.
 
 use super::*;
-use crate::consensus::replicated_log::StateMachine;
 use crate::patch::Patch;
 use crate::size;
-use std::sync::Arc;
-
-const VALUE_BYTES: usize = 64 << 10;
-
-fn large() -> Request {
-    Request::Keep(vec![7; VALUE_BYTES].into())
-}
 
 fn snapshot_index(nodes: &Nodes, node: usize) -> Option<u64> {
     Some(nodes.processes[node].state.log()?.durable.snapshot.as_ref()?.header.last.index)
@@ -80,31 +72,4 @@ fn a_store_rebuilds_a_replica_from_changes_and_pieces() {
     let single = Storage::Actor(Values::default());
     assert!(single.has_pieces_of(&single) && single.change_since(&single).is_none());
     assert!(!single.has_pieces_of(&stored) && !stored.has_pieces_of(&single));
-}
-
-fn machine() -> Machine<Archive> {
-    Machine::new(Arc::new(Archive::default()), Id::from(0))
-}
-
-/// Later versions must read these bytes.
-#[test]
-fn the_format_of_snapshots_is_stable() {
-    let mut machine = machine();
-    machine.apply(&Command::Request(keep("a")));
-    let state = [1, 0, 0, 1, b'a'];
-    let (timers, choices, serial, steps, indications) = (0, 0, 0, 1, 1);
-    let encoded = [&state[..], &[timers, choices, serial, steps, indications]].concat();
-    assert_eq!(machine.snapshot(), [Bytes::from("group 1"), encoded.into()]);
-}
-
-#[test]
-#[should_panic(expected = "the snapshot does not match the actor's state type (1 bytes are left over)")]
-fn the_snapshot_of_another_actor() {
-    machine().restore(machine().snapshot().iter().chain([&Bytes::from("x")]));
-}
-
-#[test]
-#[should_panic(expected = "the snapshot has an unknown format")]
-fn the_snapshot_of_a_later_version() {
-    machine().restore([Bytes::from("group 2")].iter());
 }
