@@ -44,9 +44,9 @@ systems! {
     /// ideal log; a timer is set at one of three replicas and cancelled at another; any replica crashes
     timers: verified(13_145, crashing(ideal(3, false, &[&[Set], &[Cancel]]), 3).live(3).handling(TIMEOUT));
     /// ideal log; a choice is requested at one of three replicas and withdrawn at another; any replica crashes
-    choices: verified(26_543, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(Input::Random(true)));
+    choices: verified(26_543, crashing(ideal(3, false, &[&[Toss], &[Withdraw]]), 3).live(3).handling(RANDOM));
     /// ideal log; a live leader is replaced while a choice is requested twice
-    two_leaders: verified(6_060, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(Input::Random(true)));
+    two_leaders: verified(6_060, ideal(2, true, &[&[Toss], &[Toss]]).live(2).handling(RANDOM));
     /// ideal log, bounded delays; a timer is reset while it fires, and a live leader is replaced
     resets: verified(160, timely(ideal(2, true, &[&[Set, SetBoth]])).live(2).punctual(2).handling(TIMEOUT));
     /// ideal log; an unreplicated process pings a group whose leader stays: it gets exactly one pong
@@ -54,8 +54,11 @@ systems! {
     /// Raft, bounded delays; a follower's request sets a timer; any of three replicas crashes
     raft: verified(3_023, timely(on_raft(3, timed, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
     /// as `raft`, on Multi-Paxos
-    multi_paxos: verified(6_211, timely(on_multi_paxos(3, true, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT));
-    /// Raft with a snapshot after each input, bounded delays; the only replica restarts, and its timer and choice survive
+    multi_paxos: verified(
+        6_211,
+        timely(on_multi_paxos(3, true, &[&[], &[Set]])).crash_stop(1).live(3).handling(TIMEOUT),
+    );
+    /// Raft with a snapshot after each input, bounded delays; the only replica restarts with a timer and a choice
     restart: verified(368, restarting(on_raft(1, timed_compacting, &[&[Set, Toss]])).fair_recovery().live(1));
     /// Raft with a snapshot after each input, bounded delays; either of two replicas restarts; each timer fires twice
     restarts: verified(125_820, restarting(on_raft(2, timed_compacting, &[&[Set], &[]])).firings(2)).slow();
@@ -74,9 +77,9 @@ systems! {
     /// as `central`, but the client releases the lock and the server waits for it
     central_release: verified(672_937, granting(protocols::lock(locks(1, timed), [(1, 1), (3, 2)]))).slow();
     /// three replicas on Raft with snapshots, every kind of input, and all faults
-    everything: endless(hostile(on_raft(3, compacting, EVERYTHING)));
+    everything: endless(skipping(hostile(on_raft(3, compacting, EVERYTHING))).handling(TIMEOUT));
     /// as `everything`, on Multi-Paxos
-    everything_on_multi_paxos: endless(hostile(on_multi_paxos(3, false, EVERYTHING)));
+    everything_on_multi_paxos: endless(skipping(hostile(on_multi_paxos(3, false, EVERYTHING))).handling(TIMEOUT));
     /// two-phase commit with two participants on Raft with snapshots, and all faults
     two_phase_with_all_faults: endless(hostile(protocols::commit(Layout::new().group(3).singles(2), compacting)));
     /// the lock server on Raft with snapshots, ten entries, and all faults
@@ -103,6 +106,7 @@ systems! {
 
 const TIMEOUT: Input = Input::Timeout(Timer::Long);
 
+const RANDOM: Input = Input::Random(true);
 const EVERYTHING: &[&[Request]] =
     &[&[Set, Toss, Cancel, SetBoth], &[Toss, Withdraw, Set, Toss], &[SetBoth, Toss, Cancel, Set], &[Ping, Ping]];
 
@@ -200,11 +204,11 @@ fn timely<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
 }
 
 fn restarting<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
-    timely(system)
-        .network(Network::fifo().loss(Limit::Unlimited))
-        .crash_recovery(1)
-        .sometimes("a replica loads a snapshot")
-        .history(|history| history.has_skipped)
+    skipping(timely(system).network(Network::fifo().loss(Limit::Unlimited)).crash_recovery(1))
+}
+
+fn skipping<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
+    system.sometimes("a replica loads a snapshot").history(|history| history.has_skipped)
 }
 
 fn hostile<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {

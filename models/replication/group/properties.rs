@@ -40,7 +40,7 @@ fn observe(history: &mut History, seen: &Observation<Request, Indication<Request
             history.has_skipped = true;
         }
         Observation::Indication { indication: Indication::Local(Input::Message(_, Message::Pong)), .. } => {
-            history.pongs += 1;
+            history.pongs = history.pongs.saturating_add(1);
         }
         Observation::Crash { process } => {
             history.crashed.insert(process);

@@ -25,8 +25,8 @@
 //!   [refused](Refusal), if that replica stays up and a majority is reachable.
 //! - Every replica emits the actor's [indications](Indication), numbered, except for those that a snapshot covers.
 //! - A timer fires once and never early, but may be arbitrarily late: a new leader starts all timers again.
-//! - Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does not
-//!   tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
+//! - Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does
+//!   not tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
 //!
 //! **Model**: that of the log. Replicas are crash-recovery processes with stable storage, and a group of 2f+1 voters
 //! tolerates f failures. The layout never changes. An input on which the actor panics stops every replica.
@@ -182,8 +182,8 @@ impl<A: Replicable, L> Group<A, L> {
         Group { actor, log, layout: layout.clone(), node, process, first, backlog: BACKLOG, input_limit: INPUT_LIMIT }
     }
 
-    /// Changes the settings of the log, such as its timeouts. Snapshot intervals count the bytes of inputs. Has no effect
-    /// at an unreplicated process.
+    /// Changes the settings of the log, such as its timeouts. Snapshot intervals count the bytes of inputs. Has no
+    /// effect at an unreplicated process.
     pub fn configure(self, change: impl FnOnce(L) -> L) -> Self {
         Group { log: self.log.map(change), ..self }
     }

@@ -86,7 +86,8 @@ refusals! {
         => "the layout has 2 processes, but 1 actors were given";
     an_unknown_node: node(Layout::new().group(3), 3) => "there is no node 3: the layout has 3 nodes";
     an_empty_backlog: node(Layout::new().group(3), 0).backlog(0) => "backlog must be at least 1";
-    a_learner_of_multi_paxos: Group::multi_paxos(Archive::default(), &Layout::new().group_with_learners(1, 1), Id::from(0))
+    a_learner_of_multi_paxos:
+        Group::multi_paxos(Archive::default(), &Layout::new().group_with_learners(1, 1), Id::from(0))
         => "Multi-Paxos has no learners";
     the_actor_of_another_node: Process::new(node(Layout::new().group(3), 0), 1, 3)
         => "the actor of node 0 was started as node 1";
