@@ -12,7 +12,7 @@ use std::time::Duration;
 #[command(after_help = "\
 Examples:
   service-bench                                  a look, in about a minute
-  service-bench --seconds 30 --rounds 3          what docs/store.md says, in about twenty
+  service-bench --seconds 30 --rounds 3          a longer run, in about twenty
   service-bench --only synod --connections 16    one side
   service-bench --keys 60000 --value 5000 --connections 16 --seconds 60
                                                  how long anybody waits while 300 MB are held

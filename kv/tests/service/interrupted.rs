@@ -1,4 +1,4 @@
-//! `init` and `restore`, killed at each system call that writes. These tests need `strace`.
+//! `init` and `restore`, killed at each system call that writes. The gate runs the tests that need `strace`.
 
 use crate::nodes::{Engine, Nodes, done, refused, synod};
 use crate::restores::{backup_with, blank, create, single};
@@ -82,6 +82,7 @@ fn kill_at_each_write(nodes: &Nodes, id: usize, mut command: Command, prepare: i
 }
 
 #[test]
+#[ignore = "needs strace"]
 fn a_killed_restore_leaves_all_keys_or_no_store() {
     let (old, address) = single(Engine::Raft, "old", None);
     let file = backup_with(&old, address, "alice");
@@ -96,6 +97,7 @@ fn a_killed_restore_leaves_all_keys_or_no_store() {
 
 /// The directory is a volume with the leftovers of a restore, so the kills also interrupt their removal.
 #[test]
+#[ignore = "needs strace"]
 fn a_killed_join_leaves_a_joiner_or_no_store() {
     let (mut nodes, address) = Nodes::single(Engine::Raft);
     let id = nodes.invite(address, "");
@@ -136,6 +138,7 @@ fn files_that_are_no_leftovers_are_never_removed() {
 }
 
 #[test]
+#[ignore = "needs strace"]
 fn a_backup_is_reported_only_after_its_directory_is_synced() {
     let (nodes, address) = Nodes::single(Engine::Raft);
     let mut backup = synod(["backup", "--at", &address.to_string()]);

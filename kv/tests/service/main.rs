@@ -20,7 +20,7 @@ mod limits;
 mod lists;
 mod load;
 mod members;
-#[cfg(target_os = "linux")]
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod mixed;
 mod nodes;
 mod proxy;
