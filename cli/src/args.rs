@@ -2,14 +2,13 @@
 
 use crate::amount;
 use crate::former;
+use crate::history::Judge;
 use crate::shard::Sharding;
-use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Parser, Subcommand};
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::time::Duration;
 use synod::check::Walks;
-use synod::consistency::models::Model;
 
 /// Model-check, explore, simulate and run distributed algorithms
 #[derive(Debug, Parser)]
@@ -319,71 +318,6 @@ pub struct Replay {
     /// Print one line of JSON per node, and one for the specification
     #[arg(long)]
     pub json: bool,
-}
-
-/// `synod check-history`.
-#[derive(Debug, clap::Args)]
-#[command(after_help = "\
-Examples:
-  synod check-history history.edn                       a history recorded by Jepsen
-  synod check-history history.edn --model sequential    under a weaker model
-  synod check-history history.edn --svg why.svg         draw the conflicting operations
-  tail -n 1000 events.ndjson | synod check-history -    from standard input
-
-A history is a list of events in EDN or JSON, or a Jepsen log:
-  {:process 0, :type :invoke, :f :write, :value 3}
-  {\"process\": 0, \"type\": \"ok\", \"f\": \"write\", \"value\": 3}
-An operation starts with type invoke. It ends with ok, with fail if it certainly had no effect, or
-with info if the outcome is unknown. The functions are read, write, delete, append, cas and txn. A
-key is given under :key or as the first of two values.
-
-The models are linearizable, strictly-serializable, sequential, serializable, causal, fifo,
-read-your-writes, regular, safe and eventual. For eventual, the history must end with reads of every
-key from every replica, made after the updates have stopped and the replicas have settled.
-
-The exit code is 0 if the history satisfies the model, 1 if it does not, and 3 if undecided.")]
-pub struct Judge {
-    /// History file, or - for standard input
-    pub file: PathBuf,
-    /// Consistency model
-    #[arg(long, value_parser = models(), default_value = Model::Linearizable.name(), hide_possible_values = true)]
-    pub model: Consistency,
-    /// Maximum search states
-    #[arg(value_name = "N", value_parser = amount::positive, allow_hyphen_values = true, default_value = "10000000")]
-    #[arg(long = "max-states", alias = "positions")]
-    pub positions: u64,
-    /// Write the conflicting operations to this SVG file
-    #[arg(long, value_name = "FILE")]
-    pub svg: Option<PathBuf>,
-    /// Print one line of JSON
-    #[arg(long)]
-    pub json: bool,
-}
-
-/// A consistency model that a history can be checked against.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Consistency {
-    /// A model that requires an order of all operations.
-    Ordered(Model),
-    /// Eventual consistency.
-    Eventual,
-}
-
-impl Consistency {
-    /// Returns the name on the command line.
-    pub fn name(self) -> &'static str {
-        match self {
-            Consistency::Ordered(model) => model.name(),
-            Consistency::Eventual => "eventual",
-        }
-    }
-}
-
-/// Parses the name of a model.
-fn models() -> impl TypedValueParser<Value = Consistency> {
-    let all = || Model::ALL.into_iter().map(Consistency::Ordered).chain([Consistency::Eventual]);
-    let named = move |name: String| all().find(|model| model.name() == name).expect("it is one of these");
-    PossibleValuesParser::new(all().map(Consistency::name)).map(named)
 }
 
 /// Random walks instead of a search.
