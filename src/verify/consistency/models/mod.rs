@@ -152,6 +152,11 @@ impl Model {
             Model::Safe => "safe",
         }
     }
+
+    /// Returns whether an operation must precede those that are invoked after its response.
+    fn respects_real_time(self) -> bool {
+        matches!(self, Model::Linearizable | Model::StrictlySerializable | Model::Regular | Model::Safe)
+    }
 }
 
 /// The result of checking a history.
@@ -231,9 +236,7 @@ pub fn judge_within<O: Object>(
     model: Model,
     positions: u64,
 ) -> Result<Finding, Unjudged> {
-    reject_early_answers(history)?;
-    let mut known: Vec<Known<O>> = history.iter().enumerate().map(Known::new).collect();
-    known.sort_by_key(|known| known.called);
+    let known = in_invocation_order(history)?;
     let mut allowance = positions;
     match explain(first, &known, model, &mut allowance)? {
         Found::Order => Ok(Finding::Satisfied),
@@ -243,6 +246,29 @@ pub fn judge_within<O: Object>(
             Ok(Finding::Violated(violation::of(first, known, model, &mut allowance)))
         }
     }
+}
+
+/// Like [`judge_within`], but does not look for the conflicting operations, which often takes longer than the verdict.
+/// Returns `None` if the search exceeds `max_states`.
+///
+/// # Errors
+///
+/// Returns an error if the history cannot be checked; see [`judge`].
+pub fn satisfies<O: Object>(
+    first: &O,
+    history: &[Recorded<O>],
+    model: Model,
+    mut max_states: u64,
+) -> Result<Option<bool>, Unjudged> {
+    let found = explain(first, &in_invocation_order(history)?, model, &mut max_states)?;
+    Ok((found != Found::Exceeded).then_some(found == Found::Order))
+}
+
+fn in_invocation_order<O: Object>(history: &[Recorded<O>]) -> Result<Vec<Known<'_, O>>, Unjudged> {
+    reject_early_answers(history)?;
+    let mut known: Vec<Known<O>> = history.iter().enumerate().map(Known::new).collect();
+    known.sort_by_key(|known| known.called);
+    Ok(known)
 }
 
 fn reject_early_answers<O: Object>(history: &[Recorded<O>]) -> Result<(), Unjudged> {
@@ -280,13 +306,13 @@ impl<'a, O: Object> Known<'a, O> {
 
 /// Searches for an order for each view.
 fn explain<O: Object>(first: &O, history: &[Known<O>], model: Model, allowance: &mut u64) -> Result<Found, Unjudged> {
-    let mut found = Found::Order;
     for view in views(history, model)? {
         match search(first, history, &view, allowance) {
             Found::Order => {}
             Found::None => return Ok(Found::None),
-            Found::Exceeded => found = Found::Exceeded,
+            // The remaining views would each be prepared only to exceed the limit too.
+            Found::Exceeded => return Ok(Found::Exceeded),
         }
     }
-    Ok(found)
+    Ok(Found::Order)
 }

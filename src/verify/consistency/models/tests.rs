@@ -198,10 +198,10 @@ fn small_histories_are_judged_as_the_definitions_say() {
             satisfied += u64::from(is_satisfied);
             if let Finding::Violated(violation) = finding {
                 let end = history[violation.until].answered.as_ref().expect("an answer ends it").0;
-                let concerned = known_until(&history, &violation.concerned, end);
+                let concerned = known_until(&history, &violation.concerned, end, model);
                 assert!(!is_satisfied_by_definition(&concerned, model), "{model:?}, {violation:?}: {history:#?}");
                 let all: Vec<usize> = (0..history.len()).collect();
-                let before = known_until(&history, &all, end - 1);
+                let before = known_until(&history, &all, end - 1, model);
                 assert!(violation.is_shortest && is_satisfied_by_definition(&before, model), "{model:?}: {history:#?}");
             }
         }
@@ -210,13 +210,13 @@ fn small_histories_are_judged_as_the_definitions_say() {
 }
 
 /// Returns some operations as they were known at a moment.
-fn known_until(history: &[Recorded<Memory>], places: &[usize], end: u64) -> Vec<Recorded<Memory>> {
+fn known_until(history: &[Recorded<Memory>], places: &[usize], end: u64, model: Model) -> Vec<Recorded<Memory>> {
     let known = places.iter().map(|place| {
         let mut recorded = history[*place].clone();
         recorded.answered.take_if(|(answered, _)| *answered > end);
         recorded
     });
-    known.filter(|recorded| recorded.called <= end).collect()
+    known.filter(|recorded| recorded.called <= end || !model.respects_real_time()).collect()
 }
 
 #[test]
@@ -270,6 +270,20 @@ the violation first appears at client 2, 96 to 97: (0, Read) answered Value(Some
   client 1, 92 to 93: (0, Write(2)) answered Written
   client 2, 96 to 97: (0, Read) answered Value(Some(1))";
     assert_eq!(violation.explain(&history), said);
+}
+
+#[test]
+fn a_read_that_the_model_allows_is_not_blamed() {
+    let cases = [
+        ("1 rx7 0 1, 2 wx7 2 3, 3 rx9 4 5", Model::Sequential),
+        ("1 rx7 0 1, 2 wx7 2 3, 3 rx9 4 5", Model::Serializable),
+        ("1 wx1 0 3, 2 rx8 1 2, 3 rx9 4 5", Model::Safe),
+    ];
+    for (text, model) in cases {
+        let expected = Violation { until: 2, is_shortest: true, concerned: vec![2] };
+        assert_eq!(judge(&Memory::default(), &history(text), model), Ok(Finding::Violated(expected)), "{model:?}");
+        assert_eq!(satisfies(&Memory::default(), &history(text), model, POSITIONS), Ok(Some(false)));
+    }
 }
 
 fn eventual(history: &[Recorded<Memory>]) -> Result<Finding, Unjudged> {

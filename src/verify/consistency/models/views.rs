@@ -84,7 +84,7 @@ fn reads<O: Object>(history: &[Known<O>]) -> impl Iterator<Item = usize> {
 }
 
 /// Whether two operations were open at the same time.
-fn overlap<O: Object>(first: &Known<O>, second: &Known<O>) -> bool {
+pub(super) fn overlap<O: Object>(first: &Known<O>, second: &Known<O>) -> bool {
     let ends_before =
         |one: &Known<O>, other: &Known<O>| one.answered.as_ref().is_some_and(|(at, _)| *at < other.called);
     !ends_before(first, second) && !ends_before(second, first)

@@ -1,6 +1,7 @@
 //! Minimizes a violation to its shortest prefix and a few conflicting operations.
 
 use super::search::Found;
+use super::views::overlap;
 use super::{Known, Model, Recorded, explain};
 use crate::consistency::Object;
 use std::fmt::Debug;
@@ -55,22 +56,23 @@ pub(super) fn of<O: Object>(first: &O, history: Vec<Known<O>>, model: Model, all
     let (mut low, mut high, mut is_shortest) = (0, ends.len() - 1, true);
     while low < high {
         let middle = low + (high - low) / 2;
-        match is_violated(&until(&history, ends[middle].0)) {
+        match is_violated(&until(&history, ends[middle].0, model)) {
             Some(true) => high = middle,
             Some(false) => low = middle + 1,
             None => (low, is_shortest) = (middle + 1, false),
         }
     }
     let (end, last) = ends[high];
-    let mut concerned = until(&history, end);
-    leave_out(&mut concerned, &mut is_violated, |known| known.changes_nothing());
-    leave_out(&mut concerned, &mut is_violated, |known| !known.changes_nothing());
+    let mut concerned = until(&history, end, model);
+    leave_out(&mut concerned, model, &mut is_violated, |known| known.changes_nothing());
+    leave_out(&mut concerned, model, &mut is_violated, |known| !known.changes_nothing());
     Violation { until: last, is_shortest, concerned: concerned.into_iter().map(|known| known.record).collect() }
 }
 
-/// Returns the history as it was known right after the answers at `end`.
-fn until<'a, O: Object>(history: &[Known<'a, O>], end: u64) -> Vec<Known<'a, O>> {
-    let called = history.iter().filter(|known| known.called < end).cloned();
+/// Returns the history as it was known right after the answers at `end`. Without real-time order, a later
+/// operation can explain an earlier response, so it stays as a pending one.
+fn until<'a, O: Object>(history: &[Known<'a, O>], end: u64, model: Model) -> Vec<Known<'a, O>> {
+    let called = history.iter().filter(|known| known.called <= end || !model.respects_real_time()).cloned();
     called
         .map(|mut known| {
             known.answered.take_if(|(answered, _)| *answered > end);
@@ -82,6 +84,7 @@ fn until<'a, O: Object>(history: &[Known<'a, O>], end: u64) -> Vec<Known<'a, O>>
 /// Leaves out operations of a kind as long as the others violate the model; many at once first, and old ones first.
 fn leave_out<'a, O: Object>(
     history: &mut Vec<Known<'a, O>>,
+    model: Model,
     is_violated: &mut impl FnMut(&[Known<'a, O>]) -> Option<bool>,
     is_of_kind: impl Fn(&Known<'a, O>) -> bool,
 ) {
@@ -92,7 +95,7 @@ fn leave_out<'a, O: Object>(
             let some: Vec<usize> =
                 (start..history.len()).filter(|place| is_of_kind(&history[*place])).take(size).collect();
             let (Some(first), Some(last)) = (some.first(), some.last()) else { break };
-            let rest = without(history, &some);
+            let rest = without(history, &some, model);
             if rest.len() < history.len() && is_violated(&rest) == Some(true) {
                 start = *first;
                 *history = rest;
@@ -106,7 +109,7 @@ fn leave_out<'a, O: Object>(
 
 /// Returns the others, but for those whose answers may depend on one that is left out. So an order of all is one of
 /// these, too.
-fn without<'a, O: Object>(history: &[Known<'a, O>], some: &[usize]) -> Vec<Known<'a, O>> {
+fn without<'a, O: Object>(history: &[Known<'a, O>], some: &[usize], model: Model) -> Vec<Known<'a, O>> {
     let mut is_left_out = vec![false; history.len()];
     let mut next = some.to_vec();
     while let Some(place) = next.pop() {
@@ -115,9 +118,11 @@ fn without<'a, O: Object>(history: &[Known<'a, O>], some: &[usize]) -> Vec<Known
         }
         let depends = |known: &Known<'a, O>| {
             let answer = known.answered.as_ref();
-            answer.is_some_and(|(_, answer)| {
-                O::tells_of(known.operation, answer, history[place].operation) != Some(false)
-            })
+            let is_excused = model == Model::Safe && known.changes_nothing() && overlap(known, &history[place]);
+            is_excused
+                || answer.is_some_and(|(_, answer)| {
+                    O::tells_of(known.operation, answer, history[place].operation) != Some(false)
+                })
         };
         next.extend((0..history.len()).filter(|other| !is_left_out[*other] && depends(&history[*other])));
     }

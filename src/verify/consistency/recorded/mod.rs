@@ -8,7 +8,7 @@
 //! | --- | --- |
 //! | [`Record`] | a client operation, with its timestamps and its response, if any |
 //! | [`Recorder`] | collects records in event order |
-//! | [`linearizable`], [`linearizable_within`] | run the check |
+//! | [`linearizable`], [`linearizable_within`], [`is_linearizable`] | run the check |
 //! | [`Judgement`], [`Violation`] | the result, and the conflicting operations |
 //! | [`Transaction`], [`strictly_serializable`] | records and check for multi-key transactions |
 //!
@@ -133,13 +133,8 @@ pub fn linearizable_within<K: Clone + Ord, V: Eq + Hash, T: Eq + Hash>(
     records: &[Record<K, V, T>],
     configurations: u64,
 ) -> Result<Judgement<K>, BadRecord> {
-    let mut keys: BTreeMap<&K, Vec<(usize, &Record<K, V, T>)>> = BTreeMap::new();
-    for (place, record) in records.iter().enumerate() {
-        record.verify(place)?;
-        keys.entry(&record.key).or_default().push((place, record));
-    }
     let mut judgement = Judgement::Linearizable;
-    for (key, records) in keys {
+    for (key, records) in by_key(records)? {
         let records = numbered(&records);
         let mut left = configurations;
         match search(&Problem::new(&records), &mut left) {
@@ -157,4 +152,37 @@ pub fn linearizable_within<K: Clone + Ord, V: Eq + Hash, T: Eq + Hash>(
         }
     }
     Ok(judgement)
+}
+
+/// Like [`linearizable_within`], but does not look for the conflicting operations, which often takes longer than the
+/// verdict. Returns `None` if a key exceeds `configurations` and no key has a violation.
+///
+/// # Errors
+///
+/// Returns an error if a record is malformed.
+pub fn is_linearizable<K: Ord, V: Eq + Hash, T: Eq + Hash>(
+    records: &[Record<K, V, T>],
+    configurations: u64,
+) -> Result<Option<bool>, BadRecord> {
+    let mut verdict = Some(true);
+    for records in by_key(records)?.into_values() {
+        match search(&Problem::new(&numbered(&records)), &mut { configurations }) {
+            Found::Explained => {}
+            Found::Unexplained(_) => return Ok(Some(false)),
+            Found::Exceeded => verdict = None,
+        }
+    }
+    Ok(verdict)
+}
+
+/// Returns the records of each key with their indices.
+fn by_key<K: Ord, V, T>(
+    records: &[Record<K, V, T>],
+) -> Result<BTreeMap<&K, Vec<(usize, &Record<K, V, T>)>>, BadRecord> {
+    let mut keys: BTreeMap<&K, Vec<(usize, &Record<K, V, T>)>> = BTreeMap::new();
+    for (place, record) in records.iter().enumerate() {
+        record.verify(place)?;
+        keys.entry(&record.key).or_default().push((place, record));
+    }
+    Ok(keys)
 }
