@@ -1,0 +1,129 @@
+//! Reads histories in the formats of Jepsen, Maelstrom and Porcupine, and their JSON equivalent.
+//!
+//! An operation begins with an `invoke` event. It ends with `ok` if it succeeded, `fail` if it certainly had no effect,
+//! or `info` if its outcome is unknown.
+
+mod encoding;
+mod events;
+mod operations;
+mod syntax;
+
+pub use events::Format;
+pub use syntax::parse;
+
+use super::operation::{History, Ignored};
+use super::value::Value;
+use events::{Entry, Event, Kind};
+use std::collections::HashMap;
+use std::io::Read;
+
+/// The maximum number of operations.
+const MAX_OPERATIONS: usize = 5_000_000;
+/// The maximum number of values in all operations, counting each element of a collection and each 24 bytes of text.
+const MAX_VALUES: usize = 100_000_000;
+
+#[derive(Clone, Debug, Default)]
+pub struct Options {
+    /// Detected if it is `None`.
+    pub format: Option<Format>,
+    pub initial: Value,
+    /// Whether a `cas` that failed without an error found a value other than the expected one.
+    pub failed_cas_is_mismatch: bool,
+}
+
+/// Reads a history. Only the fields that are checked stay in memory.
+pub fn read(input: impl Read, options: &Options) -> Result<History, String> {
+    let mut pairing = Pairing::default();
+    events::for_each(input, options.format, &mut |line, entry| pairing.add(line, entry))?;
+    let Pairing { calls, mut history, .. } = pairing;
+    if calls.is_empty() {
+        let ignored = history.ignored.iter().map(|(what, ignored)| format!("; {what}: {}", ignored.count));
+        return Err(format!("the history has no operations{}", String::from_iter(ignored)));
+    }
+    history.initial = options.initial.clone();
+    operations::interpret(calls, options, &mut history)?;
+    Ok(history)
+}
+
+/// An event with its line, and its position among all events.
+struct Located {
+    event: Event,
+    line: usize,
+    time: u32,
+}
+
+/// An invocation and its completion.
+struct Call {
+    client: u32,
+    invocation: Located,
+    completion: Option<Located>,
+}
+
+#[derive(Default)]
+struct Pairing {
+    history: History,
+    calls: Vec<Call>,
+    /// The number of each client, and its pending call.
+    clients: HashMap<Value, (u32, Option<usize>)>,
+    time: u32,
+    values: usize,
+}
+
+impl Pairing {
+    fn add(&mut self, line: usize, entry: Entry) -> Result<(), String> {
+        let event = match entry {
+            Ok(event) if event.kind == Kind::Info && !self.is_client(&event.process) => {
+                Err("info events of named processes that invoke nothing")
+            }
+            entry => entry,
+        };
+        let event = match event {
+            Ok(event) => event,
+            Err(reason) => {
+                ignore(&mut self.history, reason, line, 1);
+                return Ok(());
+            }
+        };
+        self.time += 1;
+        self.values += size(&event.value) + event.key.as_ref().map_or(0, size);
+        if self.calls.len() >= MAX_OPERATIONS && event.kind == Kind::Invoke || self.values > MAX_VALUES {
+            return Err(format!("the history has more than {MAX_OPERATIONS} operations or {MAX_VALUES} values"));
+        }
+        let names = &mut self.history.clients;
+        let (client, pending) = self.clients.entry(event.process.clone()).or_insert_with(|| {
+            names.push(super::value::shortened(&event.process.name(), 40));
+            (names.len() as u32 - 1, None)
+        });
+        let (name, located) = (&names[*client as usize], Located { event, line, time: self.time });
+        match (located.event.kind, pending.take()) {
+            (Kind::Invoke, None) => {
+                *pending = Some(self.calls.len());
+                self.calls.push(Call { client: *client, invocation: located, completion: None });
+            }
+            (Kind::Invoke, Some(call)) => {
+                let other = self.calls[call].invocation.line;
+                return Err(format!("process {name} still has an operation pending from line {other}"));
+            }
+            (_, None) => return Err(format!("process {name} completes an operation that it never invoked")),
+            (_, Some(call)) => self.calls[call].completion = Some(located),
+        }
+        Ok(())
+    }
+
+    fn is_client(&self, process: &Value) -> bool {
+        matches!(process, Value::Integer(_)) || self.clients.contains_key(process)
+    }
+}
+
+fn ignore(history: &mut History, reason: &'static str, line: usize, count: u64) {
+    history.ignored.entry(reason).or_insert(Ignored { count: 0, first_line: line }).count += count;
+}
+
+fn size(value: &Value) -> usize {
+    1 + match value {
+        Value::Nil | Value::Integer(_) => 0,
+        Value::Text(text) | Value::Literal(text) => text.len() / size_of::<Value>(),
+        Value::List(elements) | Value::Set(elements) => elements.iter().map(size).sum(),
+        Value::Map(entries) => entries.iter().map(|(key, value)| size(key) + size(value)).sum(),
+    }
+}
