@@ -7,6 +7,7 @@
 //! | [`config`] | the configuration of a node |
 //! | [`record`] | node recordings, through replay and merge |
 //! | [`store`] | node storage |
+//! | [`history`] | client histories |
 //!
 //! Each target has a function `read`, which panics if the reader violates its contract, and `seeds`, its initial
 //! corpus. No target may exceed its [`memory`] budget. `proofs/fuzz/run` builds and runs them on the stable toolchain,
@@ -17,6 +18,7 @@ pub mod config;
 pub mod folder;
 pub mod frames;
 pub mod handshake;
+pub mod history;
 pub mod memory;
 pub mod record;
 pub mod store;
