@@ -75,14 +75,11 @@ fn linearizable<'a>(index: &'a Index<'a>, max_states: u64) -> Result<Verdict<'a>
     if index.is_exact() {
         return Ok(in_graph(index, edges, max_states).into());
     }
-    let mut groups = groups::connected(history);
-    if !groups.iter().all(|group| search::is_register(history, group))
-        && let found @ Found::Violation(_) = in_graph(index, edges, attempt(history, max_states))
-    {
+    if let found @ Found::Violation(_) = in_graph(index, edges, attempt(history, max_states)) {
         return Ok(found.into());
     }
     let mut undecided = Vec::new();
-    for group in groups.drain(..) {
+    for group in groups::connected(history) {
         let found = queue::check(history, &group, true);
         match found.or_else(|| intervals::counter(history, &group, &group).filter(|found| *found != Found::Order)) {
             Some(Found::Order) => {}

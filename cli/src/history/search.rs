@@ -89,7 +89,7 @@ pub fn witness(group: &[usize], until: usize, concerned: Vec<usize>) -> Witness 
 }
 
 /// Returns whether each operation reads, writes or compares and sets one key.
-pub fn is_register(history: &History, group: &[usize]) -> bool {
+fn is_register(history: &History, group: &[usize]) -> bool {
     group.iter().all(|index| {
         matches!(&history.operations[*index].accesses[..], [one] if one.action.is_read_only() || one.action.written().is_some())
     })

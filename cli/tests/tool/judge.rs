@@ -39,16 +39,22 @@ fn what_has_no_explanation_is_shown() {
     let picture = folder.path().join("why.svg");
     let found = judge(&format!("--svg {}", picture.display()), STALE);
     let wanted = "\
-not linearizable: no valid order exists for these operations (as of line 10)
+not linearizable: 5 operations by 4 clients
+no valid order exists for these operations (as of line 10)
 
 client 0  | write 1 | | write 2 |
 client 2                          | read: 1 |
+
+line 1 to line 2, client 0: write 1
+line 5 to line 6, client 0: write 2
+line 9 to line 10, client 2: read: 1
 ";
     assert_eq!((found.code, found.stdout.as_str(), found.stderr.as_str()), (Some(1), wanted, ""));
     let drawn = std::fs::read_to_string(&picture).expect("it was drawn");
     assert!(drawn.starts_with("<svg") && drawn.contains("read: 1"));
     let rows = judge("--json", STALE).json();
-    assert_fields(&rows[0], &["model", "verdict", "operations", "clients", "line", "concerned"]);
+    let fields = "model verdict reason operations clients line anomaly concerned cycle ignored initial";
+    assert_fields(&rows[0], &Vec::from_iter(fields.split(' ')));
     assert_eq!((&rows[0]["verdict"], &rows[0]["line"]), (&"violated".into(), &10.into()));
 }
 
@@ -57,9 +63,31 @@ fn a_weaker_model_allows_more_and_a_limit_is_honest() {
     let found = judge("--model sequential", STALE);
     assert_eq!((found.code, found.stdout.as_str()), (Some(0), "sequential: 5 operations by 4 clients\n"));
     let found = judge("--max-states 1", STALE);
-    let said = "undecided whether linearizable: the search of 5 operations by 4 clients exceeds 1 state; \
+    let said = "unknown whether linearizable: the search of 5 operations by 4 clients exceeds 1 state; \
                 raise --max-states\n";
     assert_eq!((found.code, found.stdout.as_str()), (Some(3), said));
+}
+
+#[test]
+fn the_time_limit_ends_a_check_whose_input_never_does() {
+    let mut command = synod("check-history - --max-time 1ms");
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the program starts");
+    let _open = child.stdin.take();
+    let found = ended(child.wait_with_output().expect("the program ends"));
+    let said = "unknown whether linearizable: the time limit was reached; raise --max-time\n";
+    assert_eq!((found.code, found.stdout.as_str()), (Some(3), said));
+}
+
+#[test]
+fn ignored_events_and_a_likely_initial_value_are_reported() {
+    let history = consecutive(&["0 fail write 1 5", "0 ok read 1 0"]);
+    let found = judge("", &history);
+    let remarks = "\
+synod: ignored events of failed operations, which had no effect: 2 (the first on line 1)
+synod: the history is valid if every key starts at 0; if so, pass --initial 0
+";
+    assert_eq!((found.code, found.stderr.as_str()), (Some(1), remarks));
+    assert_eq!(judge("--initial 0 --format edn --model strict-serializable", &history).code, Some(0));
 }
 
 #[test]
@@ -87,10 +115,14 @@ fn eventual_and_causal_consistency_do_not_imply_each_other() {
     assert_eq!([converged, diverged].map(|history| judge("--model causal", history).code), [Some(1), Some(0)]);
     let found = judge("--model eventual", diverged);
     let expected = "\
-not eventual: no order of the updates gives these final reads (as of line 8)
+not eventual: 4 operations by 2 clients
+no order of the updates gives these final reads (as of line 8)
 
 client 0  | read: 1 |
 client 1              | read: 2 |
+
+line 5 to line 6, client 0: read: 1
+line 7 to line 8, client 1: read: 2
 ";
     assert_eq!((found.code, found.stdout.as_str()), (Some(1), expected));
 }
@@ -111,7 +143,7 @@ fn eventual_consistency_needs_every_completed_update_and_a_final_read_of_every_k
     let (a, b, unknown) = (r#"0 ok append 1 "a""#, r#"0 ok append 1 "b""#, r#"1 info append 1 "c""#);
     let read = |text| check(&[a, b, unknown, &format!("2 ok read 1 {text:?}")]).code;
     assert_eq!(["ab", "ba", "bca", "a", "aba"].map(read), [0, 0, 0, 1, 1].map(Some));
-    // A refused compare-and-set explains no value.
+    // A failed compare-and-set explains no value.
     assert_eq!(check(&["0 ok write 1 1", "0 ok write 1 2", "1 fail cas 1 [1 3]", "2 ok read 1 3"]).code, Some(1));
     // Client 1 reads key 1 while key 2 is still being updated, so that read is not final.
     let early = ["0 ok write 1 7", "1 ok read 1 nil", "0 ok write 2 8", "2 ok read 2 8", "2 ok read 1 7"];

@@ -57,14 +57,22 @@ impl Configuration {
 }
 
 /// A set of configurations, without those that can do no more than another.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Frontier {
     members: BTreeMap<(u32, Vec<u32>), Vec<Configuration>>,
     /// The number of comparisons between configurations.
     pub(super) compared: u64,
+    /// The most configurations that are kept among those that differ only in their use of resources.
+    max_alike: usize,
+    /// Whether a configuration was left out for that reason.
+    pub(super) is_narrowed: bool,
 }
 
 impl Frontier {
+    pub(super) fn new(max_alike: usize) -> Self {
+        Frontier { members: BTreeMap::new(), compared: 0, max_alike, is_narrowed: false }
+    }
+
     /// Adds a configuration unless it can do no more than another; returns whether it was added.
     pub(super) fn insert(&mut self, new: &Configuration) -> bool {
         let alike = self.members.entry((new.state, new.done.clone())).or_default();
@@ -73,6 +81,14 @@ impl Frontier {
             return false;
         }
         alike.retain(|old| !new.is_thriftier(&old.used));
+        if alike.len() >= self.max_alike {
+            self.is_narrowed = true;
+            let costliest = (0..alike.len()).max_by_key(|place| alike[*place].use_in_all());
+            let Some(place) = costliest.filter(|place| alike[*place].use_in_all() > new.use_in_all()) else {
+                return false;
+            };
+            alike.remove(place);
+        }
         alike.push(new.clone());
         true
     }

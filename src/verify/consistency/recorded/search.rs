@@ -16,7 +16,8 @@
 //! - a pending operation is linearized only where another operation needs its effect, and a configuration that has used
 //!   fewer pending operations dominates.
 //!
-//! The search first tries a small set of configurations.
+//! The search first tries a small set of configurations. If that fails, it lets each pending operation take effect any
+//! number of times, which leaves few configurations too, and proves most violations.
 
 use super::configuration::{Configuration, Frontier};
 use super::problem::{Class, Effect, Event, Problem, UNSEEN};
@@ -36,7 +37,11 @@ pub(super) enum Result {
 ///
 /// An explanation that is found among few configurations is one. That there is none is certain only when no
 /// configuration was left out.
-const WIDTHS: [usize; 3] = [32, 1024, usize::MAX];
+const WIDTHS: [usize; 4] = [32, 256, 2048, usize::MAX];
+
+/// The part of the width that may go to configurations which differ only in the pending operations that they have used.
+/// With many timeouts, these would crowd out all others.
+const ALIKE: usize = 128;
 
 /// Searches for an explanation. `allowance` is the number of configurations that may still be visited or compared, and
 /// is used up.
@@ -53,6 +58,12 @@ pub(super) fn search_in(widths: &[usize], problem: &Problem, allowance: &mut u64
         if !matches!(result, Result::Unexplained(_)) || !search.is_narrowed {
             break;
         }
+        if *width == widths[0] && !search.pending.is_empty() {
+            let mut relaxed = Search { repeats_pending: true, ..Search::new(problem, usize::MAX) };
+            if matches!(relaxed.run(allowance), Result::Unexplained(_)) {
+                break;
+            }
+        }
     }
     result
 }
@@ -63,6 +74,8 @@ struct Search<'a> {
     /// The largest number of configurations that are kept.
     width: usize,
     is_narrowed: bool,
+    /// Whether a pending operation may take effect more than once.
+    repeats_pending: bool,
     /// The open operations, in the order of their answers.
     open: Vec<u32>,
     /// The number of operations that are not answered yet, called or not, which need a pattern …
@@ -93,6 +106,7 @@ impl<'a> Search<'a> {
             configurations: vec![Configuration { state: problem.first, done: Vec::new(), used: Vec::new() }],
             width,
             is_narrowed: false,
+            repeats_pending: false,
             open: Vec::new(),
             needed: none(),
             refuted: none(),
@@ -174,7 +188,8 @@ impl<'a> Search<'a> {
     /// Keeps the configurations in which the operation has happened, and those that lead to one. Returns false when the
     /// allowance is used up.
     fn answer(&mut self, operation: u32, allowance: &mut u64) -> bool {
-        let (mut visited, mut explained) = (Frontier::default(), Frontier::default());
+        let (mut visited, mut explained) =
+            (Frontier::new(self.width.div_ceil(ALIKE)), Frontier::new(self.width.div_ceil(ALIKE)));
         let mut new: VecDeque<_> = std::mem::take(&mut self.configurations).into();
         while let Some(configuration) = new.pop_front() {
             let work = 1 + std::mem::take(&mut visited.compared) + std::mem::take(&mut explained.compared);
@@ -190,6 +205,7 @@ impl<'a> Search<'a> {
         }
         self.open.retain(|other| *other != operation);
         self.count(operation, |count| *count -= 1);
+        self.is_narrowed |= visited.is_narrowed || explained.is_narrowed;
         self.configurations = explained.into_members();
         self.is_narrowed |= self.configurations.len() > self.width;
         self.configurations.truncate(self.width);
@@ -211,7 +227,11 @@ impl<'a> Search<'a> {
         for number in self.useful(from) {
             let class = &self.problem.classes[number as usize];
             if self.holds(from, class) && !tried.contains(&Some(number)) {
-                let used = |next: &mut Configuration| next.add_use(number);
+                let used = |next: &mut Configuration| {
+                    if !self.repeats_pending {
+                        next.add_use(number);
+                    }
+                };
                 next.extend(class.effects.iter().filter_map(|effect| self.after(from, class, effect, used)));
             }
         }

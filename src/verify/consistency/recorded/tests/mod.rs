@@ -203,7 +203,7 @@ fn how_many_configurations_are_kept_at_first_makes_no_difference() {
 #[test]
 fn a_configuration_that_has_used_less_stands_for_one_that_has_used_more() {
     let using = |count| Configuration { state: 1, done: vec![1], used: vec![(7, count)] };
-    let mut frontier = Frontier::default();
+    let mut frontier = Frontier::new(usize::MAX);
     assert!(frontier.insert(&using(2)) && !frontier.insert(&using(3)) && frontier.insert(&using(1)));
     assert_eq!(frontier.into_members(), [using(1)]);
 }

@@ -1,0 +1,50 @@
+//! The client histories that `synod check-history` reads.
+//!
+//! The readers are private to the tool, and depend on nothing else in it, so their source is included here.
+
+use crate::memory::within;
+use crate::one_line;
+use tool::input::{self, Format, Options};
+
+#[allow(dead_code, unused_imports)]
+#[path = "../../../cli/src/history"]
+mod tool {
+    pub mod input;
+    pub mod operation;
+    pub mod value;
+}
+
+/// Reads a history in the detected format and in each given one. An accepted history is well formed, and of any other
+/// a single line says what is wrong.
+///
+/// # Panics
+///
+/// Panics if it is otherwise, or if reading takes more memory than the input explains.
+pub fn read(bytes: &[u8]) {
+    for format in [None, Some(Format::Edn), Some(Format::Json), Some(Format::Text), Some(Format::Log)] {
+        let options = Options { format, failed_cas_is_mismatch: bytes.len().is_multiple_of(2), ..Options::default() };
+        match within((1 << 20) + 1000 * bytes.len(), || input::read(bytes, &options)) {
+            Ok(history) => {
+                assert!(history.operations.is_sorted_by_key(|operation| operation.called));
+                for (index, operation) in history.operations.iter().enumerate() {
+                    assert!(operation.called < operation.answered);
+                    assert_eq!(operation.results.len(), if operation.is_ok() { operation.accesses.len() } else { 0 });
+                    one_line(&format!("{}: {}", history.clients[operation.client as usize], history.describe(index)));
+                }
+            }
+            Err(error) => one_line(&error),
+        }
+    }
+}
+
+/// A history in each format, and each kind of object.
+pub fn seeds() -> Vec<Vec<u8>> {
+    let edn = r#"[#a.Op{:process 0 :type :invoke :f :cas :value [1 [nil "\u00e4\n"]] :x #{1N 1.5 \a ##Inf} #_ 1} ; c
+        {:process 0 :type :fail :f :cas} {:process :nemesis :type :info} {:process "c" :type :invoke :f :read :value [1 nil]}]"#;
+    let json = r#"{"process": 0, "type": "invoke", "value": [["append", 1, 2], ["r", 1, null]]}
+        {"process": 0, "type": "ok", "value": [["append", 1, 2], ["r", 1, [2]]], "error": {"a": true}}"#;
+    let table = "0\t:invoke\t:enqueue\t1\n0\t:info\t:enqueue\t1\ttimeout\n1 :invoke :drain nil\n1 :ok :drain [1]\n";
+    let log = "INFO jepsen.util: 0 :invoke :add 1\n at x\nINFO jepsen.util - 1 :invoke :acquire nil\n";
+    let wide = "\u{feff}".encode_utf16().chain(table.encode_utf16()).flat_map(u16::to_le_bytes).collect();
+    [edn, json, table, log].map(Vec::from).into_iter().chain([wide]).collect()
+}
