@@ -46,7 +46,7 @@ pub struct Judge {
     /// Initial value of every key, in EDN [default: nil]
     #[arg(long, value_name = "VALUE", value_parser = value, allow_hyphen_values = true)]
     pub initial: Option<Value>,
-    /// Read a cas that failed without an error as having found another value
+    /// A cas that fails without an error found another value
     #[arg(long)]
     pub failed_cas_is_mismatch: bool,
     /// Maximum states per search

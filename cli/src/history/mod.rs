@@ -60,7 +60,7 @@ pub fn run(args: &Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let input = watch.counting(file.map_or(Box::new(io::stdin()) as Box<dyn Read + Send>, |file| Box::new(file)));
     let job = args.clone();
     // At the time limit the thread is abandoned, and ends with the process.
-    let worker = move || work(input, &job, &sender).map_err(|why| sender.send(Update::Refused(why)));
+    let worker = move || work(input, &job, &sender).unwrap_or_else(|why| _ = sender.send(Update::Refused(why)));
     thread::Builder::new().spawn(worker).map_err(|error| Refusal(format!("cannot start a thread: {error}")))?;
 
     let mut report = Report::new(args.model);

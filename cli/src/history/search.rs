@@ -90,8 +90,9 @@ pub fn witness(group: &[usize], until: usize, concerned: Vec<usize>) -> Witness 
 
 /// Returns whether each operation reads, writes or compares and sets one key.
 fn is_register(history: &History, group: &[usize]) -> bool {
-    group.iter().all(|index| {
-        matches!(&history.operations[*index].accesses[..], [one] if one.action.is_read_only() || one.action.written().is_some())
+    group.iter().all(|index| match &history.operations[*index].accesses[..] {
+        [Access { action, .. }] => action.is_read_only() || action.written().is_some(),
+        _ => false,
     })
 }
 

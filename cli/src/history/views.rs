@@ -13,33 +13,33 @@ use std::collections::BinaryHeap;
 /// The number of events between two views that are unlikely to conflict.
 const DISTANCE: u32 = 200;
 
+/// Building a graph counts as one search state for this many operations, which bounds the number of searches.
+const OPERATIONS_PER_STATE: u64 = 16;
+
 /// The operations whose results count, in ascending order.
 type View = Vec<usize>;
 
 /// Searches for an order for each view.
-pub fn check(index: &Index, model: Consistency, views: Vec<View>, mut budget: u64) -> Found {
+pub fn check(index: &Index, model: Consistency, views: Vec<View>, max_states: u64) -> Found {
     let (isolation, order) = model.edges();
     let operations = index.history.operations.len();
+    let mut allowance = max_states;
     let mut search = |views: &[View]| {
         let mut view = vec![false; operations];
         views.iter().flatten().for_each(|operation| view[*operation] = true);
-        let Some(available) = budget.checked_sub(operations as u64 / 4) else { return Found::Exceeded };
-        let granted = if views.len() == 1 { available } else { attempt(index.history, available) };
-        let mut left = granted;
-        let found = graph::search(index, Rules { isolation, order, view: Some(&view) }, &mut left);
-        budget = available - (granted - left);
-        found
+        let Some(left) = allowance.checked_sub(1 + operations as u64 / OPERATIONS_PER_STATE) else {
+            return Found::Exceeded;
+        };
+        allowance = left;
+        let mut budget = if views.len() == 1 { max_states } else { attempt(index.history, max_states) };
+        graph::search(index, Rules { isolation, order, view: Some(&view) }, &mut budget)
     };
-    let (mut result, mut batches, mut is_first) = (Found::Order, vec![views], true);
+    let (mut batches, mut is_first) = (vec![views], true);
     while let Some(mut batch) = batches.pop() {
         let found = if batch.is_empty() { Found::Order } else { search(&batch) };
         let suspects = match found {
             Found::Order => continue,
-            Found::Violation(_) if batch.len() == 1 => return found,
-            Found::Exceeded if batch.len() == 1 => {
-                result = found;
-                continue;
-            }
+            _ if batch.len() == 1 => return found,
             Found::Violation(witness) => {
                 let is_suspect = |view: &mut View| witness.concerned.iter().any(|one| view.binary_search(one).is_ok());
                 Vec::from_iter(batch.extract_if(.., is_suspect))
@@ -55,7 +55,7 @@ pub fn check(index: &Index, model: Consistency, views: Vec<View>, mut budget: u6
         }
         batches.extend(suspects.into_iter().map(|view| vec![view]));
     }
-    result
+    Found::Order
 }
 
 /// Divides views into few batches, in each of which they are far apart in time.

@@ -40,7 +40,8 @@ pub fn read(bytes: &[u8]) {
 /// A history in each format, and each kind of object.
 pub fn seeds() -> Vec<Vec<u8>> {
     let edn = r#"[#a.Op{:process 0 :type :invoke :f :cas :value [1 [nil "\u00e4\n"]] :x #{1N 1.5 \a ##Inf} #_ 1} ; c
-        {:process 0 :type :fail :f :cas} {:process :nemesis :type :info} {:process "c" :type :invoke :f :read :value [1 nil]}]"#;
+        {:process 0 :type :fail :f :cas} {:process :nemesis :type :info}
+        {:process "c" :type :invoke :f :read :value [1 nil]}]"#;
     let json = r#"{"process": 0, "type": "invoke", "value": [["append", 1, 2], ["r", 1, null]]}
         {"process": 0, "type": "ok", "value": [["append", 1, 2], ["r", 1, [2]]], "error": {"a": true}}"#;
     let table = "0\t:invoke\t:enqueue\t1\n0\t:info\t:enqueue\t1\ttimeout\n1 :invoke :drain nil\n1 :ok :drain [1]\n";

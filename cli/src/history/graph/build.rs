@@ -131,7 +131,7 @@ impl<'a> Builder<'a> {
     /// Adds a chain of moments. Each follows the responses before it, and precedes the invocations after it.
     fn add_real_time(&mut self, included: &[u32]) {
         let mut responses = Vec::from_iter(included.iter().map(|at| (self.operations[*at as usize].answered, *at)));
-        responses.sort_unstable();
+        responses.sort_unstable_by_key(|(answered, _)| *answered);
         let (mut responses, mut moment) = (responses.into_iter().peekable(), self.graph.dag.add_node());
         for operation in included {
             let called = self.operations[*operation as usize].called;

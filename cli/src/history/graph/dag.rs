@@ -9,7 +9,7 @@ pub const NONE: u32 = u32::MAX;
 const FORWARD: usize = 0;
 const BACKWARD: usize = 1;
 
-/// The steps by which the backward search leads. Moving a stale read back disturbs less than moving many writes forward.
+/// The lead of the backward search. Moving a stale read back disturbs less than moving many writes forward.
 const HEAD_START: usize = 16;
 
 pub struct Edge<L> {

@@ -128,7 +128,7 @@ impl Graph {
         let time =
             |node: u32| if node % stride + 1 < stride { operation(node).called } else { operation(node).answered };
         let mut nodes = Vec::from_iter((0..self.auxiliary).map(|node| (time(node), node)));
-        nodes.sort_unstable();
+        nodes.sort_unstable_by_key(|(time, _)| *time);
         let Err(mut cycle) = self.dag.sort(nodes.into_iter().map(|(_, node)| node), self.auxiliary) else {
             return Ok(());
         };

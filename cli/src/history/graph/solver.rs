@@ -179,7 +179,7 @@ impl Agenda {
             let nodes = [block.begin, block.commit, block.last_commit, block.end];
             members.extend(nodes.into_iter().filter(|node| *node != NONE).map(|node| (node, number)));
         }
-        members.sort_unstable();
+        members.sort_by_key(|(node, _)| *node);
         members.dedup();
         let mut first_member = vec![members.len() as u32; dag.len()];
         (0..members.len()).rev().for_each(|at| first_member[members[at].0 as usize] = at as u32);

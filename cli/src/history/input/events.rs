@@ -63,6 +63,7 @@ pub fn for_each(
 }
 
 fn detect(sample: &[u8]) -> Format {
+    let rows = || sample.trim_ascii().split(|byte| *byte == b'\n');
     let mut reader = Reader::new(sample, false);
     while let Ok(Some(b'[' | b'(')) = reader.next_token() {
         reader.advance();
@@ -73,7 +74,9 @@ fn detect(sample: &[u8]) -> Format {
             if reader.next_token() == Ok(Some(b'"')) { Format::Json } else { Format::Edn }
         }
         Ok(None | Some(b'#' | b']' | b')')) => Format::Edn,
-        _ if sample.split(|byte| *byte == b'\n').any(|line| columns(line).is_some()) => Format::Text,
+        _ if rows().next().and_then(columns).is_some() => Format::Text,
+        _ if rows().any(|row| logged(row).and_then(columns).is_some()) => Format::Log,
+        _ if rows().filter_map(columns).any(|(process, ..)| is_integer(process)) => Format::Text,
         _ => Format::Log,
     }
 }

@@ -40,7 +40,7 @@ pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> 
         let lines = (invocation.line, completion.as_ref().map(|completion| completion.line));
         let (at_start, at_end) = (at(lines.0), at(lines.1.unwrap_or(lines.0)));
         if let Some(completion) = &completion {
-            check_function(&invocation, &completion.event).map_err(at_end)?;
+            conventions.check_completion(&invocation, &completion.event).map_err(at_end)?;
         }
         let is_transaction = is_transaction(&invocation.event);
         let parts = conventions.parts(invocation.event, is_transaction, &Value::Nil).map_err(at_start)?;
@@ -91,16 +91,6 @@ pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> 
             _ => {}
         }
         history.operations.push(operation);
-    }
-    Ok(())
-}
-
-/// Rejects a completion that belongs to another invocation.
-fn check_function(invocation: &Located, completion: &Event) -> Result<(), String> {
-    let Located { event: Event { function, key, .. }, line, .. } = invocation;
-    let is_other_function = !completion.function.is_empty() && !function.is_empty() && completion.function != *function;
-    if is_other_function || completion.key.is_some() && completion.key != *key {
-        return Err(format!("the completion has another f or key than its invocation on line {line}"));
     }
     Ok(())
 }
@@ -169,6 +159,20 @@ impl Conventions {
             has_sets: adds && !has_counters,
             has_collections: appends || adds || has_transactions && !writes,
         }
+    }
+
+    /// Rejects a completion of any type that belongs to another invocation.
+    fn check_completion(&self, invocation: &Located, completion: &Event) -> Result<(), String> {
+        let Located { event: invoked @ Event { function, key, .. }, line, .. } = invocation;
+        let has_pairs = self.has_keys && key.is_none() && !is_transaction(invoked);
+        let pairs = invoked.value.tuple().zip(completion.value.tuple()).filter(|_| has_pairs);
+        if !completion.function.is_empty() && !function.is_empty() && completion.function != *function
+            || completion.key.is_some() && completion.key != *key
+            || pairs.is_some_and(|([one, _], [other, _])| one != other)
+        {
+            return Err(format!("the completion has another f or key than its invocation on line {line}"));
+        }
+        Ok(())
     }
 
     /// Splits an event by key. An event that names no key has `default_key`.

@@ -14,7 +14,8 @@ const ANOMALIES: [(&str, usize, &str); 16] = [
     (
         "G0",
         0,
-        "0 ok txn [[:append x 1] [:append y 1]]; 1 ok txn [[:append x 2] [:append y 2]]; 2 ok txn [[:r x [1 2]] [:r y [2 1]]]",
+        "0 ok txn [[:append x 1] [:append y 1]]; 1 ok txn [[:append x 2] [:append y 2]];
+         2 ok txn [[:r x [1 2]] [:r y [2 1]]]",
     ),
     ("G0", 0, "0 ok txn [[:append x 1] [:append x 3]]; 1 ok txn [[:append x 2]]; 2 ok txn [[:r x [1 2 3]]]"),
     ("garbage-read", 0, "0 ok txn [[:append x 1]]; 1 ok txn [[:r x [1 9]]]"),

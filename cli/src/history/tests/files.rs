@@ -62,7 +62,8 @@ fn a_history_is_the_same_in_every_format() {
         logged("INFO  jepsen.util - "),
         logged("[2025-02-03 09:15:01,000] INFO [worker 0] jepsen.print: "),
         logged("2025-02-03 09:15:01,000{GMT}\tINFO\t[jepsen worker 0] jepsen.util: "),
-        [&logged("INFO jepsen.util: ")[..], b"\xff\xfe\n\tat jepsen.util$await_fn.invoke(util.clj:10)\n"].concat(),
+        [&logged("INFO jepsen.util: ")[..], b"\xff\xfe\n\tat jepsen.util$await_fn.invoke(util.clj:10)\n :type :ok\n"]
+            .concat(),
     ];
     for file in files {
         assert_eq!(operations(&file[..]), Ok(expected.map(String::from).into()), "{}", String::from_utf8_lossy(&file));
@@ -112,6 +113,7 @@ fn an_error_names_its_line_and_cause() {
         (format!("{write}{{:process 0, :type :ok, :f :read, :value 3}}"), other),
         (format!("{write}{{:process 0, :type :fail, :f :write, :key 2}}"), other),
         (format!("{keyed}{{:process 0, :type :ok, :f :read, :value [2 3]}}"), other),
+        (format!("{keyed}{{:process 0, :type :info, :f :read, :value [2 nil]}}"), other),
         (format!("{txn}[[:append 2 2]]}}"), other),
         (format!("{txn}[[:append 1 3]]}}"), "line 2: the completion has another value than its invocation on line 1"),
         (format!("{keyed}{}", write.replace('0', "1")), "line 2: the value must be [key value]"),

@@ -248,8 +248,8 @@ pub fn judge_within<O: Object>(
     }
 }
 
-/// Like [`judge_within`], but does not look for the conflicting operations, which often takes longer than the verdict.
-/// Returns `None` if the search exceeds `max_states`.
+/// Like [`judge_within`], but does not look for the conflicting operations, which often takes longer than the
+/// verdict. Returns `None` if the search exceeds `max_states`.
 ///
 /// # Errors
 ///

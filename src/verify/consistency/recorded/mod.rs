@@ -110,7 +110,7 @@ impl<K: fmt::Debug> Violation<K> {
 /// linearizable if it is for each key. Wing and Gong, *Testing and Verifying Concurrent Objects* (1993); Lowe, *Testing
 /// for linearizability* (2017).
 ///
-/// @codeost: the problem is NP-complete, but hard cases need many concurrent operations that write the same values to
+/// Cost: the problem is NP-complete, but hard cases need many concurrent operations that write the same values to
 /// one key. If each value is written once, the cost is about n · k² for n operations with k concurrent per key. The
 /// result is [`Judgement::Undecided`] if a key exceeds [`CONFIGURATIONS`].
 ///
