@@ -123,7 +123,7 @@ impl<'a, O: Object> Search<'a, O> {
                 let mut open = self.reads.get(read).into_iter().chain(promised.iter().flatten());
                 let is_hopeful =
                     open.all(|read| self.may_read(&object, *read)) && self.seen.insert(self.position(&object));
-                let ways = if is_hopeful { self.ways() } else { Vec::new() };
+                let ways = if is_hopeful { self.ways(&object) } else { Vec::new() };
                 let is_idle = self.order.len() == happened && self.is_spare(happened);
                 let (ways, promised) = (ways.into_iter(), promised[0].or(promised[1]));
                 forks.push(Fork { object, ways, happened: self.order.len(), read, promised, is_idle });
@@ -193,14 +193,17 @@ impl<'a, O: Object> Search<'a, O> {
     }
 
     /// Returns the operations that may happen next and change something.
-    fn ways(&self) -> Vec<u32> {
+    fn ways(&self, object: &O) -> Vec<u32> {
         let mut ways: Vec<u32> = Vec::new();
         for (_, place) in &self.ready {
             let known = &self.history[*place as usize];
             let is_like = |other: &u32| {
                 let other = &self.history[*other as usize];
-                let is_answered_like =
-                    |(_, answer): &(u64, &O::Answer)| known.answered.as_ref().is_none_or(|(_, own)| own == answer);
+                // A pending operation can stand in for an answered one only where it would get the same answer.
+                let is_answered_like = |(_, answer): &(u64, &O::Answer)| match known.answered {
+                    Some((_, own)) => own == *answer,
+                    None => object.clone().apply(known.operation) == **answer,
+                };
                 other.operation == known.operation && other.answered.as_ref().is_none_or(is_answered_like)
             };
             let is_spare = self.view.is_in_time && ways.iter().any(is_like);

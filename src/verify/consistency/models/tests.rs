@@ -286,6 +286,31 @@ fn a_read_that_the_model_allows_is_not_blamed() {
     }
 }
 
+#[test]
+fn a_pending_operation_may_precede_an_equal_one_that_was_answered() {
+    /// Hands out consecutive numbers.
+    #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+    struct Tickets(u8);
+
+    impl Object for Tickets {
+        type Operation = ();
+        type Answer = u8;
+
+        fn apply(&mut self, (): &()) -> u8 {
+            self.0 += 1;
+            self.0
+        }
+
+        fn changes_nothing((): &()) -> bool {
+            false
+        }
+    }
+
+    let take = |client, answered| Recorded::<Tickets> { client, operation: (), called: 0, answered };
+    let is_valid = |ticket| is_satisfied(&[take(1, None), take(2, Some((1, ticket)))], Model::Linearizable);
+    assert_eq!([1, 2, 3].map(is_valid), [true, true, false]);
+}
+
 fn eventual(history: &[Recorded<Memory>]) -> Result<Finding, Unjudged> {
     check_eventual(&Memory::default(), history, POSITIONS)
 }
