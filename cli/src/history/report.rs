@@ -242,6 +242,7 @@ fn list(operations: &[&Blamed]) -> String {
 impl Blamed {
     fn text(&self) -> String {
         let end = match (self.outcome, self.lines.1) {
+            (Outcome::Ok, Some(line)) if line == self.lines.0 => String::new(),
             (Outcome::Ok, Some(line)) => format!(" to line {line}"),
             (Outcome::Failed, Some(line)) => format!(", failed on line {line}"),
             _ => ", outcome unknown".to_string(),

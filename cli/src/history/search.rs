@@ -7,13 +7,15 @@ use super::operation::{Access, Action, History};
 use super::store::Store;
 use super::value::Value;
 use super::witness::Witness;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use synod::consistency::Object;
 use synod::consistency::models::{self, Finding, Model, Recorded, Unjudged};
 use synod::consistency::recorded::{self, Expected, Judgement, Outcome, Record};
 
 /// The search states per operation in a first, short search.
 const GLANCE: u64 = 4;
+/// The search states for checking a few operations.
+const WINDOW_STATES: u64 = 100_000;
 /// The most values in the copies of the object that a search keeps, one copy for each update that it has applied.
 const MAX_COPIED: usize = 25_000_000;
 
@@ -62,7 +64,10 @@ fn one<'a>(
         let records = register_records(history, &group);
         let is_satisfied = recorded::is_linearizable(&records, states).map_err(|error| error.to_string())?;
         let explain = move || match recorded::linearizable_within(&records, states_to_explain) {
-            Ok(Judgement::Violated(violation)) => witness(&group, violation.until, violation.concerned),
+            Ok(Judgement::Violated(violation)) => {
+                let concerned = last_few(&records, violation.until, &violation.concerned);
+                witness(&group, violation.until, concerned.unwrap_or(violation.concerned))
+            }
             _ => Witness::default(),
         };
         return Ok(verdict(is_satisfied, Box::new(explain)));
@@ -80,6 +85,32 @@ fn one<'a>(
         _ => Witness::default(),
     };
     Ok(verdict(is_satisfied, Box::new(explain)))
+}
+
+/// Returns the last of many conflicting operations, if they conflict whichever value the earlier ones left. Where
+/// values repeat, as with a mutex, each operation depends on the one before, so no other part can be left out.
+fn last_few(records: &[Record<(), &Value>], until: usize, concerned: &[usize]) -> Option<Vec<usize>> {
+    let (start, end) = (records.last()?, records[until].answered.as_ref()?.0);
+    let values = BTreeSet::from_iter(records.iter().filter_map(|record| match record.access {
+        recorded::Access::Write(new) | recorded::Access::CompareAndSet { new, .. } => Some(new),
+        _ => None,
+    }));
+    let mut sizes = [2, 4, 8, 16].into_iter().filter(|size| 2 * size < concerned.len() && values.len() <= 32);
+    sizes.find_map(|size| {
+        let cut = records[concerned[concerned.len() - size]].called;
+        let is_open = |index: &usize| records[*index].answered.as_ref().is_none_or(|(at, _)| *at > cut);
+        let window = Vec::from_iter(concerned.iter().copied().filter(is_open));
+        let conflicts_after = |value: &&Value| {
+            let mut part = Vec::from_iter(window.iter().map(|index| records[*index].clone()));
+            for record in &mut part {
+                // An operation that was open at the cut may have taken effect before it.
+                record.answered.take_if(|(at, _)| *at > end || record.called < cut);
+            }
+            part.push(Record { access: recorded::Access::Write(*value), ..start.clone() });
+            recorded::is_linearizable(&part, WINDOW_STATES) == Ok(Some(false))
+        };
+        values.iter().all(conflicts_after).then_some(window)
+    })
 }
 
 /// Translates indices into a group.

@@ -107,6 +107,13 @@ fn objects_behave_as_specified() {
 }
 
 #[test]
+fn a_lock_with_two_holders_is_explained_without_its_past() {
+    let operations = "0 ok acquire nil; 0 ok release nil; ".repeat(30) + "1 ok acquire nil; 2 ok acquire nil";
+    let witness = violation(&history(&consecutive(&operations)), model("linearizable")).expect("a verdict");
+    assert_eq!(witness.map(|witness| witness.concerned), Some(vec![60, 61]));
+}
+
+#[test]
 fn a_value_that_is_part_of_another_is_not_its_cause() {
     let causal = |operations| violation(&history(&consecutive(operations)), model("causal"));
     assert_eq!(causal(r#"0 ok write "v10"; 2 ok read nil; 1 ok read "v10"; 1 ok write "v1""#), Ok(None));
