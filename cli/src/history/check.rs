@@ -66,8 +66,14 @@ fn first_attempt(index: &Index, max_states: u64) -> u64 {
     if index.is_exact() { attempt(index.history, max_states) } else { max_states }
 }
 
-fn in_graph(index: &Index, (isolation, order): (Isolation, Order), mut budget: u64) -> Found {
-    graph::search(index, Rules { isolation, order, view: None }, &mut budget)
+fn in_graph(index: &Index, (isolation, order): (Isolation, Order), budget: u64) -> Found {
+    let search = |order, mut budget| graph::search(index, Rules { isolation, order, view: None }, &mut budget);
+    // Most stores with snapshots take them in real time, which again leaves fewer choices.
+    let may_be_stronger = isolation == Isolation::Snapshot && order != Order::RealTime;
+    if may_be_stronger && search(Order::RealTime, attempt(index.history, budget)) == Found::Order {
+        return Found::Order;
+    }
+    search(order, budget)
 }
 
 fn linearizable<'a>(index: &'a Index<'a>, max_states: u64) -> Result<Verdict<'a>, String> {

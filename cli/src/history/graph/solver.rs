@@ -14,6 +14,8 @@ use std::collections::BinaryHeap;
 /// The search states charged for ordering two blocks, and the number of followed edges that count as one more.
 const STATES_PER_CHOICE: u64 = 4;
 const EDGES_PER_STATE: u64 = 32;
+/// The reversals before the first restart. The number grows, which keeps the search complete.
+const FIRST_RESTART: u64 = 64;
 
 /// Consecutive versions of a key, with the reads of the last. No other write of the key may fall within a block.
 #[derive(Clone, Copy)]
@@ -56,12 +58,17 @@ struct Guess {
 /// Returns whether an order was found within the budget.
 pub fn solve(graph: Graph, blocks: Vec<Block>, keys: usize, budget: &mut u64) -> Result<bool, Refutation> {
     let agenda = Agenda::new(&graph.dag, blocks, keys);
-    let mut solver = Solver { graph, agenda, reasons: Vec::new(), guesses: Vec::new() };
+    let mut solver = Solver { graph, agenda, reasons: Vec::new(), guesses: Vec::new(), reversals: 0 };
+    let mut restart_after = FIRST_RESTART;
     while let Some((first, second)) = solver.agenda.next_overlap(&solver.graph.dag) {
         let work = std::mem::take(&mut solver.graph.dag.work) + std::mem::take(&mut solver.agenda.work);
         let Some(left) = budget.checked_sub(STATES_PER_CHOICE + work / EDGES_PER_STATE) else { return Ok(false) };
         *budget = left;
         solver.separate(first, second)?;
+        if solver.reversals > restart_after {
+            solver.restart();
+            restart_after += restart_after / 16;
+        }
     }
     Ok(true)
 }
@@ -71,6 +78,8 @@ struct Solver {
     agenda: Agenda,
     reasons: Vec<Reason>,
     guesses: Vec<Guess>,
+    /// The number of reversed guesses since the last restart.
+    reversals: u64,
 }
 
 impl Solver {
@@ -90,11 +99,21 @@ impl Solver {
                 let Guess { blocks: (wrong_first, wrong_second), edges } = self.guesses[latest as usize];
                 self.guesses.truncate(latest as usize);
                 self.graph.dag.truncate(edges);
+                self.reversals += 1;
                 let reason = self.keep(conflict);
                 self.order(wrong_second, wrong_first, reason);
             }
         }
         Ok(())
+    }
+
+    /// Drops all guesses, but keeps the order. An early wrong guess can otherwise hold up the search for very long.
+    fn restart(&mut self) {
+        if let Some(first) = self.guesses.first() {
+            self.graph.dag.truncate(first.edges);
+        }
+        self.guesses.clear();
+        self.reversals = 0;
     }
 
     /// Returns the edges that put one block before another.
