@@ -13,10 +13,12 @@
 
 #![doc(alias("MVCC", "multi-version concurrency control"))]
 
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The versions of one key: values `V`, each valid from a timestamp `T` onward.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(bound(deserialize = "T: Ord + Deserialize<'de>, V: Deserialize<'de>"))]
 pub struct Versions<T, V>(BTreeMap<T, V>);
 
 impl<T, V> Default for Versions<T, V> {
@@ -34,6 +36,11 @@ impl<T: Ord + Copy, V> Versions<T, V> {
     /// Returns the latest version at or before `time`, with its timestamp.
     pub fn at(&self, time: T) -> Option<(T, &V)> {
         self.0.range(..=time).next_back().map(|(since, value)| (*since, value))
+    }
+
+    /// Returns the number of versions.
+    pub fn count(&self) -> usize {
+        self.0.len()
     }
 
     /// Discards the versions that are visible only to reads before `time`.

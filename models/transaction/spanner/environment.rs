@@ -1,0 +1,243 @@
+//! What surrounds the actors in a model: an ideal log, the servers' clocks, and the clients' application.
+
+use crate::transaction::Transaction;
+use serde::{Deserialize, Serialize};
+use stateright::actor::{Actor, Id, Out};
+use std::borrow::Cow;
+use std::time::Duration;
+use synod::event::{Emit, Event, others};
+use synod::stack::{Layer, Outputs};
+use synod::time::clock::Reading;
+use synod::transaction::Values;
+use synod::transaction::spanner::server::{Leading, Log};
+use synod::transaction::spanner::shard::{self, Input, Output, Shard};
+use synod::transaction::spanner::{Error, Indication, Request};
+
+/// The interface of a group without its protocol: replica 0 orders the inputs, and never forgets. With several
+/// replicas, the network must be FIFO and lose nothing.
+#[derive(Clone, Debug)]
+pub struct IdealLog {
+    /// The state machine.
+    pub shard: Shard<usize, u8>,
+    /// The number of replicas.
+    pub replicas: usize,
+    /// Whether this replica believes that it leads.
+    pub is_leader: bool,
+}
+
+impl IdealLog {
+    fn handle(&self, id: Id, state: &mut shard::State<usize, u8>, input: Input<usize, u8>, out: &mut Out<Self>) {
+        if id == Id::from(0) {
+            out.wire_all(others(self.replicas, id), &input);
+        }
+        out.indicate(id, self.shard.apply(state, input));
+        out.save(state.clone());
+    }
+}
+
+impl Actor for IdealLog {
+    type Msg = Event<Input<usize, u8>, Output<usize, u8>, Input<usize, u8>>;
+    type State = (shard::State<usize, u8>, bool);
+    type Storage = shard::State<usize, u8>;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _id: Id, saved: &Option<Self::Storage>, _out: &mut Out<Self>) -> Self::State {
+        (saved.clone().unwrap_or_default(), self.is_leader)
+    }
+
+    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        match event {
+            Event::Request(input) if id != Id::from(0) => out.wire(Id::from(0), input),
+            Event::Request(input) | Event::Wire(input) => self.handle(id, &mut state.to_mut().0, input, out),
+            Event::Indication(_) => {}
+        }
+    }
+}
+
+impl Log<usize, u8> for IdealLog {
+    fn shard(state: &Self::State) -> &shard::State<usize, u8> {
+        &state.0
+    }
+
+    fn is_leader(state: &Self::State) -> bool {
+        state.1
+    }
+
+    fn output(output: Output<usize, u8>) -> Option<Output<usize, u8>> {
+        Some(output)
+    }
+}
+
+/// Returns the time of `ticks` in a model. The unit is the least difference between timestamps.
+pub const fn time(ticks: u64) -> Duration {
+    Duration::from_nanos(ticks)
+}
+
+/// The clock of a server. It shows 0 until a request sets it, and repeats its reading periodically.
+#[derive(Clone, Debug)]
+pub struct ServerClock {
+    /// Whether it gives a reading at startup.
+    pub starts: bool,
+    /// The period, or `None` for no repetition.
+    pub period: Option<Duration>,
+}
+
+impl ServerClock {
+    fn read(&self, now: u64, out: &mut Outputs<Self>) {
+        out.request(Reading { earliest: time(now), latest: time(now) });
+        self.period.into_iter().for_each(|period| out.set_timer((), period..period));
+    }
+}
+
+impl Layer for ServerClock {
+    type Request = u64;
+    type Indication = ();
+    type RequestBelow = Reading;
+    type IndicationBelow = Leading;
+    type State = u64;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, out: &mut Outputs<Self>) -> u64 {
+        if self.starts {
+            self.read(0, out);
+        }
+        0
+    }
+
+    fn on_request(&self, _me: Id, now: &mut u64, request: u64, out: &mut Outputs<Self>) {
+        *now = request;
+        self.read(*now, out);
+    }
+
+    fn on_indication(&self, _me: Id, _now: &mut u64, _leading: Leading, _out: &mut Outputs<Self>) {}
+
+    fn on_timeout(&self, _me: Id, now: &mut u64, (): &(), out: &mut Outputs<Self>) {
+        self.read(*now, out);
+    }
+}
+
+/// How a transaction runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Kind {
+    /// With locks.
+    ReadWrite,
+    /// As a snapshot at the current time.
+    ReadOnly,
+    /// As a snapshot at this time, from this replica.
+    Past(u64, usize),
+}
+
+/// Request: runs a transaction, whose clock reading ends at `latest`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Run {
+    /// The number of the transaction.
+    pub number: u64,
+    /// How it runs.
+    pub kind: Kind,
+    /// Its reads and writes.
+    pub transaction: Transaction,
+    /// The upper bound of its clock reading.
+    pub latest: u64,
+}
+
+/// Indication: a transaction has ended.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Ended {
+    /// Its timestamp or error.
+    pub outcome: Result<Duration, Error>,
+    /// The values that it has read.
+    pub reads: Values<usize, u8>,
+    /// The lower bound of the last clock reading in its commit wait.
+    pub earliest: Duration,
+}
+
+/// Runs each transaction operation by operation. The client with the smaller ID wins conflicts.
+///
+/// A commit wait gets its readings at once, each only a little later than the last. Ending early is the worst case for
+/// the order of transactions, and a longer wait is equivalent to a delayed response.
+#[derive(Clone, Debug)]
+pub struct Application;
+
+/// The state of the [`Application`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Progress {
+    /// The operations still to do.
+    rest: Transaction,
+    reads: Values<usize, u8>,
+    reading: Reading,
+}
+
+impl Layer for Application {
+    type Request = Run;
+    type Indication = Ended;
+    type RequestBelow = Request<usize, u8>;
+    type IndicationBelow = Indication<usize, u8>;
+    type State = Progress;
+    type Storage = ();
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, _me: Id, _stored: Option<&()>, _out: &mut Outputs<Self>) -> Progress {
+        Progress::default()
+    }
+
+    fn on_request(&self, me: Id, progress: &mut Progress, run: Run, out: &mut Outputs<Self>) {
+        let Run { number, kind, transaction, latest } = run;
+        let now = Reading { earliest: Duration::ZERO, latest: time(latest) };
+        let keys = transaction.reads.keys().copied().collect();
+        progress.rest = transaction;
+        out.request(match kind {
+            Kind::ReadWrite => Request::Begin { number, now, first_begun: Some(time(usize::from(me) as u64)) },
+            Kind::ReadOnly => Request::ReadOnly { number, now, keys, at: None, replica: None },
+            Kind::Past(at, replica) => {
+                Request::ReadOnly { number, now, keys, at: Some(time(at)), replica: Some(replica) }
+            }
+        });
+    }
+
+    fn on_indication(&self, _me: Id, progress: &mut Progress, below: Indication<usize, u8>, out: &mut Outputs<Self>) {
+        let outcome = match below {
+            Indication::Done(number) => return out.request(progress.next(number)),
+            Indication::Value(number, value) => {
+                let (key, _) = progress.rest.reads.pop_first().expect("a value answers a read");
+                progress.reads.insert(key, value);
+                return out.request(progress.next(number));
+            }
+            Indication::WakeAfter(timestamp) => return out.request(Request::Time(progress.advance(timestamp))),
+            Indication::Committed(_, timestamp) => Ok(timestamp),
+            Indication::Snapshot(_, timestamp, values) => {
+                progress.reads = values;
+                Ok(timestamp)
+            }
+            Indication::Failed(_, error) => Err(error),
+            other => panic!("unexpected indication: {other:?}"),
+        };
+        let Progress { reads, reading, .. } = std::mem::take(progress);
+        out.indicate(Ended { outcome, reads, earliest: reading.earliest });
+    }
+}
+
+impl Progress {
+    fn next(&mut self, number: u64) -> Request<usize, u8> {
+        match self.rest.reads.first_key_value() {
+            Some((key, _)) => Request::Read(number, *key),
+            None => match self.rest.writes.pop_first() {
+                Some((key, value)) => Request::Write(number, key, value),
+                None => Request::Commit(number),
+            },
+        }
+    }
+
+    /// Returns in turn a reading whose midpoint is past `timestamp`, one that begins at it, and one that is past it.
+    fn advance(&mut self, timestamp: Duration) -> Reading {
+        let earliest = match self.reading {
+            Reading { latest: Duration::ZERO, .. } => Duration::ZERO,
+            Reading { earliest, .. } => timestamp.max(earliest + time(1)),
+        };
+        self.reading = Reading { earliest, latest: 2 * timestamp + time(2) };
+        self.reading
+    }
+}

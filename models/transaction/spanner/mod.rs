@@ -1,0 +1,245 @@
+//! The systems of [`synod::transaction::spanner`].
+//!
+//! Each group is an [ideal log](environment::IdealLog), in most systems a single process. Key `k` is on shard `k`,
+//! modulo the number of shards. There is no global clock: each transaction chooses the upper bound of its reading, and
+//! the history records whether one true time can lie within all readings.
+
+pub mod environment;
+pub mod properties;
+pub mod spec;
+
+use super::Transaction;
+use crate::Algorithm;
+use environment::{Application, IdealLog, Kind, Run, ServerClock, time};
+use properties::{Database, History, Properties, observe, shards};
+use std::time::Duration;
+use synod::stack::{Either, Role, Stack};
+use synod::system::{Faults, Limit, Network, Script, System};
+use synod::transaction::spanner::{Client, Config, Error, Server};
+
+/// Returns the registry entry for Spanner.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "spanner",
+        family: "transaction",
+        summary: "Spanner: replicated shards, wound-wait, two-phase commit, commit wait, snapshot reads, leader leases",
+        spec: "Spanner.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// two clients write to different shards, and no message connects them: the later one gets the larger timestamp
+    timestamps: verified(
+        1,
+        calm(2, &[&[update(&[], &[0], &[4])], &[update(&[], &[1], &[2, 4, 6])]])
+            .strict()
+            .progressing(false)
+            .sometimes("one commits after the other")
+            .history(|history| {
+                history.entries.values().any(|it| it.is_clock_right && it.ended.is_some() && !it.floor.is_zero())
+            }),
+    );
+    /// three clients read and write one key
+    lost_update: verified(
+        1,
+        calm(1, &[&[update(&[0], &[0], &[4])], &[update(&[0], &[0], &[2])], &[update(&[0], &[0], &[2])]])
+            .strict()
+            .progressing(true),
+    );
+    /// each of two clients reads on one shard and writes on the other
+    write_skew: verified(
+        1, calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2])]]).strict().progressing(true),
+    );
+    /// two clients write on both shards, so each can be prepared on one and wait on the other
+    deadlock: verified(
+        1, calm(2, &[&[update(&[], &[0, 1], &[4])], &[update(&[], &[0, 1], &[2])]]).strict().progressing(true),
+    );
+    /// one client writes on both shards, and another reads both without locks, twice
+    snapshot: verified(
+        1,
+        calm(2, &[&[update(&[], &[0, 1], &[4])], &[snapshot(&[0, 1], &[2, 6]), snapshot(&[0], &[2, 8])]])
+            .strict_with_right_clocks()
+            .progressing(false),
+    );
+    /// a client crashes while it holds a read lock that another waits for, and nothing expires: a snapshot completes
+    lock_free: verified(
+        1,
+        single(1, &[&[update(&[0], &[0], &[2])], &[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]], None)
+            .firings(0)
+            .crash_stop(Faults::at_most(1).among([1]))
+            .strict_with_right_clocks()
+            .eventually("the read-only transaction completes")
+            .history(|history| history.entries.values().any(|it| it.run.kind == Kind::ReadOnly && it.ended.is_some())),
+    );
+    /// a commit on two shards, on fair-loss links that duplicate
+    fair_loss: verified(
+        1,
+        single(2, &[&[update(&[0], &[1], &[2])]], PERIOD)
+            .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
+            .strict()
+            .progressing(false)
+            .terminating(),
+    );
+    /// a server restarts between a read under its lease and a write
+    restarts: verified(
+        1,
+        single(1, &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]], None)
+            .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
+            .firings(0)
+            .crash_recovery(1)
+            .strict_with_right_clocks(),
+    );
+    /// two replicas both believe that they lead, and one takes the lease from the other; a client writes and one reads
+    rival_leaders: verified(
+        1,
+        replicated(true, &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]])
+            .script(1, readings(&[0]))
+            .strict_with_right_clocks(),
+    );
+    /// a follower serves a read in the past once the leader has advanced the safe time
+    follower: verified(
+        1,
+        replicated(false, &[&[update(&[], &[0], &[2])], &[past(3, 1)]])
+            .script(0, readings(&[2, 3]))
+            .strict_with_right_clocks()
+            .terminating(),
+    );
+    /// a client may crash at any point of a transaction on two shards; its locks expire, and a younger one goes on
+    vanished: verified(
+        1,
+        single(2, &[&[update(&[0], &[1], &[2])], &[update(&[], &[0], &[40])]], None)
+            .firings(0)
+            .crash_stop(Faults::at_most(1).among([2]))
+            .script(0, readings(&[30]))
+            .script(1, readings(&[30]))
+            .strict()
+            .sometimes("a transaction expires")
+            .history(|history| history.has_error(|error| error == Error::Expired)),
+    );
+    /// versions and outcomes are discarded while a read in the past and duplicates are in flight
+    garbage: verified(
+        1,
+        single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[6])], &[past(3, 0)]], None)
+            .network(Network::unordered().duplication(1))
+            .firings(0)
+            .script(0, readings(&[RETENTION + 8]))
+            .strict_with_right_clocks()
+            .terminating()
+            .sometimes("a read is too old")
+            .history(|history| history.has_error(|error| matches!(error, Error::TooOld { .. })))
+            .eventually_always("one version remains")
+            .processes(|processes| shards(processes).all(|it| it.versions() <= 1 && it.outcomes().count() == 0)),
+    );
+    /// the coordinator discards its outcomes while a participant is prepared; a message is lost
+    forgetting: verified(
+        1,
+        single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
+            .network(Network::unordered().loss(1).copies(1))
+            .script(0, readings(&[RETENTION + 8]))
+            .strict()
+            .always("a commit reaches both shards")
+            .processes(|processes| {
+                let stored = Vec::from_iter(shards(processes).map(|it| (it.versions(), it.is_idle())));
+                !matches!(stored[..], [(1, _), (0, true)] | [(0, true), (1, _)])
+            })
+            .terminating(),
+    );
+    /// a reading ends before the true time: expects that a read-only transaction misses a completed write
+    wrong_clock: violated(
+        1, "strict serializability", 1, calm(1, &[&[update(&[], &[0], &[4])], &[snapshot(&[0], &[2])]]).strict(),
+    );
+    /// expects that a transaction, before it aborts, sees only one of another's two writes
+    aborted_reads: violated(
+        1,
+        "every transaction reads a consistent state",
+        1,
+        calm(2, &[&[update(&[], &[0, 1], &[2])], &[update(&[0, 1], &[], &[2])]])
+            .always("every transaction reads a consistent state")
+            .history(|history| {
+                let mut reads = history.entries.values().flat_map(|entry| &entry.ended).map(|ended| &ended.reads);
+                reads.all(|reads| reads.len() < 2 || reads[&0] == reads[&1])
+            }),
+    );
+    /// the coordinator's group loses its majority for good: expects that a prepared participant blocks
+    lost_group: violated(
+        1,
+        "no transaction blocks",
+        1,
+        calm(2, &[&[update(&[], &[0, 1], &[2])]]).crash_stop(Faults::at_most(1).among([0])),
+    );
+}
+
+const LEASE: u64 = 400;
+const LIFETIME: u64 = 20;
+const RETENTION: u64 = 50;
+const PERIOD: Option<Duration> = Some(Duration::from_millis(100));
+
+/// A transaction of a script: its kind, the keys that it reads and writes, and the choices for its reading.
+type Step = (Kind, &'static [usize], &'static [usize], &'static [u64]);
+
+fn update(reads: &'static [usize], writes: &'static [usize], latest: &'static [u64]) -> Step {
+    (Kind::ReadWrite, reads, writes, latest)
+}
+
+fn snapshot(reads: &'static [usize], latest: &'static [u64]) -> Step {
+    (Kind::ReadOnly, reads, &[], latest)
+}
+
+fn past(timestamp: u64, replica: usize) -> Step {
+    (Kind::Past(timestamp, replica), &[0], &[], &[LIFETIME])
+}
+
+fn readings<I>(times: &[u64]) -> Script<Either<u64, Run>, I> {
+    Script::at_any_time(times.iter().copied().map(Either::First))
+}
+
+/// Returns shards of one process each, on perfect links, where no timer fires.
+fn calm(shards: usize, scripts: &[&[Step]]) -> Database {
+    single(shards, scripts, None).firings(0).terminating()
+}
+
+/// Returns shards of one process each, whose clocks repeat their readings with `period`.
+fn single(shards: usize, scripts: &[&[Step]], period: Option<Duration>) -> Database {
+    database(shards, 1, scripts, |_| (ServerClock { starts: true, period }, true))
+}
+
+/// Returns one shard of two replicas. Replica 0 has the first lease.
+fn replicated(has_rival: bool, scripts: &[&[Step]]) -> Database {
+    let server = |replica| (ServerClock { starts: replica == 0, period: None }, replica == 0 || has_rival);
+    database(1, 2, scripts, server).network(Network::fifo()).firings(0)
+}
+
+/// Returns the servers, and a client for each script. Each transaction writes its number plus one, which is unique.
+fn database(
+    shards: usize,
+    replicas: usize,
+    scripts: &[&[Step]],
+    server: impl Fn(usize) -> (ServerClock, bool),
+) -> Database {
+    let config = Config::new(shards, replicas, move |key: &usize| key % shards)
+        .and_then(|config| config.clocks(time(LEASE), time(LEASE / 4)))
+        .and_then(|config| config.expiry(time(LIFETIME), time(RETENTION)))
+        .and_then(|config| config.timeouts(Duration::from_millis(100), None))
+        .expect("the settings are valid");
+    let servers = (0..config.servers()).map(|id| {
+        let (clock, is_leader) = server(id % replicas);
+        let server = Server::with_log(config.clone(), id, |shard, _| IdealLog { shard, replicas, is_leader });
+        Role::First(Stack::new(clock, server.expect("the ID is that of a server")))
+    });
+    let clients = scripts.iter().map(|_| Role::Second(Stack::new(Application, Client::new(config.clone()))));
+    let mut system = System::new(servers.chain(clients)).observing(History::default(), observe).ordered();
+    for (client, script) in scripts.iter().enumerate() {
+        let positions = (client as u64..).step_by(scripts.len()).zip(*script).map(|(number, step)| runs(number, *step));
+        system = system.script(config.servers() + client, Script::choosing(positions).waiting_for(|_, _| true));
+    }
+    system
+}
+
+fn runs(number: u64, (kind, reads, writes, latest): Step) -> impl Iterator<Item = Either<u64, Run>> {
+    let transaction = reads.iter().fold(Transaction::default(), |transaction, key| transaction.read(*key));
+    let transaction = writes.iter().fold(transaction, |it, key| it.write(*key, Some(number as u8 + 1)));
+    latest.iter().map(move |&latest| Either::Second(Run { number, kind, transaction: transaction.clone(), latest }))
+}

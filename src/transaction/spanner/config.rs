@@ -1,0 +1,129 @@
+//! The layout of a database and its settings.
+
+use super::{Address, ConfigError, Error};
+use stateright::actor::Id;
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The layout and settings of a database with keys `K`. All processes must use the same configuration.
+///
+/// Replica `r` of shard `s` is process `s * replicas + r`. The clients have the IDs after those.
+pub struct Config<K> {
+    pub(super) shards: usize,
+    pub(super) replicas: usize,
+    shard_of: Arc<dyn Fn(&K) -> usize + Send + Sync>,
+    pub(super) lease: Duration,
+    pub(super) lifetime: Duration,
+    pub(super) retention: Duration,
+    pub(super) max_clock_error: Duration,
+    pub(super) retransmission: Duration,
+    pub(super) timeout: Option<Duration>,
+}
+
+impl<K> Config<K> {
+    /// Creates a configuration of `shards` groups of `replicas` servers each. `shard_of` returns the shard of a key,
+    /// and must never change: keys are not migrated.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `shards` is 0, or if `replicas` is not between 1 and 64.
+    pub fn new(
+        shards: usize,
+        replicas: usize,
+        shard_of: impl Fn(&K) -> usize + Send + Sync + 'static,
+    ) -> Result<Self, ConfigError> {
+        if shards == 0 || !(1..=64).contains(&replicas) || shards.checked_mul(replicas).is_none() {
+            return Err(ConfigError::Layout { shards, replicas });
+        }
+        Ok(Config {
+            shards,
+            replicas,
+            shard_of: Arc::new(shard_of),
+            lease: Duration::from_secs(1),
+            lifetime: Duration::from_secs(10),
+            retention: Duration::from_secs(60),
+            max_clock_error: Duration::from_millis(250),
+            retransmission: Duration::from_millis(200),
+            timeout: Some(Duration::from_secs(30)),
+        })
+    }
+
+    /// Sets the term of a leader lease, and the largest clock error (half the width of a reading) with which a client
+    /// accepts work. After a change of leader, commits wait for up to one term. The defaults are 1 s and 250 ms.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error unless `lease` is positive and at least four times `max_clock_error`. A timestamp could
+    /// otherwise lie beyond every lease.
+    pub fn clocks(self, lease: Duration, max_clock_error: Duration) -> Result<Self, ConfigError> {
+        if lease.is_zero() || lease / 4 < max_clock_error {
+            return Err(ConfigError::Lease { lease, max_clock_error });
+        }
+        Ok(Config { lease, max_clock_error, ..self })
+    }
+
+    /// Sets the `lifetime` after which an undecided transaction is aborted, which frees the locks of a vanished client,
+    /// and the `retention` of overwritten versions and of outcomes. The defaults are 10 s and 60 s.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error unless `lifetime` is positive and at most `retention`.
+    pub fn expiry(self, lifetime: Duration, retention: Duration) -> Result<Self, ConfigError> {
+        if lifetime.is_zero() || retention < lifetime {
+            return Err(ConfigError::Expiry { lifetime, retention });
+        }
+        Ok(Config { lifetime, retention, ..self })
+    }
+
+    /// Sets the delay before a client's first `retransmission`, and the `timeout` of its operations. The delay grows
+    /// with the time waited. Without a timeout it is constant, and a client never gives up. The defaults are 200 ms and
+    /// 30 s.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if `retransmission` is zero.
+    pub fn timeouts(self, retransmission: Duration, timeout: Option<Duration>) -> Result<Self, ConfigError> {
+        if retransmission.is_zero() {
+            return Err(ConfigError::Retransmission);
+        }
+        Ok(Config { retransmission, timeout, ..self })
+    }
+
+    /// Returns the number of servers, which is also the ID of the first client.
+    pub fn servers(&self) -> usize {
+        self.shards * self.replicas
+    }
+
+    /// Returns the term of a leader lease. A server needs a clock reading about ten times per term.
+    pub fn lease(&self) -> Duration {
+        self.lease
+    }
+
+    pub(super) fn shard_of(&self, key: &K) -> Result<usize, Error> {
+        Some((self.shard_of)(key)).filter(|shard| *shard < self.shards).ok_or(Error::NoShard)
+    }
+
+    pub(super) fn server(&self, shard: usize, replica: usize) -> Id {
+        Id::from(shard * self.replicas + replica)
+    }
+
+    pub(super) fn address(&self, process: Id) -> Address {
+        match usize::from(process) {
+            server if server < self.servers() => Address::Shard(server / self.replicas),
+            _ => Address::Client(process),
+        }
+    }
+}
+
+impl<K> Clone for Config<K> {
+    fn clone(&self) -> Self {
+        Config { shard_of: self.shard_of.clone(), ..*self }
+    }
+}
+
+impl<K> fmt::Debug for Config<K> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Config").field("shards", &self.shards).field("replicas", &self.replicas).finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,83 @@
+//! Snapshot reads, which a replica serves from its own copy once their timestamp is safe.
+
+use super::super::shard::State;
+use super::super::{Error, Name, READ_LIMIT};
+use crate::event::Data;
+use crate::size;
+use crate::transaction::Values;
+use stateright::actor::Id;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// The number of reads that may wait at a replica. It drops any more, and their clients retransmit them.
+const WAITING_LIMIT: usize = 16_384;
+
+/// The timestamp, client and number of a read.
+pub(super) type Read = (Duration, Id, u64);
+type Response<K, V> = Result<(Values<K, V>, Option<Duration>), Error>;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Reads<K> {
+    keys: BTreeMap<Read, BTreeSet<K>>,
+    /// The reads that wait for the safe time.
+    early: BTreeSet<Read>,
+    /// The reads that wait for the outcome of a prepared transaction.
+    blocked: BTreeMap<Name, BTreeSet<Read>>,
+}
+
+impl<K: Data> Reads<K> {
+    pub(super) fn new() -> Self {
+        Reads { keys: BTreeMap::new(), early: BTreeSet::new(), blocked: BTreeMap::new() }
+    }
+
+    pub(super) fn insert(&mut self, read: Read, keys: BTreeSet<K>) {
+        if self.keys.len() < WAITING_LIMIT && self.keys.insert(read, keys).is_none() {
+            self.early.insert(read);
+        }
+    }
+
+    /// Has the blocked reads examined again. A transaction that is prepared for long must not keep reads forever.
+    pub(super) fn unblock_if(&mut self, condition: impl Fn(&Name) -> bool) {
+        self.blocked.retain(|name, reads| {
+            if condition(name) {
+                self.early.extend(std::mem::take(reads));
+            }
+            !reads.is_empty()
+        });
+    }
+
+    /// Returns the responses to the reads that need not wait. No transaction will prepare at or before `safe`.
+    pub(super) fn serve<V: Data>(&mut self, shard: &State<K, V>, safe: Duration) -> Vec<(Read, Response<K, V>)> {
+        self.unblock_if(|name| shard.prepared(name).is_none());
+        let mut responses = Vec::new();
+        while let Some(&read @ (timestamp, ..)) = self.early.first().filter(|(timestamp, ..)| *timestamp <= safe) {
+            self.early.remove(&read);
+            let keys = &self.keys[&read];
+            let response = if timestamp < shard.horizon {
+                Err(Error::TooOld { oldest: shard.horizon })
+            } else if let Some(writer) = keys.iter().find_map(|key| shard.undecided_writer(key, timestamp)) {
+                self.blocked.entry(writer).or_default().insert(read);
+                continue;
+            } else {
+                snapshot(shard, keys, timestamp)
+            };
+            self.keys.remove(&read);
+            responses.push((read, response));
+        }
+        responses
+    }
+}
+
+fn snapshot<K: Data, V: Data>(shard: &State<K, V>, keys: &BTreeSet<K>, timestamp: Duration) -> Response<K, V> {
+    let (mut values, mut newest, mut bytes) = (Values::new(), None, 0);
+    for key in keys {
+        let (since, value) = shard.version(key, timestamp).unzip();
+        bytes += size::of(&(key, value));
+        if bytes > READ_LIMIT {
+            return Err(Error::TooLarge);
+        }
+        newest = newest.max(since);
+        values.insert(key.clone(), value.cloned().flatten());
+    }
+    Ok((values, newest))
+}
