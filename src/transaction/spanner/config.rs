@@ -90,6 +90,21 @@ impl<K> Config<K> {
         Ok(Config { retransmission, timeout, ..self })
     }
 
+    /// Returns the number of shards.
+    pub fn shards(&self) -> usize {
+        self.shards
+    }
+
+    /// Returns the number of replicas of each shard.
+    pub fn replicas(&self) -> usize {
+        self.replicas
+    }
+
+    /// Returns the largest clock error with which a process accepts work.
+    pub fn max_clock_error(&self) -> Duration {
+        self.max_clock_error
+    }
+
     /// Returns the number of servers, which is also the ID of the first client.
     pub fn servers(&self) -> usize {
         self.shards * self.replicas

@@ -1,0 +1,206 @@
+//! The async client.
+
+use super::server::Log;
+use super::{Error, Options, Storable, Task, Transaction};
+use crate::event::Module;
+use crate::runtime::Handle;
+use crate::runtime::clock::ClockSource;
+use crate::runtime::node::Peers;
+use crate::time::clock::Reading;
+use crate::transaction::Values;
+use crate::transaction::spanner::{self, Config, ConfigError, Indication, Request};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use tokio::sync::{mpsc, watch};
+
+/// The number of attempts of [`Client::transact`] that may expire. A transaction that is too slow always does.
+const EXPIRIES: u32 = 3;
+
+type Node<K, V> = Handle<Request<K, V>, Indication<K, V>>;
+
+/// A client of a database with keys `K` and values `V`. Its clones share one node, which runs any number of
+/// transactions at once and stops when the last clone is dropped.
+///
+/// Every operation retransmits until it gets a response or [times out](Config::timeouts).
+#[derive(Clone, Debug)]
+pub struct Client<K: Ord, V> {
+    shared: Arc<Shared<K, V>>,
+    replica: Option<usize>,
+}
+
+#[derive(Debug)]
+struct Shared<K: Ord, V> {
+    node: Node<K, V>,
+    clock: ClockSource,
+    numbers: AtomicU64,
+    aborts: mpsc::UnboundedSender<u64>,
+    _task: Task,
+}
+
+/// The result of a read-only transaction.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Snapshot<K, V> {
+    /// The timestamp. Pass it to [`Client::read_at`] to read more keys from the same snapshot.
+    pub timestamp: Duration,
+    /// The value of each key, or `None` if it is absent.
+    pub values: Values<K, V>,
+}
+
+impl<K: Storable, V: Storable> Client<K, V> {
+    /// Starts a client. It needs no storage, and does not wait for the servers.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the ID is that of a server, the options are invalid, or the port cannot be bound.
+    pub async fn start(config: Config<K>, options: Options) -> Result<Self, Error> {
+        let (id, servers, clock) = (options.node.id, config.servers(), options.clock.clone());
+        if id < servers {
+            return Err(Error::Config(ConfigError::Role { id, servers }));
+        }
+        let actor = spanner::Client::<K, V, <Log<K, V> as Module>::Wire>::new(config);
+        let node = options.start(actor, servers, |builder| builder).await?;
+        let (aborts, aborted) = mpsc::unbounded_channel();
+        let task = Task(tokio::spawn(attend(node.clone(), clock.clone(), aborted)));
+        // Numbers must not repeat after a restart, and no client begins a transaction every nanosecond.
+        let first = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos() as u64;
+        let shared = Shared { node, clock, numbers: AtomicU64::new(first), aborts, _task: task };
+        Ok(Client { shared: Arc::new(shared), replica: None })
+    }
+
+    /// Returns a clone that sends its snapshot reads to this replica of each shard, and to the others only if that one
+    /// is slow. A follower's safe time lags by about a tenth of a lease, so it delays reads that are more recent.
+    pub fn reading_from(&self, replica: usize) -> Self {
+        Client { shared: self.shared.clone(), replica: Some(replica) }
+    }
+
+    /// Returns the list of processes, to change the address of a server.
+    pub fn peers(&self) -> Peers {
+        self.shared.node.peers()
+    }
+
+    /// Begins a read-write transaction. [`Client::transact`] also retries it.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the clock's error is unknown or exceeds its [limit](Config::clocks).
+    pub async fn begin(&self) -> Result<Transaction<K, V>, Error> {
+        Transaction::begin(self.clone(), None).await
+    }
+
+    /// Runs `body` in a read-write transaction and commits it. Returns the commit timestamp and the result of `body`.
+    ///
+    /// After a conflict it runs `body` again, with the priority of the first attempt, so it cannot starve. It gives up
+    /// after three attempts have expired. `body` should have no other effects: an attempt that does not commit, also
+    /// one that `body` ends with its own error, may have read an inconsistent state.
+    ///
+    /// # Errors
+    ///
+    /// Returns the error of `body` or of the commit. Only after [`Unknown`](spanner::Error::Unknown) or a failure of
+    /// the node can the transaction have committed.
+    pub async fn transact<T, E: From<Error>>(
+        &self,
+        mut body: impl AsyncFnMut(&mut Transaction<K, V>) -> Result<T, E>,
+    ) -> Result<(Duration, T), E> {
+        let (mut first_begun, mut expiries) = (None, 0);
+        loop {
+            let mut transaction = Transaction::begin(self.clone(), first_begun).await?;
+            first_begun = Some(transaction.first_begun);
+            let error = match body(&mut transaction).await {
+                Ok(result) => match transaction.finish().await {
+                    Ok(timestamp) => return Ok((timestamp, result)),
+                    Err(error) => error.into(),
+                },
+                Err(error) => error,
+            };
+            expiries += u32::from(transaction.failure == Some(spanner::Error::Expired));
+            if !transaction.failure.is_some_and(|failure| failure.is_retryable()) || expiries == EXPIRIES {
+                return Err(error);
+            }
+        }
+    }
+
+    /// Runs a read-only transaction, which sees every transaction that completed before the call. It takes no locks.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if a shard is unavailable, a size limit is exceeded, or the clock has no acceptable bound.
+    pub async fn read_only(&self, keys: impl IntoIterator<Item = K>) -> Result<Snapshot<K, V>, Error> {
+        self.snapshot(keys.into_iter().collect(), None).await
+    }
+
+    /// Reads the values that the keys had at `timestamp`, a time since the epoch of the clock.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`TooOld`](spanner::Error::TooOld) if the versions are no longer [retained](Config::expiry),
+    /// [`Future`](spanner::Error::Future) if that time is certainly yet to come, or an error of [`Client::read_only`].
+    pub async fn read_at(
+        &self,
+        timestamp: Duration,
+        keys: impl IntoIterator<Item = K>,
+    ) -> Result<Snapshot<K, V>, Error> {
+        self.snapshot(keys.into_iter().collect(), Some(timestamp)).await
+    }
+
+    async fn snapshot(&self, keys: BTreeSet<K>, at: Option<Duration>) -> Result<Snapshot<K, V>, Error> {
+        let (number, now) = self.number_and_time()?;
+        match self.call(number, Request::ReadOnly { number, now, keys, at, replica: self.replica }).await? {
+            Indication::Snapshot(_, timestamp, values) => Ok(Snapshot { timestamp, values }),
+            _ => unreachable!("a read-only transaction returns a snapshot"),
+        }
+    }
+
+    pub(super) fn number_and_time(&self) -> Result<(u64, Reading), Error> {
+        Ok((self.shared.numbers.fetch_add(1, Ordering::Relaxed), self.shared.clock.now().map_err(Error::Clock)?))
+    }
+
+    pub(super) async fn call(&self, number: u64, request: Request<K, V>) -> Result<Indication<K, V>, Error> {
+        match self.shared.node.call_numbered(request, number, Indication::number).await? {
+            Indication::Failed(_, error) => Err(error.into()),
+            response => Ok(response),
+        }
+    }
+}
+
+impl<K: Ord, V> Client<K, V> {
+    pub(super) fn abort(&self, number: u64) {
+        // If the task has ended, so has the node, and the locks expire.
+        _ = self.shared.aborts.send(number);
+    }
+}
+
+/// Ends commit waits, aborts dropped transactions, and discards the responses to cancelled calls.
+async fn attend<K: Storable, V: Storable>(node: Node<K, V>, clock: ClockSource, mut aborted: mpsc::UnboundedReceiver<u64>) {
+    let (demand, mut demanded) = watch::channel(Duration::ZERO);
+    let mut indications = node.indications();
+    let listen = async {
+        while let Some(indication) = indications.next().await {
+            if let Indication::WakeAfter(timestamp) = indication {
+                demand.send_replace(timestamp);
+            }
+        }
+    };
+    let wake = async {
+        while demanded.changed().await.is_ok() {
+            let timestamp = *demanded.borrow_and_update();
+            tokio::select! {
+                biased;
+                now = clock.wait_until_past(timestamp) => _ = node.request(Request::Time(now)).await,
+                _ = demanded.changed() => demanded.mark_changed(),
+            }
+        }
+    };
+    let abort = async {
+        while let Some(number) = aborted.recv().await {
+            _ = node.request(Request::Abort(number)).await;
+        }
+    };
+    tokio::select! {
+        () = listen => {}
+        () = wake => {}
+        () = abort => {}
+    }
+}

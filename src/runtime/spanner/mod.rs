@@ -1,0 +1,94 @@
+//! [Spanner](crate::transaction::spanner) on nodes: a [`Server`] for each replica, and an async [`Client`].
+//!
+//! ```no_run
+//! use synod::runtime::spanner::{Client, Error};
+//!
+//! async fn transfer(bank: &Client<String, i64>, from: &str, to: &str, amount: i64) -> Result<(), Error> {
+//!     let (_timestamp, ()) = bank
+//!         .transact(async |transaction| {
+//!             for (account, change) in [(from, -amount), (to, amount)] {
+//!                 let balance = transaction.read(account.to_string()).await?.unwrap_or(0);
+//!                 transaction.write(account.to_string(), balance + change).await?;
+//!             }
+//!             Ok::<_, Error>(())
+//!         })
+//!         .await?;
+//!     Ok(())
+//! }
+//! ```
+//!
+//! Every server and client is a node, with an ID and an address that all servers know. `examples/spanner.rs` starts a
+//! whole database. The protocol's actors run unchanged; the code of this module is tested, not model-checked.
+
+mod client;
+mod error;
+mod server;
+#[cfg(test)]
+mod tests;
+mod transaction;
+
+pub use client::{Client, Snapshot};
+pub use error::Error;
+pub use server::Server;
+pub use transaction::Transaction;
+
+use super::clock::ClockSource;
+use super::node::{Builder, Config as NodeConfig};
+use super::transport::tcp::Tcp;
+use super::{Handle, Node, Runnable, Store};
+use crate::event::Data;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use tokio::task::JoinHandle;
+
+/// A key or a value. Implemented for every type that qualifies.
+pub trait Storable: Data + Serialize + DeserializeOwned {}
+impl<T: Data + Serialize + DeserializeOwned> Storable for T {}
+
+/// The settings of one server or client.
+#[derive(Debug)]
+pub struct Options {
+    node: NodeConfig,
+    clock: ClockSource,
+    listener: Option<Tcp>,
+}
+
+impl Options {
+    /// Creates the options of a process. `node` has its ID, and the addresses of all servers followed by those of the
+    /// clients. The readings of `clock` must contain the true time.
+    pub fn new(node: NodeConfig, clock: ClockSource) -> Self {
+        Options { node, clock, listener: None }
+    }
+
+    /// Uses a port that is already bound, instead of binding the process's address.
+    pub fn listener(self, listener: Tcp) -> Self {
+        Options { listener: Some(listener), ..self }
+    }
+
+    async fn start<A: Runnable, S: Store<A::Storage>>(
+        self,
+        actor: A,
+        servers: usize,
+        complete: impl FnOnce(Builder<A>) -> Builder<A, super::node::OverTcp, S>,
+    ) -> Result<Handle<A::Request, A::Indication>, Error> {
+        if self.node.addresses.len() < servers {
+            return Err(Error::Addresses { addresses: self.node.addresses.len(), servers });
+        }
+        let listener = self.listener.map(|listener| listener.with_settings(self.node.transport.clone()));
+        let builder = complete(Node::builder(actor).config(self.node));
+        Ok(match listener {
+            Some(listener) => builder.transport(listener).start().await?,
+            None => builder.start().await?,
+        })
+    }
+}
+
+/// A background task, which ends with its owner.
+#[derive(Debug)]
+struct Task(JoinHandle<()>);
+
+impl Drop for Task {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}

@@ -1,0 +1,111 @@
+//! A replica of one shard, on TCP and a disk.
+
+use super::{Error, Options, Storable, Task};
+use crate::replication::group::Group;
+use crate::runtime::node::{self, Config as NodeConfig, Peers};
+use crate::runtime::store::{Disk, Owner, disk::Changes};
+use crate::runtime::Handle;
+use crate::stack::Either;
+use crate::time::clock::Reading;
+use crate::transaction::spanner::server::Leading;
+use crate::transaction::spanner::shard::Shard;
+use crate::transaction::spanner::{self, Config};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+pub(super) type Log<K, V> = Group<Shard<K, V>>;
+type Actor<K, V> = spanner::Server<K, V, Log<K, V>>;
+type Store<K, V> = Disk<<Actor<K, V> as stateright::actor::Actor>::Storage, Changes>;
+
+const READINGS_PER_LEASE: u32 = 10;
+
+/// A running server. It stops when it is dropped.
+#[derive(Debug)]
+pub struct Server {
+    node: Handle<Reading, Leading>,
+    is_leader: Arc<AtomicBool>,
+    _task: Task,
+}
+
+impl Server {
+    /// Creates the directory of a server of a new database. Never do so for a server that has run before: it would have
+    /// forgotten its votes.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the ID is that of a client, or if the directory already has storage or cannot be written.
+    pub fn create<K: Storable, V: Storable>(
+        config: &Config<K>,
+        node: &NodeConfig,
+        directory: impl AsRef<Path>,
+    ) -> Result<(), Error> {
+        Actor::<K, V>::new(config.clone(), node.id).map_err(Error::Config)?;
+        Store::<K, V>::create(directory, &owner(config, node)).map(drop).map_err(Error::Storage)
+    }
+
+    /// Starts a server from the directory that [`Server::create`] has made.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the options are invalid, if the directory is missing, damaged, or belongs to another server
+    /// or layout, or if the port cannot be bound.
+    pub async fn start<K: Storable, V: Storable>(
+        config: Config<K>,
+        options: Options,
+        directory: impl AsRef<Path>,
+    ) -> Result<Self, Error> {
+        let actor = Actor::<K, V>::new(config.clone(), options.node.id).map_err(Error::Config)?;
+        let store = Store::<K, V>::open(directory, &owner(&config, &options.node)).map_err(Error::Storage)?;
+        let clock = options.clock.clone().max_error(config.max_clock_error());
+        let node = options.start(actor, config.servers(), |builder| {
+            builder.store(store).sending_early(|durable, message| {
+                let Either::Second(message) = message else { return false };
+                Log::<K, V>::may_precede_save(durable.and_then(|storage| storage.log()), message)
+            })
+        });
+        let (node, is_leader) = (node.await?, Arc::new(AtomicBool::new(false)));
+        let (handle, flag, period) = (node.clone(), is_leader.clone(), config.lease() / READINGS_PER_LEASE);
+        let task = tokio::spawn(async move {
+            let mut indications = handle.indications();
+            let watch = async {
+                while let Some(Leading { is_leader, .. }) = indications.next().await {
+                    flag.store(is_leader, Ordering::Relaxed);
+                }
+                flag.store(false, Ordering::Relaxed);
+            };
+            tokio::join!(clock.supply(&handle, period), watch);
+        });
+        Ok(Server { node, is_leader, _task: Task(task) })
+    }
+
+    /// Returns `true` if this server leads its shard, as far as it knows.
+    pub fn is_leader(&self) -> bool {
+        self.is_leader.load(Ordering::Relaxed)
+    }
+
+    /// Returns the list of processes, to add a client or change an address.
+    pub fn peers(&self) -> Peers {
+        self.node.peers()
+    }
+
+    /// Stops the server, and waits until its storage is closed.
+    ///
+    /// # Errors
+    ///
+    /// Returns the failure that had stopped the server before, if any.
+    pub async fn shutdown(&self) -> Result<(), node::Error> {
+        self.node.shutdown().await
+    }
+
+    /// Waits until the server stops, and returns the reason.
+    pub async fn stopped(&self) -> node::Error {
+        self.node.stopped().await
+    }
+}
+
+/// The layout is part of the owner, because another layout would give the directory to another shard.
+fn owner<K>(config: &Config<K>, node: &NodeConfig) -> Owner {
+    let algorithm = format!("spanner with {} shards of {} replicas", config.shards(), config.replicas());
+    Owner { cluster: node.cluster.clone(), node: node.id.into(), algorithm }
+}
