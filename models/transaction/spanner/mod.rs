@@ -64,6 +64,13 @@ systems! {
             .strict_with_right_clocks()
             .progressing(false),
     );
+    /// as `write_skew`, and a third client reads both shards without locks
+    mixed: verified(
+        1,
+        calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2, 6])], &[snapshot(&[0, 1], &[4, 8])]])
+            .strict_with_right_clocks()
+            .progressing(true),
+    ).slow();
     /// a client crashes while it holds a read lock that another waits for, and nothing expires: a snapshot completes
     lock_free: verified(
         1,
@@ -83,11 +90,11 @@ systems! {
             .progressing(false)
             .terminating(),
     );
-    /// a server restarts between a read under its lease and a write
+    /// any process restarts during a commit on two shards and a read under their leases; any message may be lost
     restarts: verified(
         1,
-        single(1, &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]], None)
-            .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
+        single(2, &[&[update(&[], &[0, 1], &[2])], &[snapshot(&[0, 1], &[6])]], None)
+            .network(Network::unordered().loss(Limit::Unlimited))
             .firings(0)
             .crash_recovery(1)
             .strict_with_right_clocks(),
@@ -107,17 +114,27 @@ systems! {
             .strict_with_right_clocks()
             .terminating(),
     );
-    /// a client may crash at any point of a transaction on two shards; its locks expire, and a younger one goes on
+    /// a client may crash while it holds a lock; the lock expires, and a younger transaction commits
     vanished: verified(
         1,
-        single(2, &[&[update(&[0], &[1], &[2])], &[update(&[], &[0], &[40])]], None)
-            .firings(0)
+        single(1, &[&[update(&[0], &[0], &[2])], &[update(&[], &[0], &[40])]], PERIOD)
+            .network(Network::unordered().copies(1))
+            .crash_stop(Faults::at_most(1).among([1]))
+            .script(0, readings(&[30]))
+            .strict()
+            .terminating()
+            .sometimes("a transaction expires")
+            .history(|history| history.has_error(|error| error == Error::Expired)),
+    );
+    /// a client may crash when only one of two shards has its commit request; the coordinator's timeout frees both
+    abandoned: verified(
+        1,
+        single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
+            .network(Network::unordered().copies(1))
             .crash_stop(Faults::at_most(1).among([2]))
             .script(0, readings(&[30]))
             .script(1, readings(&[30]))
-            .strict()
-            .sometimes("a transaction expires")
-            .history(|history| history.has_error(|error| error == Error::Expired)),
+            .terminating(),
     );
     /// versions and outcomes are discarded while a read in the past and duplicates are in flight
     garbage: verified(

@@ -1,6 +1,5 @@
 //! The refinement mapping to `tla/transaction/Spanner.tla`. Transaction `t` is the only one of the `t`-th client.
 
-use super::environment::Kind;
 use super::properties::{Database, History, Node, shards};
 use super::{Step, single, snapshot, update};
 use crate::conformance::value::*;

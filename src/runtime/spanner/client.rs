@@ -10,6 +10,7 @@ use crate::time::clock::Reading;
 use crate::transaction::Values;
 use crate::transaction::spanner::{self, Config, ConfigError, Indication, Request};
 use std::collections::BTreeSet;
+use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -24,13 +25,12 @@ type Node<K, V> = Handle<Request<K, V>, Indication<K, V>>;
 /// transactions at once and stops when the last clone is dropped.
 ///
 /// Every operation retransmits until it gets a response or [times out](Config::timeouts).
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Client<K: Ord, V> {
     shared: Arc<Shared<K, V>>,
     replica: Option<usize>,
 }
 
-#[derive(Debug)]
 struct Shared<K: Ord, V> {
     node: Node<K, V>,
     clock: ClockSource,
@@ -172,6 +172,12 @@ impl<K: Ord, V> Client<K, V> {
     }
 }
 
+impl<K: Ord, V> fmt::Debug for Client<K, V> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Client").field("replica", &self.replica).finish_non_exhaustive()
+    }
+}
+
 /// Ends commit waits, aborts dropped transactions, and discards the responses to cancelled calls.
 async fn attend<K: Storable, V: Storable>(node: Node<K, V>, clock: ClockSource, mut aborted: mpsc::UnboundedReceiver<u64>) {
     let (demand, mut demanded) = watch::channel(Duration::ZERO);
@@ -188,7 +194,7 @@ async fn attend<K: Storable, V: Storable>(node: Node<K, V>, clock: ClockSource, 
             let timestamp = *demanded.borrow_and_update();
             tokio::select! {
                 biased;
-                now = clock.wait_until_past(timestamp) => _ = node.request(Request::Time(now)).await,
+                now = clock.wait_until_past(timestamp) => drop(node.request(Request::Time(now)).await),
                 _ = demanded.changed() => demanded.mark_changed(),
             }
         }

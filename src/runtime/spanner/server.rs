@@ -10,6 +10,7 @@ use crate::time::clock::Reading;
 use crate::transaction::spanner::server::Leading;
 use crate::transaction::spanner::shard::Shard;
 use crate::transaction::spanner::{self, Config};
+use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -21,7 +22,6 @@ type Store<K, V> = Disk<<Actor<K, V> as stateright::actor::Actor>::Storage, Chan
 const READINGS_PER_LEASE: u32 = 10;
 
 /// A running server. It stops when it is dropped.
-#[derive(Debug)]
 pub struct Server {
     node: Handle<Reading, Leading>,
     is_leader: Arc<AtomicBool>,
@@ -101,6 +101,12 @@ impl Server {
     /// Waits until the server stops, and returns the reason.
     pub async fn stopped(&self) -> node::Error {
         self.node.stopped().await
+    }
+}
+
+impl fmt::Debug for Server {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Server").field("is_leader", &self.is_leader()).finish_non_exhaustive()
     }
 }
 

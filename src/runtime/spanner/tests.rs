@@ -1,1 +1,110 @@
+//! Two shards of one replica each, and a client, on TCP and disks.
 
+use super::*;
+use crate::transaction::spanner::{self, Config, ConfigError};
+use std::path::Path;
+use std::time::Duration;
+
+const ERROR: Duration = Duration::from_millis(2);
+
+fn config(shards: usize) -> Config<u8> {
+    let config = Config::new(shards, 1, move |key: &u8| usize::from(*key) % shards).unwrap();
+    config.expiry(Duration::from_secs(600), Duration::from_secs(600)).unwrap()
+}
+
+async fn options() -> [Options; 3] {
+    let mut listeners = Vec::new();
+    for _ in 0..3 {
+        listeners.push(Tcp::bind("127.0.0.1:0").await.unwrap());
+    }
+    let addresses = Vec::from_iter(listeners.iter().map(|listener| listener.address().to_string()));
+    std::array::from_fn(|id| {
+        Options::new(NodeConfig::new(id, addresses.clone()), ClockSource::system(ERROR)).listener(listeners.remove(0))
+    })
+}
+
+async fn start(directory: &Path, is_new: bool) -> (Vec<Server>, Client<u8, u32>) {
+    let ([first, second, client], mut servers) = (options().await, Vec::new());
+    for options in [first, second] {
+        let directory = directory.join(options.node.id.to_string());
+        if is_new {
+            Server::create::<u8, u32>(&config(2), &options.node, &directory).unwrap();
+        }
+        servers.push(Server::start::<u8, u32>(config(2), options, directory).await.unwrap());
+    }
+    (servers, Client::start(config(2), client).await.unwrap())
+}
+
+async fn increment(client: Client<u8, u32>) -> Duration {
+    let increments = client.transact(async |transaction| {
+        for key in [0, 1] {
+            let value = transaction.read(key).await?.unwrap_or(0);
+            transaction.write(key, value + 1).await?;
+        }
+        Ok::<_, Error>(())
+    });
+    increments.await.unwrap().0
+}
+
+#[tokio::test]
+async fn conflicting_increments_all_commit_and_survive_a_restart() {
+    let directory = tempfile::tempdir().unwrap();
+    let (servers, client) = start(directory.path(), true).await;
+    let increments = tokio::task::JoinSet::from_iter((0..8).map(|_| increment(client.clone())));
+    let mut timestamps = increments.join_all().await;
+    timestamps.sort();
+    assert!(ClockSource::system(ERROR).now().unwrap().earliest > timestamps[7], "the commit wait is over");
+    for server in servers {
+        server.shutdown().await.unwrap();
+    }
+    let (_servers, client) = start(directory.path(), false).await;
+    increment(client.clone()).await;
+    assert_eq!(client.read_only([0, 1]).await.unwrap().values, [(0, Some(9)), (1, Some(9))].into());
+    assert_eq!(client.reading_from(0).read_at(timestamps[2], [1]).await.unwrap().values[&1], Some(3));
+    let too_old = client.read_at(Duration::ZERO, [0]).await;
+    assert!(matches!(too_old, Err(Error::Transaction(spanner::Error::TooOld { .. }))));
+    assert!(matches!(client.read_at(Duration::MAX, [0]).await, Err(Error::Transaction(spanner::Error::Future))));
+}
+
+#[tokio::test]
+async fn a_dropped_transaction_frees_its_locks_and_a_wounded_one_reports_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let (_servers, client) = start(directory.path(), true).await;
+    let mut dropped = client.begin().await.unwrap();
+    dropped.read(0).await.unwrap();
+    dropped.write(1, 7).await.unwrap();
+    assert_eq!(client.read_only([0]).await.unwrap().values[&0], None, "a snapshot ignores the lock");
+    drop(dropped);
+    increment(client.clone()).await;
+
+    let (mut older, mut younger) = (client.begin().await.unwrap(), client.begin().await.unwrap());
+    assert_eq!(younger.read(1).await.unwrap(), Some(1));
+    older.delete(1).await.unwrap();
+    older.commit().await.unwrap();
+    assert!(matches!(younger.commit().await, Err(Error::Transaction(spanner::Error::Conflict))));
+
+    let refused = client.transact(async |transaction| -> Result<(), Box<dyn std::error::Error>> {
+        transaction.write(1, 5).await?;
+        Err("insufficient funds".into())
+    });
+    assert_eq!(refused.await.unwrap_err().to_string(), "insufficient funds");
+    assert_eq!(client.read_only([1]).await.unwrap().values[&1], None);
+}
+
+#[tokio::test]
+async fn wrong_ids_directories_and_clocks_are_refused() {
+    let (directory, [first, second, third]) = (tempfile::tempdir().unwrap(), options().await);
+    let directory = directory.path().join("0");
+    assert!(matches!(Server::create::<u8, u32>(&config(2), &third.node, &directory), Err(Error::Config(_))));
+    Server::create::<u8, u32>(&config(2), &first.node, &directory).unwrap();
+    assert!(matches!(Server::create::<u8, u32>(&config(2), &first.node, &directory), Err(Error::Storage(_))));
+    assert!(matches!(Server::start::<u8, u32>(config(3), first, &directory).await, Err(Error::Storage(_))));
+    let error = Client::<u8, u32>::start(config(2), second).await.unwrap_err();
+    assert!(matches!(error, Error::Config(ConfigError::Role { id: 1, servers: 2 })));
+    let alone = Options::new(NodeConfig::new(0, ["127.0.0.1:0"]), ClockSource::system(ERROR));
+    let error = Server::start::<u8, u32>(config(2), alone, &directory).await.unwrap_err();
+    assert!(matches!(error, Error::Addresses { addresses: 1, servers: 2 }));
+    let inaccurate = Options { clock: ClockSource::system(Duration::from_secs(1)), ..third };
+    let client = Client::<u8, u32>::start(config(2), inaccurate).await.unwrap();
+    assert!(matches!(client.begin().await, Err(Error::Transaction(spanner::Error::NoTime))));
+}
