@@ -33,7 +33,7 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// two clients write to different shards, and no message connects them: the later one gets the larger timestamp
     timestamps: verified(
-        1,
+        58,
         calm(2, &[&[update(&[], &[0], &[4])], &[update(&[], &[1], &[2, 4, 6])]])
             .strict()
             .progressing(false)
@@ -44,36 +44,36 @@ systems! {
     );
     /// three clients read and write one key
     lost_update: verified(
-        1,
+        2_809,
         calm(1, &[&[update(&[0], &[0], &[4])], &[update(&[0], &[0], &[2])], &[update(&[0], &[0], &[2])]])
             .strict()
             .progressing(true),
     );
     /// each of two clients reads on one shard and writes on the other
     write_skew: verified(
-        1, calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2])]]).strict().progressing(true),
+        1_897, calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2])]]).strict().progressing(true),
     );
     /// two clients write on both shards, so each can be prepared on one and wait on the other
     deadlock: verified(
-        1, calm(2, &[&[update(&[], &[0, 1], &[4])], &[update(&[], &[0, 1], &[2])]]).strict().progressing(true),
+        1_607, calm(2, &[&[update(&[], &[0, 1], &[4])], &[update(&[], &[0, 1], &[2])]]).strict().progressing(true),
     );
     /// one client writes on both shards, and another reads both without locks, twice
     snapshot: verified(
-        1,
+        1_035,
         calm(2, &[&[update(&[], &[0, 1], &[4])], &[snapshot(&[0, 1], &[2, 6]), snapshot(&[0], &[2, 8])]])
             .strict_with_right_clocks()
             .progressing(false),
     );
     /// as `write_skew`, and a third client reads both shards without locks
     mixed: verified(
-        1,
+        248_222,
         calm(2, &[&[update(&[0], &[1], &[4])], &[update(&[1], &[0], &[2, 6])], &[snapshot(&[0, 1], &[4, 8])]])
             .strict_with_right_clocks()
             .progressing(true),
     ).slow();
     /// a client crashes while it holds a read lock that another waits for, and nothing expires: a snapshot completes
     lock_free: verified(
-        1,
+        736,
         single(1, &[&[update(&[0], &[0], &[2])], &[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]], None)
             .firings(0)
             .crash_stop(Faults::at_most(1).among([1]))
@@ -83,7 +83,7 @@ systems! {
     );
     /// a commit on two shards, on fair-loss links that duplicate
     fair_loss: verified(
-        1,
+        2_439,
         single(2, &[&[update(&[0], &[1], &[2])]], PERIOD)
             .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
             .strict()
@@ -92,7 +92,7 @@ systems! {
     );
     /// any process restarts during a commit on two shards and a read under their leases; any message may be lost
     restarts: verified(
-        1,
+        4_925,
         single(2, &[&[update(&[], &[0, 1], &[2])], &[snapshot(&[0, 1], &[6])]], None)
             .network(Network::unordered().loss(Limit::Unlimited))
             .firings(0)
@@ -101,14 +101,14 @@ systems! {
     );
     /// two replicas both believe that they lead, and one takes the lease from the other; a client writes and one reads
     rival_leaders: verified(
-        1,
+        2_454,
         replicated(true, &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]])
             .script(1, readings(&[0]))
             .strict_with_right_clocks(),
     );
     /// a follower serves a read in the past once the leader has advanced the safe time
     follower: verified(
-        1,
+        536,
         replicated(false, &[&[update(&[], &[0], &[2])], &[past(3, 1)]])
             .script(0, readings(&[2, 3]))
             .strict_with_right_clocks()
@@ -116,7 +116,7 @@ systems! {
     );
     /// a client may crash while it holds a lock; the lock expires, and a younger transaction commits
     vanished: verified(
-        1,
+        2_289,
         single(1, &[&[update(&[0], &[0], &[2])], &[update(&[], &[0], &[40])]], PERIOD)
             .network(Network::unordered().copies(1))
             .crash_stop(Faults::at_most(1).among([1]))
@@ -128,7 +128,7 @@ systems! {
     );
     /// a client may crash when only one of two shards has its commit request; the coordinator's timeout frees both
     abandoned: verified(
-        1,
+        4_967,
         single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
             .network(Network::unordered().copies(1))
             .crash_stop(Faults::at_most(1).among([2]))
@@ -138,7 +138,7 @@ systems! {
     );
     /// versions and outcomes are discarded while a read in the past and duplicates are in flight
     garbage: verified(
-        1,
+        2_503,
         single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[6])], &[past(3, 0)]], None)
             .network(Network::unordered().duplication(1))
             .firings(0)
@@ -152,7 +152,7 @@ systems! {
     );
     /// the coordinator discards its outcomes while a participant is prepared; a message is lost
     forgetting: verified(
-        1,
+        11_551,
         single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
             .network(Network::unordered().loss(1).copies(1))
             .script(0, readings(&[RETENTION + 8]))
@@ -166,13 +166,13 @@ systems! {
     );
     /// a reading ends before the true time: expects that a read-only transaction misses a completed write
     wrong_clock: violated(
-        1, "strict serializability", 1, calm(1, &[&[update(&[], &[0], &[4])], &[snapshot(&[0], &[2])]]).strict(),
+        19, "strict serializability", 6, calm(1, &[&[update(&[], &[0], &[4])], &[snapshot(&[0], &[2])]]).strict(),
     );
     /// expects that a transaction, before it aborts, sees only one of another's two writes
     aborted_reads: violated(
-        1,
+        1_037,
         "every transaction reads a consistent state",
-        1,
+        11,
         calm(2, &[&[update(&[], &[0, 1], &[2])], &[update(&[0, 1], &[], &[2])]])
             .always("every transaction reads a consistent state")
             .history(|history| {
@@ -182,9 +182,9 @@ systems! {
     );
     /// the coordinator's group loses its majority for good: expects that a prepared participant blocks
     lost_group: violated(
-        1,
+        24,
         "no transaction blocks",
-        1,
+        3,
         calm(2, &[&[update(&[], &[0, 1], &[2])]]).crash_stop(Faults::at_most(1).among([0])),
     );
 }

@@ -179,7 +179,11 @@ impl<K: Ord, V> fmt::Debug for Client<K, V> {
 }
 
 /// Ends commit waits, aborts dropped transactions, and discards the responses to cancelled calls.
-async fn attend<K: Storable, V: Storable>(node: Node<K, V>, clock: ClockSource, mut aborted: mpsc::UnboundedReceiver<u64>) {
+async fn attend<K: Storable, V: Storable>(
+    node: Node<K, V>,
+    clock: ClockSource,
+    mut aborted: mpsc::UnboundedReceiver<u64>,
+) {
     let (demand, mut demanded) = watch::channel(Duration::ZERO);
     let mut indications = node.indications();
     let listen = async {

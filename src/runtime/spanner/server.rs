@@ -2,9 +2,9 @@
 
 use super::{Error, Options, Storable, Task};
 use crate::replication::group::Group;
+use crate::runtime::Handle;
 use crate::runtime::node::{self, Config as NodeConfig, Peers};
 use crate::runtime::store::{Disk, Owner, disk::Changes};
-use crate::runtime::Handle;
 use crate::stack::Either;
 use crate::time::clock::Reading;
 use crate::transaction::spanner::server::Leading;

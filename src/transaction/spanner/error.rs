@@ -115,7 +115,10 @@ impl fmt::Display for ConfigError {
                 write!(f, "shards ({shards}) must be at least 1, and replicas ({replicas}) between 1 and 64")
             }
             ConfigError::Lease { lease, max_clock_error } => {
-                write!(f, "lease ({lease:?}) must be positive and at least 4 times max_clock_error ({max_clock_error:?})")
+                write!(
+                    f,
+                    "lease ({lease:?}) must be positive and at least 4 times max_clock_error ({max_clock_error:?})"
+                )
             }
             ConfigError::Expiry { lifetime, retention } => {
                 write!(f, "lifetime ({lifetime:?}) must be positive and at most retention ({retention:?})")

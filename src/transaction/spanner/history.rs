@@ -58,7 +58,9 @@ pub enum Violation {
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Violation::WrongRead(at) => write!(f, "transaction {at} read a value that was not current at its timestamp"),
+            Violation::WrongRead(at) => {
+                write!(f, "transaction {at} read a value that was not current at its timestamp")
+            }
             Violation::RealTime(first, second) => {
                 write!(f, "transaction {first} completed before transaction {second} started, but is ordered after it")
             }

@@ -37,7 +37,9 @@ impl<K: Data, V: Data> ReadWrite<K, V> {
             Phase::Committing => {
                 // The number spreads the coordinators over the shards.
                 let (participants, number) = (self.shards.len(), self.name.number as usize);
-                let Some(&coordinator) = self.shards.keys().nth(number % participants.max(1)) else { return Vec::new() };
+                let Some(&coordinator) = self.shards.keys().nth(number % participants.max(1)) else {
+                    return Vec::new();
+                };
                 let part = |writes: &Values<K, V>| Part { writes: writes.clone(), coordinator, participants };
                 self.shards.iter().map(|(shard, writes)| (*shard, Message::Prepare(self.name, part(writes)))).collect()
             }

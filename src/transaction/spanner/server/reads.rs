@@ -53,6 +53,7 @@ impl<K: Data> Reads<K> {
         while let Some(&read @ (timestamp, ..)) = self.early.first().filter(|(timestamp, ..)| *timestamp <= safe) {
             self.early.remove(&read);
             let keys = &self.keys[&read];
+            // Without this: mutant reads_discarded_versions.
             let response = if timestamp < shard.horizon {
                 Err(Error::TooOld { oldest: shard.horizon })
             } else if let Some(writer) = keys.iter().find_map(|key| shard.undecided_writer(key, timestamp)) {

@@ -166,6 +166,7 @@ impl<K: Data, V: Data> Shard<K, V> {
             state.holder = Some(holder);
         }
         let mut step = Step { shard: self, state, messages: Vec::new(), woken: BTreeSet::new() };
+        // Without this: mutant accepts_a_former_leader.
         if step.state.holder == Some(holder) {
             step.state.closed = step.state.closed.max(promised);
             match body {
@@ -233,6 +234,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         }
         let outcome = match (self.state.outcomes.get(&name), from) {
             (Some(outcome), _) => *outcome,
+            // Without this: mutant readmits_a_forgotten_transaction.
             (None, _) if name.begun >= self.state.horizon => {
                 let (reads, awaited, part, prepared, votes) = Default::default();
                 self.state.active.insert(name, Active { reads, awaited, part, prepared, votes });

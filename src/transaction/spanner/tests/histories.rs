@@ -63,7 +63,8 @@ fn an_accepted_history_has_a_serial_order() {
             (0..below(2)).for_each(|_| pairs.push((below(2), 1)));
             ((start, start + u64::from(below(5))), below(4).into(), vec![(below(2), below(2))], pairs)
         });
-        if check(&history.each_ref().map(|(interval, at, reads, writes)| record(*interval, *at, reads, writes))).is_ok() {
+        if check(&history.each_ref().map(|(interval, at, reads, writes)| record(*interval, *at, reads, writes))).is_ok()
+        {
             assert!(has_order(&history, &BTreeMap::new()), "{history:?}");
             accepted += 1;
         }

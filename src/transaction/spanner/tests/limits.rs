@@ -24,8 +24,12 @@ fn bad_requests_get_typed_errors_and_leave_nothing() {
     for now in [reading(2, 1), reading(0, 501), Reading::UNKNOWN] {
         assert_eq!(database.call(Request::Begin { number: 1, now, first_begun: None }), failed(1, Error::NoTime));
     }
-    let read = |keys: &[u32], at, replica| {
-        Request::ReadOnly { number: 1, now: reading(0, 500), keys: keys.iter().copied().collect(), at, replica }
+    let read = |keys: &[u32], at, replica| Request::ReadOnly {
+        number: 1,
+        now: reading(0, 500),
+        keys: keys.iter().copied().collect(),
+        at,
+        replica,
     };
     assert_eq!(database.call(read(&[X], Some(ms(501)), None)), failed(1, Error::Future));
     assert_eq!(database.call(read(&[X], None, Some(1))), failed(1, Error::NoReplica));

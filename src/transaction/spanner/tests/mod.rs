@@ -71,7 +71,8 @@ impl Database {
     fn new() -> Self {
         let config = Config::new(2, 1, |key: &u32| (key / Y) as usize).unwrap();
         let server = |id| Role::First(Server::with_log(config.clone(), id, |shard, _| Direct(shard)).unwrap());
-        let mut database = Database(Cluster::new(vec![server(0), server(1), Role::Second(Client::new(config.clone()))]));
+        let mut database =
+            Database(Cluster::new(vec![server(0), server(1), Role::Second(Client::new(config.clone()))]));
         database.tick(0);
         database
     }

@@ -75,7 +75,9 @@ impl World {
             Group::raft(shard, &Layout::new().group(3), replica.into())
                 .configure(|raft| raft.check_quorum().snapshots(2_000, 200))
         };
-        let node = |id| Server::with_log(config.clone(), id, log).map_or(Role::Second(Client::new(config.clone())), Role::First);
+        let node = |id| {
+            Server::with_log(config.clone(), id, log).map_or(Role::Second(Client::new(config.clone())), Role::First)
+        };
         let (events, numbers, timers, isolated, jobs, orphans, history, counts) = Default::default();
         let processes = Vec::from_iter((0..PROCESSES).map(|id| Process::new(node(id), id, PROCESSES)));
         let (random, now, left) = (Random::new(seed), Duration::from_secs(1_000), transactions);
@@ -155,7 +157,8 @@ impl World {
 
     fn restart(&mut self, id: usize) {
         self.timers.retain(|(owner, _), _| *owner != id);
-        let (lost, kept): (BTreeMap<_, _>, _) = std::mem::take(&mut self.jobs).into_iter().partition(|(key, _)| key.0 == id);
+        let (lost, kept): (BTreeMap<_, _>, _) =
+            std::mem::take(&mut self.jobs).into_iter().partition(|(key, _)| key.0 == id);
         self.orphans.extend(lost);
         self.jobs = kept;
         let effects = self.processes[id].restart();
@@ -247,7 +250,8 @@ impl World {
             Indication::Snapshot(_, at, values) => {
                 assert_eq!(values.values().flatten().sum::<i64>(), 0, "every snapshot has the same total");
                 self.count(if job.is_past { "past reads" } else { "snapshots" });
-                let record = if job.is_past { Record::past_read(at, values) } else { Record::read_only(interval, at, values) };
+                let record =
+                    if job.is_past { Record::past_read(at, values) } else { Record::read_only(interval, at, values) };
                 self.history.push(record);
             }
             Indication::Failed(_, Error::Conflict) => self.count("conflicts"),

@@ -1,0 +1,217 @@
+//! A bank on Spanner, with three shards of three server processes on TCP and disks: `spanner [TRANSACTIONS]`.
+//!
+//! Three clients transfer money and audit the total, while the leader of each shard is killed and restarted. Each clock
+//! is skewed within its bound. At the end, the whole history is checked for strict serializability.
+
+use std::error::Error;
+use std::io::{BufRead, BufReader, Lines, Write, stdin};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+use synod::random::Random;
+use synod::runtime::clock::ClockSource;
+use synod::runtime::spanner::{self, Client, Options, Server};
+use synod::runtime::{self, transport::tcp::Tcp};
+use synod::transaction::Values;
+use synod::transaction::spanner::Config;
+use synod::transaction::spanner::history::{self, Record};
+use tokio::task::JoinSet;
+
+type Fallible<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
+type Bank = Client<usize, i64>;
+
+const SERVERS: usize = 9;
+const ACCOUNTS: usize = 60;
+const DEPOSIT: i64 = 100;
+const TELLERS: usize = 12;
+const CLOCK_ERROR: Duration = Duration::from_millis(5);
+
+fn config() -> Fallible<Config<usize>> {
+    Ok(Config::new(3, 3, |account| account % 3)?.timeouts(Duration::from_millis(200), None)?)
+}
+
+/// The clocks are 4 ms behind, exact, and 4 ms ahead, in turn.
+fn options(id: usize, addresses: &str, port: Tcp) -> Options {
+    let (clock, skew) = (ClockSource::system(CLOCK_ERROR), Duration::from_millis(4));
+    let clock = [clock.clone().behind(skew), clock.clone(), clock.ahead(skew)][id % 3].clone();
+    Options::new(runtime::Config::new(id, addresses.split(' ')), clock).listener(port)
+}
+
+/// Runs a server. It prints its address, reads all addresses, and then answers each input line with one line.
+#[tokio::main(flavor = "current_thread")]
+async fn serve(id: usize, directory: &Path) -> Fallible {
+    let port = Tcp::bind("127.0.0.1:0").await?;
+    println!("{}", port.address());
+    let read_line = || tokio::task::spawn_blocking(|| stdin().lines().next()?.ok());
+    let options = options(id, &read_line().await?.ok_or("no addresses")?, port);
+    let server = Server::start::<usize, i64>(config()?, options, directory.join(id.to_string())).await?;
+    while let Some(line) = read_line().await? {
+        if let Some((peer, address)) = line.split_once(" is at ") {
+            server.peers().change(peer.parse()?, address)?;
+        }
+        println!("{}", server.is_leader());
+    }
+    Ok(())
+}
+
+/// A server's child process, which is killed on drop.
+struct Process {
+    child: Child,
+    answers: Lines<BufReader<ChildStdout>>,
+}
+
+impl Process {
+    /// Returns the process and its address.
+    fn spawn(id: usize, directory: &Path) -> Fallible<(Self, String)> {
+        let mut command = Command::new(std::env::current_exe()?);
+        let mut child =
+            command.arg(id.to_string()).arg(directory).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+        let answers = BufReader::new(child.stdout.take().ok_or("no output")?).lines();
+        let mut process = Process { child, answers };
+        let address = process.receive()?;
+        Ok((process, address))
+    }
+
+    fn send(&mut self, line: &str) -> Fallible {
+        Ok(writeln!(self.child.stdin.as_mut().ok_or("no input")?, "{line}")?)
+    }
+
+    fn receive(&mut self) -> Fallible<String> {
+        Ok(self.answers.next().ok_or("a server has exited")??)
+    }
+
+    /// Sends a line, and returns whether the server leads its shard.
+    fn call(&mut self, line: &str) -> Fallible<bool> {
+        self.send(line)?;
+        Ok(self.receive()?.parse()?)
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        _ = self.child.kill().and_then(|()| self.child.wait());
+    }
+}
+
+/// The history of all clients, on one clock.
+struct Ledger {
+    epoch: Instant,
+    records: Mutex<Vec<Record<usize, i64>>>,
+}
+
+impl Ledger {
+    fn add(&self, record: Record<usize, i64>) {
+        self.records.lock().expect("no thread panics").push(record);
+    }
+
+    fn count(&self) -> usize {
+        self.records.lock().expect("no thread panics").len()
+    }
+
+    /// Changes the balances, unless one would become negative.
+    async fn book(&self, bank: &Bank, changes: Vec<(usize, i64)>) -> Fallible {
+        let start = self.epoch.elapsed();
+        let booking = bank.transact(async move |transaction| {
+            let (mut reads, mut writes) = (Values::new(), Values::new());
+            for (account, change) in changes.clone() {
+                let balance = transaction.read(account).await?;
+                reads.insert(account, balance);
+                writes.insert(account, Some(balance.unwrap_or(0) + change));
+            }
+            if writes.values().any(|balance| *balance < Some(0)) {
+                writes.clear();
+            }
+            for (account, balance) in writes.clone() {
+                transaction.write(account, balance.unwrap_or(0)).await?;
+            }
+            Ok::<_, spanner::Error>((reads, writes))
+        });
+        let (timestamp, (reads, writes)) = booking.await?;
+        self.add(Record::read_write((start, self.epoch.elapsed()), timestamp, reads, writes));
+        Ok(())
+    }
+
+    /// Reads all accounts at the leaders, and if `replica` is given, reads the same snapshot there again.
+    async fn audit(&self, bank: &Bank, replica: Option<usize>) -> Fallible {
+        let start = self.epoch.elapsed();
+        let snapshot = bank.read_only(0..ACCOUNTS).await?;
+        self.add(Record::read_only((start, self.epoch.elapsed()), snapshot.timestamp, snapshot.values.clone()));
+        assert_eq!(snapshot.values.values().flatten().sum::<i64>(), ACCOUNTS as i64 * DEPOSIT);
+        if let Some(replica) = replica {
+            assert_eq!(bank.reading_from(replica).read_at(snapshot.timestamp, 0..ACCOUNTS).await?, snapshot);
+        }
+        Ok(())
+    }
+}
+
+async fn teller(ledger: Arc<Ledger>, bank: Bank, seed: usize, transactions: usize) -> Fallible {
+    let mut random = Random::new(seed as u64);
+    for _ in (seed..transactions).step_by(TELLERS) {
+        let (from, amount) = (random.below(ACCOUNTS), 1 + random.below(50) as i64);
+        let to = (from + 1 + random.below(ACCOUNTS - 1)) % ACCOUNTS;
+        match random.below(30) {
+            replica @ 0..3 => ledger.audit(&bank, Some(replica)).await?,
+            3..6 => ledger.audit(&bank, None).await?,
+            _ => ledger.book(&bank, vec![(from, -amount), (to, amount)]).await?,
+        }
+    }
+    Ok(())
+}
+
+#[tokio::main(flavor = "current_thread")]
+async fn run(transactions: usize, directory: &Path) -> Fallible {
+    let (mut servers, mut addresses, mut ports, mut banks) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    for id in 0..SERVERS {
+        Server::create::<usize, i64>(&config()?, &runtime::Config::new(id, [""; 0]), directory.join(id.to_string()))?;
+        let (server, address) = Process::spawn(id, directory)?;
+        servers.push(server);
+        addresses.push(address);
+    }
+    for _ in 0..3 {
+        ports.push(Tcp::bind("127.0.0.1:0").await?);
+    }
+    addresses.extend(ports.iter().map(|port| port.address().to_string()));
+    servers.iter_mut().try_for_each(|server| server.send(&addresses.join(" ")))?;
+    for (id, port) in (SERVERS..).zip(ports) {
+        banks.push(Bank::start(config()?, options(id, &addresses.join(" "), port)).await?);
+    }
+
+    let ledger = Arc::new(Ledger { epoch: Instant::now(), records: Mutex::default() });
+    ledger.book(&banks[0], (0..ACCOUNTS).map(|account| (account, DEPOSIT)).collect()).await?;
+    let teller = |seed| teller(ledger.clone(), banks[seed % 3].clone(), seed, transactions - 1);
+    let mut tellers = JoinSet::from_iter((0..TELLERS).map(teller));
+    for shard in 0..3 {
+        let mut leader = 3 * shard;
+        while ledger.count() < (shard + 1) * transactions / 4 || !servers[leader].call("")? {
+            tellers.try_join_next().transpose()?.transpose()?;
+            tokio::time::sleep(Duration::from_millis(20)).await;
+            leader = 3 * shard + (leader + 1) % 3;
+        }
+        drop(servers.remove(leader));
+        // The shard must go on without it.
+        banks[0].transact(async |transaction| transaction.read(shard).await).await?;
+        let (server, address) = Process::spawn(leader, directory)?;
+        servers.iter_mut().try_for_each(|server| server.call(&format!("{leader} is at {address}")).map(drop))?;
+        banks.iter().try_for_each(|bank| bank.peers().change(leader, &address))?;
+        addresses[leader] = address;
+        servers.insert(leader, server);
+        servers[leader].send(&addresses.join(" "))?;
+        println!("killed and restarted the leader of shard {shard}");
+    }
+    tellers.join_all().await.into_iter().collect::<Fallible>()?;
+
+    println!("every snapshot showed a total of {}", ACCOUNTS as i64 * DEPOSIT);
+    history::check(&ledger.records.lock().expect("no thread panics"))?;
+    println!("the history of {} transactions is strictly serializable", ledger.count());
+    Ok(())
+}
+
+fn main() -> Fallible {
+    let transactions = match &Vec::from_iter(std::env::args())[..] {
+        [_, id, directory] => return serve(id.parse()?, Path::new(directory)),
+        [_, count] => count.parse().ok().filter(|count| *count > 0).ok_or("TRANSACTIONS must be a positive number")?,
+        _ => 200,
+    };
+    run(transactions, tempfile::tempdir()?.path())
+}
