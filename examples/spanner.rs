@@ -179,7 +179,7 @@ async fn run(transactions: usize, directory: &Path) -> Fallible {
 
     let ledger = Arc::new(Ledger { epoch: Instant::now(), records: Mutex::default() });
     ledger.book(&banks[0], (0..ACCOUNTS).map(|account| (account, DEPOSIT)).collect()).await?;
-    let teller = |seed| teller(ledger.clone(), banks[seed % 3].clone(), seed, transactions - 1);
+    let teller = |seed: usize| teller(ledger.clone(), banks[seed % 3].clone(), seed, transactions - 1);
     let mut tellers = JoinSet::from_iter((0..TELLERS).map(teller));
     for shard in 0..3 {
         let mut leader = 3 * shard;

@@ -74,6 +74,9 @@ pub const fn time(ticks: u64) -> Duration {
     Duration::from_nanos(ticks)
 }
 
+/// The largest error of the reading with which a transaction begins.
+pub const CLOCK_ERROR: u64 = 100;
+
 /// The clock of a server. It shows 0 until a request sets it, and repeats its reading periodically.
 #[derive(Clone, Debug)]
 pub struct ServerClock {
@@ -186,7 +189,7 @@ impl Layer for Application {
 
     fn on_request(&self, me: Id, progress: &mut Progress, run: Run, out: &mut Outputs<Self>) {
         let Run { number, kind, transaction, latest } = run;
-        let now = Reading { earliest: Duration::ZERO, latest: time(latest) };
+        let now = Reading { earliest: time(latest.saturating_sub(2 * CLOCK_ERROR)), latest: time(latest) };
         let keys = transaction.reads.keys().copied().collect();
         progress.rest = transaction;
         out.request(match kind {

@@ -102,14 +102,14 @@ systems! {
     /// two replicas both believe that they lead, and one takes the lease from the other; a client writes and one reads
     rival_leaders: verified(
         2_454,
-        replicated(true, &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[6])]])
-            .script(1, readings(&[0]))
+        replicated(1, &[0, 1], &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[16, LEASE + 6])]])
+            .script(0, readings(&[10]))
             .strict_with_right_clocks(),
     );
     /// a follower serves a read in the past once the leader has advanced the safe time
     follower: verified(
         536,
-        replicated(false, &[&[update(&[], &[0], &[2])], &[past(3, 1)]])
+        replicated(0, &[0], &[&[update(&[], &[0], &[2])], &[past(3, 1)]])
             .script(0, readings(&[2, 3]))
             .strict_with_right_clocks()
             .terminating(),
@@ -189,7 +189,7 @@ systems! {
     );
 }
 
-const LEASE: u64 = 400;
+const LEASE: u64 = 4 * environment::CLOCK_ERROR;
 const LIFETIME: u64 = 20;
 const RETENTION: u64 = 50;
 const PERIOD: Option<Duration> = Some(Duration::from_millis(100));
@@ -223,9 +223,9 @@ fn single(shards: usize, scripts: &[&[Step]], period: Option<Duration>) -> Datab
     database(shards, 1, scripts, |_| (ServerClock { starts: true, period }, true))
 }
 
-/// Returns one shard of two replicas. Replica 0 has the first lease.
-fn replicated(has_rival: bool, scripts: &[&[Step]]) -> Database {
-    let server = |replica| (ServerClock { starts: replica == 0, period: None }, replica == 0 || has_rival);
+/// Returns one shard of two replicas. Replica `first` asks for the lease at startup, and `leaders` at each reading.
+fn replicated(first: usize, leaders: &[usize], scripts: &[&[Step]]) -> Database {
+    let server = |replica| (ServerClock { starts: replica == first, period: None }, leaders.contains(&replica));
     database(1, 2, scripts, server).network(Network::fifo()).firings(0)
 }
 
@@ -237,7 +237,7 @@ fn database(
     server: impl Fn(usize) -> (ServerClock, bool),
 ) -> Database {
     let config = Config::new(shards, replicas, move |key: &usize| key % shards)
-        .and_then(|config| config.clocks(time(LEASE), time(LEASE / 4)))
+        .and_then(|config| config.clocks(time(LEASE), time(environment::CLOCK_ERROR)))
         .and_then(|config| config.expiry(time(LIFETIME), time(RETENTION)))
         .and_then(|config| config.timeouts(Duration::from_millis(100), None))
         .expect("the settings are valid");

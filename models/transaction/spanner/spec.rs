@@ -16,12 +16,12 @@ const SHARDS: usize = 2;
 pub fn suite() -> Suite {
     let reader = system(&[&[update(&[], &[0, 1], &[2])], &[snapshot(&[0, 1], &[1, 3])]]);
     let writers = system(&[&[update(&[], &[0], &[2])], &[update(&[0], &[1], &[1])]]);
-    let instances = [conforming("MCSpanner", reader).taking(1), conforming("MCSpannerLocks", writers).taking(1)];
+    let instances = [conforming("MCSpanner", reader).taking(257), conforming("MCSpannerLocks", writers).taking(137)];
     let all = system(&[&[update(&[0], &[1], &[2])], &[update(&[1], &[0], &[1, 3])], &[snapshot(&[0, 1], &[1, 2, 3])]]);
     let sampled =
         conforming("MCSpannerAll", all).constant("Readings", Value::interval(1, 3)).constant("MaxTime", number(6));
     let instances = instances.map(|instance| instance.besides("wounds, acknowledgements and duplicates")).into();
-    Suite { instances, sampled: vec![sampled], walks: 20, mutants: Vec::new() }
+    Suite { instances, sampled: vec![sampled], walks: 8, mutants: Vec::new() }
 }
 
 fn system(scripts: &[&[Step]]) -> Database {
