@@ -101,7 +101,7 @@ systems! {
     );
     /// two replicas both believe that they lead, and one takes the lease from the other; a client writes and one reads
     rival_leaders: verified(
-        2_454,
+        7_498,
         replicated(1, &[0, 1], &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[16, LEASE + 6])]])
             .script(0, readings(&[10]))
             .strict_with_right_clocks(),
