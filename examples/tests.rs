@@ -102,6 +102,13 @@ fn processes_that_share_a_page_lose_no_update() {
 }
 
 #[test]
+fn a_bank_on_spanner_survives_the_loss_of_each_leader() {
+    let output = run(env!("CARGO_BIN_EXE_spanner"));
+    assert_eq!(output.matches("killed and restarted the leader").count(), 3, "{output}");
+    assert!(output.ends_with("total of 6000\nthe history of 200 transactions is strictly serializable\n"), "{output}");
+}
+
+#[test]
 fn a_cart_survives_a_partition_and_a_sixth_server_takes_a_sixth() {
     let output = run(env!("CARGO_BIN_EXE_cart"));
     assert!(

@@ -57,6 +57,7 @@ mod replication;
 mod retries;
 mod sharding;
 mod shared_memory;
+mod spanner;
 mod time;
 mod transaction;
 mod versions;

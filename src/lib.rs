@@ -39,7 +39,7 @@
 //! | [`register`] | replicated registers, such as ABD |
 //! | [`shared_memory`] | shared objects, atomic snapshots, distributed shared memory |
 //! | [`commit`] | atomic commit: two-phase, three-phase, Paxos Commit |
-//! | [`transaction`] | concurrency control over shards: two-phase locking, optimistic, commit wait |
+//! | [`transaction`] | concurrency control over shards: two-phase locking, optimistic, commit wait, Spanner |
 //! | [`detector`] | failure detectors |
 //! | [`election`] | leader election |
 //! | [`mutex`] | mutual exclusion |

@@ -353,6 +353,10 @@ fn transactions() -> Vec<Algorithm> {
             let clock = || Clock::new(Duration::from_millis(1)..Duration::from_millis(1), u32::MAX);
             run(|_| Stack::new(clock(), over_links(CommitWait::new(placement(), INTERVAL))), TimedWrites, whole, load)
         }),
+        Algorithm::new("spanner", |load| {
+            run(crate::spanner::process, crate::spanner::Commits::default(), changes, load)
+        })
+        .needing_all(),
     ]
 }
 

@@ -7,6 +7,7 @@
 pub mod algorithms;
 mod batch;
 mod cluster;
+mod spanner;
 mod value;
 pub mod workloads;
 

@@ -18,6 +18,7 @@ mod erased;
 mod group;
 mod payload;
 pub mod problem;
+mod spanner;
 mod table;
 pub mod value;
 

@@ -47,6 +47,11 @@ pub enum Problem {
         /// Whether the interface is that of [`synod::transaction::commit_wait`].
         clocked: bool,
     },
+    /// Interactive transactions, with the interface of [`synod::transaction::spanner`].
+    Spanner {
+        /// The number of servers. The other processes are clients.
+        servers: usize,
+    },
     /// Failure detection.
     Detector {
         /// Whether only crashed processes are suspected.

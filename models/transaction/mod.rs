@@ -11,11 +11,12 @@ pub mod commit_wait;
 pub mod locking;
 pub mod optimistic;
 pub mod runs;
+pub mod spanner;
 pub mod spec;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm()]
+    vec![locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm(), spanner::algorithm()]
 }
 
 /// A transaction as the systems use it. Each key is the ID of its shard.

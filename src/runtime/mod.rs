@@ -10,6 +10,7 @@
 //! | [`node`] | one process as a tokio task, with its configuration and handle |
 //! | [`replica`] | state machine replication behind one handle |
 //! | [`map_reduce`] | MapReduce jobs on files |
+//! | [`spanner`] | the servers and the async client of Spanner |
 //! | [`clock`] | a node's clock with an error bound, from NTP servers or the system clock |
 //! | [`store`] | node storage: the state of one process that survives a crash (not the key-value store) |
 //! | [`transport`] | message transport between nodes, over TCP or in memory |
@@ -33,6 +34,7 @@ pub mod replica;
 pub mod round_trip;
 #[cfg(checkers)]
 pub mod simulation;
+pub mod spanner;
 pub mod store;
 pub mod transport;
 

@@ -10,8 +10,11 @@
 //! | [`locking`] | waits | any shards | yes |
 //! | [`optimistic`] | aborts | any shards | yes |
 //! | [`commit_wait`] | orders by timestamp; reads across shards take no locks | one shard | no |
+//! | [`spanner`] | wound-wait; read-only transactions take no locks | any shards | yes |
 //!
 //! [`validation`] finds a serial order for a whole batch of transactions on one machine.
+//!
+//! [`spanner`] has interactive transactions and replicated shards. The rest of this page is about the others.
 //!
 //! Transactions are one-shot: all reads and writes are submitted together. A read-modify-write takes two transactions:
 //! the first reads, and the second writes and [expects](Transaction::expect) the same values. `examples/bank.rs` shows
@@ -25,6 +28,7 @@
 pub mod commit_wait;
 pub mod locking;
 pub mod optimistic;
+pub mod spanner;
 #[cfg(checkers)]
 mod tables;
 pub mod validation;

@@ -20,8 +20,8 @@
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
 //! | batch jobs | `Batch.tla` | |
 //!
-//! The specifications with a limit search all orders or all subsets. Records of `commit_wait` and `chandy_lamport` are
-//! not checked; the verdict gives the reason.
+//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `spanner` and
+//! `chandy_lamport` are not checked; the verdict gives the reason.
 
 pub mod batch;
 pub mod commit;
@@ -150,7 +150,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::ReleaseConsistency => release::map(n, &typed(history))?,
         Problem::Commit => commit::map(n, &typed(history)),
         Problem::Transaction { clocked: false } => transaction::map(&transaction::history(false, history)),
-        Problem::Transaction { clocked: true } => {
+        Problem::Transaction { clocked: true } | Problem::Spanner { .. } => {
             return Err(Unmapped::Unknown(
                 "a transaction begins when its application reads the clock, which is not recorded",
             ));

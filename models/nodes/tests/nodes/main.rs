@@ -144,6 +144,7 @@ fn replay(row: Deployment, directory: &Path) -> Result<(), String> {
         return Err(format!("records are missing: {:?}", judgement.nodes));
     }
     let has_no_spec = matches!(row.problem, Problem::Snapshot | Problem::Transaction { clocked: true });
+    let has_no_spec = has_no_spec || matches!(row.problem, Problem::Spanner { .. });
     match judgement.spec {
         Verdict::Judged { report, .. } if report.refusal.is_none() && report.pairs > 0 => Ok(()),
         Verdict::Judged { report, .. } => Err(report.to_string()),

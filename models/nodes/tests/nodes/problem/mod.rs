@@ -25,6 +25,7 @@ mod mutex;
 mod release;
 mod siblings;
 mod snapshot;
+mod spanner;
 mod stream;
 mod transaction;
 
@@ -74,6 +75,7 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::ReleaseConsistency => Box::<release::CriticalSections>::default(),
         Problem::Commit => Box::<commit::Commits>::default(),
         Problem::Transaction { clocked } => Box::new(transaction::Transactions::new(clocked)),
+        Problem::Spanner { servers } => Box::new(spanner::Sessions::new(servers)),
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
         Problem::Election { orderly } => Box::new(election::Leaders { orderly, named: Default::default() }),
         Problem::Mutex => Box::<mutex::Visits>::default(),

@@ -114,7 +114,7 @@ impl Graph {
     }
 }
 
-fn check(history: &[Entry<Submit, Ended>]) -> Result<(), String> {
+pub fn check(history: &[Entry<Submit, Ended>]) -> Result<(), String> {
     let mut graph = Graph(vec![Vec::new(); history.len()]);
     let (mut submitted, mut outcomes, mut moment) = (HashMap::new(), BTreeMap::new(), None);
     for (index, entry) in history.iter().enumerate() {
