@@ -1,7 +1,6 @@
 //! What surrounds the actors in a model: an ideal log, the servers' clocks, and the clients' application.
 
 use crate::transaction::Transaction;
-use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
@@ -123,7 +122,7 @@ impl Layer for ServerClock {
 }
 
 /// How a transaction runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
     /// With locks.
     ReadWrite,
@@ -134,7 +133,7 @@ pub enum Kind {
 }
 
 /// Request: runs a transaction, whose clock reading ends at `latest`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Run {
     /// The number of the transaction.
     pub number: u64,
@@ -147,7 +146,7 @@ pub struct Run {
 }
 
 /// Indication: a transaction has ended.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ended {
     /// Its timestamp or error.
     pub outcome: Result<Duration, Error>,

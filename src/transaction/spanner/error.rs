@@ -31,7 +31,7 @@ pub enum Error {
     NoTime,
     /// The request exceeds [`WRITE_LIMIT`], or the result exceeds [`READ_LIMIT`].
     TooLarge,
-    /// A key maps to a shard that does not exist.
+    /// A key maps to a shard that does not exist, or the client's configuration differs from the server's.
     NoShard,
     /// A read names a replica that does not exist.
     NoReplica,
@@ -63,7 +63,7 @@ impl fmt::Display for Error {
                 f,
                 "keys and writes must not exceed {WRITE_LIMIT} bytes, nor one shard's result {READ_LIMIT} bytes"
             ),
-            Error::NoShard => f.write_str("a key maps to a shard that does not exist"),
+            Error::NoShard => f.write_str("a key maps to no shard, or client and server disagree on the shards"),
             Error::NoReplica => f.write_str("the read names a replica that does not exist"),
             Error::InUse => f.write_str("the number belongs to an open transaction or a pending operation"),
         }

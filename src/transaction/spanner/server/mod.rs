@@ -9,7 +9,7 @@ pub use storage::Storage;
 
 use super::message::Leaders;
 use super::shard::{self, Body, Holder, Input, Output, Shard};
-use super::{Address, Config, ConfigError, Message};
+use super::{Address, Config, ConfigError, Error, Message};
 use crate::event::{Data, Emit, Event};
 use crate::replication::group::{Group, Layout};
 use crate::stack::{Either, inner};
@@ -160,6 +160,23 @@ struct Step<'a, K: Data, V: Data, L: Log<K, V>> {
 }
 
 impl<K: Data, V: Data, L: Log<K, V>> Server<K, V, L> {
+    /// Returns the response to a client whose configuration has another layout. Every replica gives the same.
+    fn refusal(&self, message: &Message<K, V>) -> Option<Message<K, V>> {
+        let is_foreign = |key: &K| self.config.shard_of(key) != Ok(self.shard);
+        match message {
+            Message::Read(name, key) if is_foreign(key) => Some(Message::Decision(*name, Err(Error::NoShard))),
+            Message::Prepare(name, part)
+                if part.coordinator >= self.config.shards || part.writes.keys().any(is_foreign) =>
+            {
+                Some(Message::Decision(*name, Err(Error::NoShard)))
+            }
+            &Message::ReadAt { number, timestamp, ref keys } if keys.iter().any(is_foreign) => {
+                Some(Message::Snapshot { number, timestamp, result: Err(Error::NoShard), is_leader: false })
+            }
+            _ => None,
+        }
+    }
+
     fn step(&self, state: &mut State<K, L::State>, out: &mut Out<Self>, handler: impl FnOnce(&mut Step<K, V, L>)) {
         let mut step = Step { server: self, state, out };
         handler(&mut step);
@@ -191,6 +208,9 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
     }
 
     fn on_message(&mut self, from: Id, message: Message<K, V>) {
+        if let Some(refusal) = self.server.refusal(&message) {
+            return self.out.wire(from, Either::First(refusal));
+        }
         let config = &self.server.config;
         // A client whose clock is far ahead must not make all later commits wait.
         let limit = self.shard().lease.expires().saturating_add(config.lease);

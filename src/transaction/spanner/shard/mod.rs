@@ -22,7 +22,7 @@ use std::time::Duration;
 /// The identity under which a server holds a lease. It changes whenever the server may have lost track of its promises
 /// or of its inputs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Holder {
+pub(super) struct Holder {
     pub(super) server: Id,
     pub(super) incarnation: u64,
     pub(super) epoch: u64,
@@ -105,11 +105,6 @@ impl<K: Data, V: Data> State<K, V> {
     /// Returns the number of stored versions, in time linear in the number of keys.
     pub fn versions(&self) -> usize {
         self.data.values().map(Versions::count).sum()
-    }
-
-    /// Returns the largest timestamp that no transaction can be prepared with anymore.
-    pub fn closed(&self) -> Duration {
-        self.closed
     }
 
     /// Returns the prepare timestamp of a transaction that is prepared and undecided.

@@ -1,6 +1,6 @@
 //! Bad input, timeouts, expiry and garbage collection.
 
-use super::super::{ConfigError, READ_LIMIT, WRITE_LIMIT};
+use super::super::{ConfigError, Message, Name, Part, READ_LIMIT, WRITE_LIMIT};
 use super::*;
 
 #[test]
@@ -46,6 +46,23 @@ fn bad_requests_get_typed_errors_and_leave_nothing() {
     assert_eq!(again[..2], [Indication::Failed(2, Error::InUse), Indication::Failed(2, Error::InUse)]);
     assert_eq!(again[2..], [Indication::Value(2, None)]);
     database.call(Request::Abort(2));
+    assert!(database.is_idle());
+}
+
+#[test]
+fn a_client_with_another_placement_is_refused() {
+    let mut database = Database::with_client(Config::new(2, 1, |_: &u32| 0).unwrap());
+    assert_eq!(database.read_at(1, &[X, Y]), failed(1, Error::NoShard));
+    for request in [Request::Read(2, Y), Request::Commit(2)] {
+        database.begin(2, reading(2, 2), &[(X, "x"), (Y + 1, "y")]);
+        assert_eq!(database.call(request), failed(2, Error::NoShard));
+    }
+    database.begin(3, reading(3, 3), &[]);
+    let name = Name { begun: ms(3), client: CLIENT.into(), number: 3, first_begun: ms(3) };
+    let part = Part { writes: Default::default(), coordinator: 2, participants: 2 };
+    database.0.in_flight.push_back((CLIENT, 0, Either::First(Message::Prepare(name, part))));
+    database.settle();
+    assert_eq!(database.call(Request::Commit(3)), failed(3, Error::NoShard));
     assert!(database.is_idle());
 }
 

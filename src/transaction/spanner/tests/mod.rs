@@ -61,6 +61,10 @@ fn reading(earliest: u64, latest: u64) -> Reading {
     Reading { earliest: ms(earliest), latest: ms(latest) }
 }
 
+fn config() -> Config<u32> {
+    Config::new(2, 1, |key: &u32| (key / Y) as usize).unwrap()
+}
+
 /// Two shards and a client. Key `k` is on shard `k / 1,000,000`.
 struct Database(Cluster<Role<Server<u32, String, Direct>, Client<u32, String, ()>>>);
 
@@ -69,10 +73,12 @@ const Y: u32 = 1_000_000;
 
 impl Database {
     fn new() -> Self {
-        let config = Config::new(2, 1, |key: &u32| (key / Y) as usize).unwrap();
-        let server = |id| Role::First(Server::with_log(config.clone(), id, |shard, _| Direct(shard)).unwrap());
-        let mut database =
-            Database(Cluster::new(vec![server(0), server(1), Role::Second(Client::new(config.clone()))]));
+        Database::with_client(config())
+    }
+
+    fn with_client(client: Config<u32>) -> Self {
+        let server = |id| Role::First(Server::with_log(config(), id, |shard, _| Direct(shard)).unwrap());
+        let mut database = Database(Cluster::new(vec![server(0), server(1), Role::Second(Client::new(client))]));
         database.tick(0);
         database
     }
