@@ -7,8 +7,8 @@ use serde::{Deserialize, Deserializer, Serialize};
 /// What a server saves: the number of its starts, and the storage `S` of its log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Storage<S> {
-    pub(super) incarnation: u64,
-    pub(super) log: Option<S>,
+    pub(in super::super) incarnation: u64,
+    pub(in super::super) log: Option<S>,
 }
 
 impl<S> Storage<S> {

@@ -37,7 +37,7 @@ fn anomalies_are_rejected() {
 
 #[test]
 fn a_snapshot_may_end_before_its_timestamp() {
-    assert_eq!(check(&[record((0, 1), 9, &[(0, 0)], &[]), record((2, 6), 5, &[], &[(1, 1)])]), Ok(()));
+    assert_eq!(check(&[record((1, 1), 9, &[(0, 0)], &[]), record((2, 6), 5, &[], &[(1, 1)])]), Ok(()));
 }
 
 type Raw = ((u64, u64), u64, Vec<(u8, u8)>, Vec<(u8, u8)>);

@@ -3,6 +3,7 @@
 mod examples;
 mod histories;
 mod limits;
+mod parts;
 mod simulation;
 
 use super::server::Log;
