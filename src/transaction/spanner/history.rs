@@ -78,7 +78,7 @@ impl std::error::Error for Violation {}
 /// Returns the first violation. A transaction with an unknown outcome must be in the history if it has committed.
 pub fn check<K: Ord, V: PartialEq>(history: &[Record<K, V>]) -> Result<(), Violation> {
     let positions = replay(history)?;
-    keep_real_time(history, positions)
+    keep_real_time(history, &positions)
 }
 
 /// Runs the transactions in timestamp order. Returns for each the earliest time at which it has the same result.
@@ -104,7 +104,7 @@ fn replay<K: Ord, V: PartialEq>(history: &[Record<K, V>]) -> Result<Vec<Duration
 }
 
 /// Places each transaction after all that completed before it started. A snapshot may move up to its timestamp.
-fn keep_real_time<K: Ord, V>(history: &[Record<K, V>], mut positions: Vec<Duration>) -> Result<(), Violation> {
+fn keep_real_time<K: Ord, V>(history: &[Record<K, V>], positions: &[Duration]) -> Result<(), Violation> {
     let mut events = Vec::new();
     for (at, (start, end)) in history.iter().enumerate().filter_map(|(at, record)| Some((at, record.interval?))) {
         if end < start {
@@ -118,11 +118,10 @@ fn keep_real_time<K: Ord, V>(history: &[Record<K, V>], mut positions: Vec<Durati
         let Record { timestamp, writes, .. } = &history[at];
         if is_end {
             last = last.max(Some((positions[at], at)));
-        } else if let Some((position, earlier)) = last {
-            if position > *timestamp || (position == *timestamp && writes.is_some()) {
-                return Err(Violation::RealTime(earlier, at));
-            }
-            positions[at] = positions[at].max(position);
+        } else if let Some((position, earlier)) = last
+            && (position > *timestamp || (position == *timestamp && writes.is_some()))
+        {
+            return Err(Violation::RealTime(earlier, at));
         }
     }
     Ok(())

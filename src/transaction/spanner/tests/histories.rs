@@ -28,6 +28,7 @@ fn anomalies_are_rejected() {
     assert_eq!(after(record((0, 10), 6, &[(0, 0)], &[(1, 2)])), Err(Violation::WrongRead(1)), "write skew");
     assert_eq!(after(record((11, 12), 4, &[(0, 0)], &[])), Err(Violation::RealTime(0, 1)), "stale read");
     assert_eq!(after(record((11, 12), 5, &[], &[(1, 2)])), Err(Violation::RealTime(0, 1)), "equal timestamps");
+    assert_eq!(after(record((11, 12), 5, &[(0, 1)], &[])), Ok(()));
     assert_eq!(after(record((12, 11), 6, &[], &[])), Err(Violation::Interval(1)));
     assert_eq!(after(Record::past_read(ms(5), values(&[(0, 0)]))), Err(Violation::WrongRead(1)));
     assert_eq!(after(Record::past_read(ms(4), values(&[(0, 0)]))), Ok(()));

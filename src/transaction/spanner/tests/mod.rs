@@ -2,6 +2,7 @@
 
 mod examples;
 mod histories;
+mod leases;
 mod limits;
 mod parts;
 mod simulation;

@@ -1,0 +1,110 @@
+//! A server on a log whose progress the test controls.
+
+use super::super::Message;
+use super::super::server::Leading;
+use super::*;
+use crate::by_hand::Process;
+use crate::step::{Change, Input as Step};
+
+/// Applies its inputs at a random choice, which says whether their outputs are reported. A timeout deposes it.
+struct Lagging(Shard<u32, String>);
+
+impl Actor for Lagging {
+    type Msg = Event<Input<u32, String>, Option<Output<u32, String>>, ()>;
+    type State = (shard::State<u32, String>, Vec<Input<u32, String>>, bool);
+    type Storage = ();
+    type Timer = ();
+    type Random = bool;
+
+    fn on_start(&self, _: Id, _: &Option<()>, out: &mut Out<Self>) -> Self::State {
+        out.cancel_timer(());
+        out.choose_random("reports", vec![true]);
+        (shard::State::default(), Vec::new(), true)
+    }
+
+    fn on_msg(&self, _: Id, state: &mut Cow<Self::State>, _: Id, event: Self::Msg, _: &mut Out<Self>) {
+        if let Event::Request(input) = event {
+            state.to_mut().1.push(input);
+        }
+    }
+
+    fn on_timeout(&self, _: Id, state: &mut Cow<Self::State>, (): &(), _: &mut Out<Self>) {
+        state.to_mut().2 = false;
+    }
+
+    fn on_random(&self, id: Id, state: &mut Cow<Self::State>, reports: &bool, out: &mut Out<Self>) {
+        let (shard, inputs, _) = state.to_mut();
+        let outputs = Vec::from_iter(inputs.drain(..).map(|input| Some(self.0.apply(shard, input))));
+        (if *reports { outputs } else { vec![None] }).into_iter().for_each(|output| out.indicate(id, output));
+    }
+}
+
+impl Log<u32, String> for Lagging {
+    fn shard(state: &Self::State) -> &shard::State<u32, String> {
+        &state.0
+    }
+
+    fn is_leader(state: &Self::State) -> bool {
+        state.2
+    }
+
+    fn output(output: Option<Output<u32, String>>) -> Option<Output<u32, String>> {
+        output
+    }
+}
+
+type Leader = Process<Server<u32, String, Lagging>>;
+
+/// Returns a leader whose lease ends at 1 s.
+fn leader() -> Leader {
+    let mut server = Process::new(Server::with_log(config(), 0, |shard, _| Lagging(shard)).unwrap(), 0, 3);
+    assert_eq!(server.restart().changes, [Change::CancelTimer(()), Change::Choose("reports".into(), vec![true])]);
+    assert_eq!(server.storage.as_ref().map(|storage| storage.incarnation), Some(2));
+    server.request(reading(0, 0));
+    assert_eq!(server.step(Step::Random(true)).indications, [Leading { is_leader: true }]);
+    server
+}
+
+/// Returns the number of responses.
+fn read(server: &mut Leader, number: u64, at: u64) -> usize {
+    server.receive(CLIENT, Either::First(Message::ReadAt { number, timestamp: ms(at), keys: [X].into() })).sent.len()
+}
+
+#[test]
+fn a_leader_that_misses_outputs_takes_a_new_lease() {
+    let mut server = leader();
+    assert_eq!(server.step(Step::Random(false)).indications, [], "nothing was in flight");
+    server.request(reading(0, 0));
+    assert_eq!(server.step(Step::Random(false)).indications, [Leading { is_leader: false }]);
+    server.request(reading(500, 500));
+    assert_eq!(server.step(Step::Random(true)).indications, [Leading { is_leader: true }]);
+    assert_eq!(read(&mut server, 1, 1_500), 1);
+    assert_eq!(server.step(Step::Timeout(())).indications, [Leading { is_leader: false }]);
+}
+
+#[test]
+fn the_number_of_waiting_reads_is_bounded() {
+    let mut server = leader();
+    server.request(reading(0, 0));
+    assert_eq!((0..=16_384).map(|number| read(&mut server, number, 5)).sum::<usize>(), 0);
+    assert_eq!(server.step(Step::Random(true)).sent.len(), 16_384);
+}
+
+#[test]
+fn a_timestamp_may_be_one_term_beyond_the_lease() {
+    let mut database = Database::new();
+    database.write_at(2_000, &[(X, "x")]);
+    assert_eq!(database.read_at(2_000, &[X]), snapshot(2_000, &[(X, "x")]));
+}
+
+#[test]
+fn a_read_does_not_wait_beyond_the_retention() {
+    let mut database = Database::new();
+    database.begin(1, reading(20, 20), &[(X, "x"), (Y, "y")]);
+    database.submit(Request::Commit(1));
+    database.0.settle_but(|_, to| to == 1);
+    assert_eq!(database.read_at(20, &[X]), []);
+    (0..2).for_each(|_| database.0.request(0, Either::First(reading(60_021, 60_021))));
+    database.0.settle_but(|_, to| to == 1);
+    assert_eq!(database.settle(), failed(20, Error::TooOld { oldest: ms(21) }));
+}
