@@ -203,8 +203,8 @@ pub fn deployments() -> Vec<Deployment> {
             CommitWait::<P, P>::new(by_number(n), Duration::from_secs(60));
         spanner: Problem::Spanner { servers: 3 }, Transport, Faults { stopped: 1, ..RECOVERS } =>
             crate::spanner::process(1, 3, id);
-        spanner: Problem::Spanner { servers: 4 }, Transport, Faults { stops: Tolerance::None, stopped: 0, ..RECOVERS } =>
-            crate::spanner::process(2, 2, id);
+        spanner: Problem::Spanner { servers: 4 }, Transport,
+            Faults { stops: Tolerance::None, stopped: 0, ..RECOVERS } => crate::spanner::process(2, 2, id);
 
         ping: Detector { perfect: true }, Transport, TIMED => Ping::new(n, DELAY);
         eventually_perfect: Detector { perfect: false }, Perfect, RECOVERS => eventually_perfect(n);
