@@ -169,3 +169,47 @@ fn the_storage_of_a_server_changes_as_that_of_its_log_does() {
     assert!(now.has_pieces_of(&before) && none.has_pieces_of(&empty) && now.change_since(&none).is_none());
     assert!(!now.has_pieces_of(&empty) && !now.has_pieces_of(&none) && !none.has_pieces_of(&now));
 }
+
+#[test]
+fn a_repeated_read_does_not_queue_behind_a_writer() {
+    let mut database = Database::new();
+    (1..=3).for_each(|number| database.begin(number, reading(number, number), &[]));
+    database.call(Request::Read(1, X));
+    database.submit(Request::Read(3, X));
+    database.0.settle_but(|_, to| to == CLIENT);
+    database.call(Request::Write(2, X, None));
+    assert_eq!(database.call(Request::Commit(2)), []);
+    database.0.timeout(CLIENT, Either::Second(3));
+    assert_eq!(database.settle(), [Indication::Value(3, None)]);
+}
+
+#[test]
+fn a_coordinator_is_busy_until_the_acknowledgement_even_at_the_horizon() {
+    let mut database = Database::new();
+    database.begin(1, reading(0, 0), &[(X, "x"), (Y, "y")]);
+    database.submit(Request::Commit(1));
+    database.0.settle_but(|from, to| (from, to) == (1, 0));
+    assert_eq!((database.shard(1).versions(), database.shard(1).is_idle()), (1, false));
+}
+
+#[test]
+fn a_release_wakes_a_reader_before_a_younger_writer_and_other_keys_do_not_conflict() {
+    let mut database = Database::new();
+    database.begin(1, reading(1, 1), &[(X + 1, "x"), (Y, "y")]);
+    database.submit(Request::Commit(1));
+    database.0.settle_but(|from, to| (from, to) == (0, 1));
+    database.begin(2, reading(2, 2), &[]);
+    assert_eq!(database.call(Request::Read(2, X)), [Indication::Value(2, None)]);
+    assert_eq!(database.call(Request::Read(2, X + 1)), []);
+    database.begin(3, reading(3, 3), &[(X + 1, "z")]);
+    assert_eq!(database.call(Request::Commit(3)), []);
+    assert_eq!(database.tick(0), [Indication::Committed(1, ms(1)), Indication::Value(2, Some("x".into()))]);
+}
+
+#[test]
+fn an_outcome_is_kept_while_a_duplicate_would_be_admitted() {
+    let mut database = Database::new();
+    database.write_at(10, &[(X, "x")]);
+    database.tick(60_010);
+    assert_eq!(database.shard(0).outcomes().count(), 1);
+}
