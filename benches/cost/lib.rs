@@ -8,6 +8,7 @@ pub mod algorithms;
 mod batch;
 mod cluster;
 mod time;
+mod spanner;
 mod value;
 pub mod workloads;
 
