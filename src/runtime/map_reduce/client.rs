@@ -1,10 +1,11 @@
 //! The application of the coordinator: divides the input, submits the job, and commits its output.
 
 use super::files::{self, Output};
+use super::storage::{self, Storage};
 use super::{COORDINATOR, Data, Error, Plan, ProcessHandle, blocking, request};
 use crate::batch::map_reduce as protocol;
 use crate::batch::map_reduce::coordinator::{Indication, Request};
-use crate::runtime::node;
+use crate::runtime::{gfs, node};
 use crate::stack::Either;
 use std::num::NonZeroU64;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -20,6 +21,7 @@ pub struct Job {
     output: PathBuf,
     partitions: u32,
     split_bytes: u64,
+    is_in_gfs: bool,
 }
 
 impl Job {
@@ -34,7 +36,14 @@ impl Job {
         output: impl Into<PathBuf>,
     ) -> Self {
         let inputs = inputs.into_iter().map(Into::into).collect();
-        Job { program: program.into(), inputs, output: output.into(), partitions: 8, split_bytes: 64 << 20 }
+        Job { program: program.into(), inputs, output: output.into(), partitions: 8, split_bytes: 64 << 20, is_in_gfs: false }
+    }
+
+    /// Takes the inputs and the output as paths in GFS. The [client](Client::with_gfs) and every
+    /// [executor](super::Executor::gfs) must then have a GFS client. An input should have been written with
+    /// `write_at`, because appended records have headers.
+    pub fn in_gfs(self) -> Self {
+        Job { is_in_gfs: true, ..self }
     }
 
     /// Sets the number of reduce tasks, and so of output files. The default is 8.
@@ -47,10 +56,11 @@ impl Job {
         Job { split_bytes, ..self }
     }
 
-    fn plan(self) -> Result<protocol::Job<Plan, Data>, Error> {
+    fn plan(self, storage: &dyn Storage) -> Result<protocol::Job<Plan, Data>, Error> {
         let size = NonZeroU64::new(self.split_bytes).ok_or(Error::EmptySplits)?;
-        let splits = files::split(&self.inputs, size, self.partitions)?.into_iter().map(Data::Split).collect();
-        let program = Plan { program: self.program, output: Output(files::absolute(&self.output)?) };
+        let splits = files::split(storage, &self.inputs, size, self.partitions)?.into_iter().map(Data::Split).collect();
+        let output = Output(storage.absolute(&self.output)?);
+ let program = Plan { program: self.program, output, is_in_gfs: self.is_in_gfs };
         Ok(protocol::Job { program, splits, partitions: self.partitions })
     }
 }
@@ -77,6 +87,7 @@ struct Session {
     node: ProcessHandle,
     /// Whether the coordinator has indicated that it has no job.
     is_ready: bool,
+    gfs: Option<gfs::Client>,
 }
 
 type JobResult = Result<Vec<PathBuf>, Error>;
@@ -88,8 +99,21 @@ impl Client {
     ///
     /// Fails if the node is a worker.
     pub fn new(node: ProcessHandle) -> Result<Self, Error> {
+        Self::of(node, None)
+    }
+
+    /// Creates a client that can also run jobs [in GFS](Job::in_gfs).
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node is a worker.
+    pub fn with_gfs(node: ProcessHandle, gfs: gfs::Client) -> Result<Self, Error> {
+        Self::of(node, Some(gfs))
+    }
+
+    fn of(node: ProcessHandle, gfs: Option<gfs::Client>) -> Result<Self, Error> {
         match node.status().id {
-            COORDINATOR => Ok(Client(Arc::new(Mutex::new(Session { node, is_ready: false })))),
+            COORDINATOR => Ok(Client(Arc::new(Mutex::new(Session { node, is_ready: false, gfs })))),
             id => Err(Error::WrongRole(id)),
         }
     }
@@ -128,15 +152,17 @@ impl Client {
 
 impl Session {
     async fn run(&mut self, job: Job, progress: &mut (dyn FnMut(Progress) + Send)) -> JobResult {
-        let job = blocking(move || Ok(job.plan())).await??;
+        let storage = storage::select(job.is_in_gfs, self.gfs.as_ref())?;
+ let inputs = storage.clone();
+        let job = blocking(move || Ok(job.plan(&*inputs))).await??;
         loop {
             if !self.is_ready
                 && let Some(result) = self.follow(&job, progress).await?
             {
                 return result;
             }
-            let output = job.program.output.clone();
-            blocking(move || Ok(output.prepare())).await??;
+            let (storage, output) = (storage.clone(), job.program.output.clone());
+            blocking(move || Ok(storage.prepare(&output))).await??;
             request(&self.node, Either::First(Either::First(Request::Submit(job.clone())))).await?;
             self.is_ready = false;
         }
@@ -160,19 +186,20 @@ impl Session {
                 (Indication::Started { number, job }, _) => {
                     (progress.splits, progress.partitions) = (job.splits.len(), job.partitions as usize);
                     result = Ok((0..job.partitions).map(|partition| job.program.output.part(partition)).collect());
-                    (current, is_wanted) = (Some((number, job.program.output.clone())), *job == *wanted);
+                    (current, is_wanted) = (Some((number, job.program.clone())), *job == *wanted);
                 }
                 (Indication::Mapped(mapped), _) => progress.mapped = mapped,
-                (Indication::Commit { partition, output }, Some((_, directory))) => {
-                    let committed = blocking(move || directory.commit(partition, &output)).await;
+                (Indication::Commit { partition, output }, Some((_, plan))) => {
+                    let storage = storage::select(plan.is_in_gfs, self.gfs.as_ref());
+                    let committed = blocking(move || storage?.commit(&plan.output, partition, &output)).await;
                     result = result.and_then(|parts| Ok(committed.map(|()| parts)?));
                     progress.committed += 1;
                 }
-                (Indication::Ended(ended), Some((number, directory))) => {
+                (Indication::Ended(ended), Some((number, plan))) => {
                     // If a commit has failed, its file stays in the temporary directory.
                     if result.is_ok() {
-                        let succeeded = ended.is_ok();
-                        let finished = blocking(move || directory.finish(succeeded)).await;
+                        let (succeeded, storage) = (ended.is_ok(), storage::select(plan.is_in_gfs, self.gfs.as_ref()));
+                        let finished = blocking(move || storage?.finish(&plan.output, succeeded)).await;
                         result = ended.map_err(Error::Failed).and(finished.map_err(Error::Io)).and(result);
                     }
                     request(&self.node, Either::First(Either::First(Request::Acknowledge(number)))).await?;

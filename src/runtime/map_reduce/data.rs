@@ -11,10 +11,12 @@ use std::path::{Path, PathBuf};
 pub struct Plan {
     pub(super) program: String,
     pub(super) output: Output,
+    pub(super) is_in_gfs: bool,
 }
 
 /// The input or the output of a task.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Data {
     Split(Split),
     Written(Attempt),

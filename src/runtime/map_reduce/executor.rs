@@ -2,12 +2,13 @@
 
 use super::files::at;
 use super::shuffle::{self, Fetcher, Shuffle};
+use super::storage;
 use super::tasks::Tasks;
 use super::{Attempt, COORDINATOR, Data, Error, Plan, ProcessHandle, Program, blocking, request};
 use crate::batch::map_reduce::worker::{Finish, Indication};
 use crate::batch::map_reduce::{Assignment, Outcome, Phase};
 use crate::link::Deliver;
-use crate::runtime::node;
+use crate::runtime::{gfs, node};
 use crate::stack::Either;
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -24,6 +25,7 @@ pub struct Executor {
     programs: BTreeMap<String, Arc<dyn Tasks>>,
     buffer_bytes: usize,
     fetch_timeout: Duration,
+    gfs: Option<gfs::Client>,
 }
 
 impl Executor {
@@ -31,7 +33,12 @@ impl Executor {
     /// subdirectories `job-N` there when their jobs are over.
     pub fn new(directory: impl Into<PathBuf>) -> Self {
         let (directory, programs) = (directory.into(), BTreeMap::new());
-        Executor { directory, programs, buffer_bytes: 64 << 20, fetch_timeout: Duration::from_secs(10) }
+        Executor { directory, programs, buffer_bytes: 64 << 20, fetch_timeout: Duration::from_secs(10), gfs: None }
+    }
+
+    /// Sets the client through which tasks reach the files of a job [in GFS](super::Job::in_gfs).
+    pub fn gfs(self, client: gfs::Client) -> Self {
+        Executor { gfs: Some(client), ..self }
     }
 
     /// Registers a program under the name by which [jobs](super::Job::new) refer to it. All workers must have the same
@@ -133,6 +140,7 @@ impl Executor {
                 "program {name:?} is not among {known:?}: register it at every worker"
             )));
         };
+        let storage = storage::select(plan.is_in_gfs, self.gfs.as_ref())?;
         let (executor, directory) = (self.clone(), scratch.clone());
         blocking(move || {
             executor.discard(task.job.saturating_sub(1));
@@ -142,7 +150,8 @@ impl Executor {
         match (task.phase, &inputs[..], NonZeroU32::new(partitions)) {
             (Phase::Map, [Data::Split(split)], Some(partitions)) => {
                 let (split, output) = (split.clone(), attempt.path(&self.directory));
-                blocking(move || program.run_map(&split, partitions, self.buffer_bytes, &scratch, &output)).await?;
+                let run = move || program.run_map(&*storage, &split, partitions, self.buffer_bytes, &scratch, &output);
+ blocking(run).await?;
             }
             (Phase::Map, ..) => return Err(io::Error::other("a map needs one split and at least one partition")),
             (Phase::Reduce, ..) => {
@@ -152,7 +161,7 @@ impl Executor {
                     Err(holder) => return Ok(Outcome::Unreachable(holder)),
                 };
                 let name = attempt.file_name();
-                blocking(move || plan.output.write(&name, |file| program.run_reduce(runs, &scratch, file))).await?;
+                blocking(move || storage.write(&plan.output, &name, &scratch, Box::new(|file| program.run_reduce(runs, &scratch, file)))).await?;
             }
         }
         Ok(Outcome::Done(Data::Written(attempt)))

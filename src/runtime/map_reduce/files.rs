@@ -1,11 +1,12 @@
-//! All access to a job's input and output, which are in a file system that all processes share.
+//! The splits of a job's input, and its output in a file system that all processes share.
 
+use super::storage::Storage;
 use super::{Data, Error, Record};
 use crate::batch::map_reduce::coordinator::Refusal;
 use crate::batch::map_reduce::splits;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, Read, Seek, SeekFrom};
+use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, Read};
 use std::num::NonZeroU64;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -13,8 +14,8 @@ use std::path::{Path, PathBuf};
 /// The length of the longest line, in bytes, including its line ending.
 pub const LINE_BYTES_MAX: usize = 16 << 20;
 
-const TEMPORARY: &str = "_temporary";
-const SUCCESS: &str = "_SUCCESS";
+pub(super) const TEMPORARY: &str = "_temporary";
+pub(super) const SUCCESS: &str = "_SUCCESS";
 
 /// The lines that begin in a range of a file.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -40,18 +41,10 @@ pub(super) fn absolute(path: &Path) -> io::Result<PathBuf> {
 }
 
 /// Divides files into splits. A directory stands for its files, except those whose names begin with `_` or `.`.
-pub(super) fn split(inputs: &[PathBuf], size: NonZeroU64, partitions: u32) -> Result<Vec<Split>, Error> {
+pub(super) fn split(storage: &dyn Storage, inputs: &[PathBuf], size: NonZeroU64, partitions: u32) -> Result<Vec<Split>, Error> {
     let mut files = Vec::new();
     for input in inputs {
-        for file in list(input).map_err(at(input))? {
-            let metadata = fs::metadata(&file).map_err(at(&file))?;
-            if !metadata.is_file() {
-                return Err(
-                    at(&file)(io::Error::other("an input must be a regular file, or a directory of them")).into()
-                );
-            }
-            files.push((absolute(&file)?, metadata.len()));
-        }
+        files.extend(storage.list(input)?);
     }
     let count = files.iter().fold(0_u64, |count, (_, bytes)| count.saturating_add(bytes.div_ceil(size.get())));
     if let Some(refusal) = Refusal::of_size(count.try_into().unwrap_or(usize::MAX), partitions) {
@@ -63,7 +56,7 @@ pub(super) fn split(inputs: &[PathBuf], size: NonZeroU64, partitions: u32) -> Re
     Ok(files.into_iter().flat_map(of_file).collect())
 }
 
-fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
+pub(super) fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
     if !input.is_dir() {
         return Ok(vec![input.to_path_buf()]);
     }
@@ -80,17 +73,16 @@ fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
 
 impl Split {
     /// Calls `visit` with each line. Its errors get the file and the offset.
-    pub(super) fn read(&self, mut visit: impl FnMut(Record<'_>) -> io::Result<()>) -> io::Result<()> {
+    pub(super) fn read(&self, storage: &dyn Storage, mut visit: impl FnMut(Record<'_>) -> io::Result<()>) -> io::Result<()> {
         let mut offset = self.start;
         let mut read = || {
-            let mut file = File::open(&self.file)?;
-            let (now, before) = (file.metadata()?.len(), self.file_bytes);
+            // The previous byte shows whether a line begins exactly at the start.
+            let first = self.start.saturating_sub(1);
+            let ((file, now), before) = (storage.open(&self.file, first)?, self.file_bytes);
             if now != before {
                 let rule = "input must not change while a job runs";
                 return Err(io::Error::other(format!("the file has {now} bytes, but had {before}: {rule}")));
             }
-            // The previous byte shows whether a line begins exactly at the start.
-            let first = file.seek(SeekFrom::Start(self.start.saturating_sub(1)))?;
             let mut reader = BufReader::with_capacity(1 << 16, file);
             if self.start > 0 {
                 offset = first + reader.by_ref().take(self.end - first).skip_until(b'\n')? as u64;
@@ -147,7 +139,11 @@ impl Output {
 
     /// Returns the path of a committed partition.
     pub fn part(&self, partition: u32) -> PathBuf {
-        self.0.join(format!("part-{partition:05}"))
+        self.0.join(Self::part_name(partition))
+    }
+
+    pub fn part_name(partition: u32) -> String {
+        format!("part-{partition:05}")
     }
 
     /// Makes the output of an attempt visible, unless that has happened before a restart.

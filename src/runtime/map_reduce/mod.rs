@@ -6,9 +6,9 @@
 //! 2. Start a [`Node`](super::Node) with storage for each [`Options::process`]. Node 0 is the coordinator.
 //! 3. Run an [`Executor`] on each other node, and submit [`Job`]s through a [`Client`] on node 0.
 //!
-//! Input and output are in a file system that all processes share. A map writes to its worker's own directory, and a
-//! reduce fetches that output over the node's transport. The output directory gets one file `part-NNNNN` for each
-//! partition, by an atomic rename, and an empty file `_SUCCESS` once all of them are durable.
+//! Input and output are in a file system that all processes share, or [in GFS](Job::in_gfs). A map writes to its
+//! worker's own directory, and a reduce fetches that output over the node's transport. The output directory gets one
+//! file `part-NNNNN` for each partition, by an atomic rename, and an empty file `_SUCCESS` once all are durable.
 //!
 //! `examples/word_count.rs` is a complete program, and `docs/map-reduce.md` has the limits and the measurements.
 
@@ -21,6 +21,7 @@ mod files;
 mod program;
 mod runs;
 mod shuffle;
+mod storage;
 mod tasks;
 #[cfg(test)]
 mod tests;

@@ -23,6 +23,7 @@ const TRIES: u32 = 4;
 
 /// A message between workers. A response repeats its request, so a late one cannot be taken for another.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Shuffle {
     Fetch(Position),
     Chunk(Position, Option<Chunk>),

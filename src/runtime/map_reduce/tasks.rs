@@ -4,6 +4,7 @@ use super::Program;
 use super::buffer::Emitter;
 use super::files::Split;
 use super::runs::{self, Merge, Run};
+use super::storage::Storage;
 use std::fs::File;
 use std::io::{self, BufWriter};
 use std::num::NonZeroU32;
@@ -14,6 +15,7 @@ use std::path::Path;
 pub(super) trait Tasks: Send + Sync {
     fn run_map(
         &self,
+        storage: &dyn Storage,
         split: &Split,
         partitions: NonZeroU32,
         buffer_bytes: usize,
@@ -28,6 +30,7 @@ pub(super) trait Tasks: Send + Sync {
 impl<P: Program> Tasks for P {
     fn run_map(
         &self,
+        storage: &dyn Storage,
         split: &Split,
         partitions: NonZeroU32,
         buffer_bytes: usize,
@@ -36,7 +39,7 @@ impl<P: Program> Tasks for P {
     ) -> io::Result<()> {
         let combine = |total: &mut P::Value, value| self.combine(total, value);
         let mut emitter = Emitter::new(&combine, partitions, scratch, buffer_bytes);
-        split.read(|record| {
+        split.read(storage, |record| {
             caught("map", || {
                 self.map(record, &mut emitter);
                 emitter.check()

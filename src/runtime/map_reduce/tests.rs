@@ -1,6 +1,7 @@
 //! Jobs on real files, with a coordinator and two workers in one program. No result depends on timing.
 
 use super::files::{self, Output};
+use super::storage::Local;
 use super::*;
 use crate::runtime::store::{Disk, Owner};
 use crate::runtime::{Node, transport::tcp::Tcp};
@@ -166,12 +167,12 @@ fn every_split_size_yields_every_line_once() {
         fs::write(&path, text).unwrap();
         for size in (1..=text.len() as u64 + 1).filter_map(NonZeroU64::new) {
             let mut seen = Vec::new();
-            for split in files::split(std::slice::from_ref(&path), size, 1).unwrap() {
+            for split in files::split(&Local, std::slice::from_ref(&path), size, 1).unwrap() {
                 let visit = |record: Record| {
                     seen.push((record.offset, record.line.to_vec()));
                     Ok(())
                 };
-                split.read(visit).unwrap();
+                split.read(&Local, visit).unwrap();
             }
             assert!(
                 seen.iter().map(|(offset, line)| (*offset, &line[..])).eq(expected.iter().copied()),
@@ -186,8 +187,8 @@ fn a_line_that_is_too_long_and_a_file_that_has_changed_are_named() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("input");
     fs::write(&path, [&b"a\n"[..], &vec![b'b'; LINE_BYTES_MAX + 1]].concat()).unwrap();
-    let split = files::split(std::slice::from_ref(&path), NonZeroU64::MAX, 1).unwrap().remove(0);
-    let error = || split.read(|_| Ok(())).unwrap_err().to_string();
+    let split = files::split(&Local, std::slice::from_ref(&path), NonZeroU64::MAX, 1).unwrap().remove(0);
+    let error = || split.read(&Local, |_| Ok(())).unwrap_err().to_string();
     assert!(error().contains("input, offset 2: a line must have at most 16777216 bytes"), "{}", error());
     fs::write(&path, "a\n").unwrap();
     assert!(error().contains("the file has 2 bytes, but had 16777219"), "{}", error());
@@ -355,4 +356,33 @@ fn output_is_invisible_until_it_is_committed_and_a_commit_can_be_repeated() {
     output.write(&backup.file_name(), |_| Ok(())).unwrap_err();
     assert_eq!(Vec::from_iter(entries(directory.path())), ["_SUCCESS", "part-00000"]);
     assert_eq!(lines(&[output.part(0)]), ["whole"]);
+}
+
+#[tokio::test]
+async fn a_job_in_gfs_has_the_result_of_one_on_local_files() {
+    let store = crate::runtime::gfs::tests::Fixture::start(1, 0, 2).await;
+    let gfs = store.client().clone();
+    let mut cluster = Cluster::start(|executor| executor.gfs(gfs.clone())).await;
+    let text = String::from_iter((0..20_000).map(|number| format!("w{} w{}\n", number % 101, number % 7)));
+    gfs.create("/text/a").await.unwrap().write_at(0, text.as_bytes()).await.unwrap();
+    gfs.create("/text/empty").await.unwrap();
+    gfs.create("/text/_hidden").await.unwrap().write_at(0, b"poison").await.unwrap();
+    let job = |input, output| Job::new("count", [input], output).partitions(2).split_bytes(50_000).in_gfs();
+    let error = cluster.client.run(job("/text", "/out"), drop).await.unwrap_err();
+    assert!(error.to_string().contains("give the client and every executor a GFS client"), "{error}");
+
+    cluster.client = Client::with_gfs(cluster.nodes[0].clone(), gfs.clone()).unwrap();
+    let parts = cluster.client.run(job("/text", "/out"), drop).await.unwrap();
+    assert_eq!(gfs.list("/out").await.unwrap(), ["/out/_SUCCESS", "/out/part-00000", "/out/part-00001"]);
+    for (part, local) in parts.iter().zip(cluster.client.run(cluster.job("count", &text), drop).await.unwrap()) {
+        let mut bytes = Vec::new();
+        gfs.open(part.to_str().unwrap()).await.unwrap().read_at(0, usize::MAX, &mut bytes).await.unwrap();
+        assert!(!bytes.is_empty() && bytes == fs::read(local).unwrap());
+    }
+
+    let error = async |job| cluster.client.run(job, drop).await.unwrap_err();
+    assert!(matches!(error(job("/text", "/out")).await, Error::OutputComplete(_)));
+    assert!(matches!(error(job("/out", "/text")).await, Error::OutputNotEmpty(_)));
+    assert_eq!(error(job("/none", "/new")).await.to_string(), "\"/none\": no such file");
+    assert_eq!(error(job("/text", "new")).await.to_string(), "new: a path must begin with /");
 }

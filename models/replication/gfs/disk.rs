@@ -1,0 +1,229 @@
+//! The environment of a chunk server: a disk that survives crashes, and can be slow, full or damaged.
+
+use super::hosts::{Wire, after};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, VecDeque};
+use synod::event::{Emit, Event};
+use synod::replication::gfs::chunk_server::{self, Request, Task};
+use synod::replication::gfs::{ChunkServer, Failure, Handle, Mutation, Ticket, Version};
+use synod::stack::inner::handle;
+use synod::stateright::actor::{Actor, Command, Id, Out};
+
+/// A byte of a chunk: a zero, or the byte with this index in the data of a client's operation.
+pub type Cell = Option<(Id, Ticket, u32)>;
+
+/// The file of a replica.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Replica {
+    /// Its version.
+    pub version: Version,
+    /// Its content.
+    pub cells: Vec<Cell>,
+}
+
+/// The storage of a chunk server and its application.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Disk {
+    /// What the chunk server has saved.
+    pub epoch: u64,
+    /// The replicas.
+    pub replicas: BTreeMap<Handle, Replica>,
+}
+
+/// A chunk server and its application.
+#[derive(Clone)]
+pub struct ServerHost {
+    /// The chunk server.
+    pub server: ChunkServer,
+    /// Whether the heartbeat timer expires.
+    pub heartbeats: bool,
+    /// Whether each task takes a step of its own, so that a crash can lose it.
+    pub is_slow: bool,
+}
+
+/// A request to a [`ServerHost`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum ServerInput {
+    /// The heartbeat timer expires.
+    Heartbeat,
+    /// The clock shows that this many terms have passed.
+    Clock(u32),
+    /// The replica of this chunk is found to be damaged.
+    Damage(Handle),
+    /// The next write fails.
+    Fail(Failure),
+    /// The server restarts at once, so that no message is lost.
+    Restart,
+}
+
+/// The state of a [`ServerHost`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct ServerState {
+    /// The state of the chunk server.
+    pub server: chunk_server::State,
+    /// For each chunk, the version that this incarnation has set, and the number of writes under it.
+    pub writes: BTreeMap<Handle, (Version, u64)>,
+    disk: Disk,
+    tasks: VecDeque<Task>,
+    /// Whether the first task is a copy that waits for its source.
+    is_fetching: bool,
+    failure: Option<Failure>,
+}
+
+impl ServerHost {
+    fn deliver(&self, me: Id, state: &mut ServerState, from: Id, event: <ChunkServer as Actor>::Msg, out: &mut Out<Self>) {
+        let commands = handle(&mut state.server, |state, out| self.server.on_msg(me, state, from, event, out));
+        self.pass_on(state, commands, out);
+    }
+
+    fn request(&self, me: Id, state: &mut ServerState, request: Request, out: &mut Out<Self>) {
+        self.deliver(me, state, me, Event::Request(request), out);
+    }
+
+    fn pass_on(&self, state: &mut ServerState, commands: Out<ChunkServer>, out: &mut Out<Self>) {
+        for command in commands {
+            match command {
+                Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
+                Command::Send(_, Event::Indication(task)) => state.tasks.push_back(task),
+                Command::Save(epoch) => {
+                    state.disk.epoch = epoch;
+                    out.save(state.disk.clone());
+                }
+                Command::SetTimer(timer, duration) if self.heartbeats => out.set_timer(timer, duration),
+                _ => {}
+            }
+        }
+    }
+
+    /// Executes the tasks, or lets a slow disk execute the next one in a later step.
+    fn work(&self, me: Id, state: &mut ServerState, out: &mut Out<Self>) {
+        while !state.tasks.is_empty() && !state.is_fetching {
+            if self.is_slow {
+                return out.choose_random("disk", vec![()]);
+            }
+            self.execute(me, state, out);
+        }
+    }
+
+    fn execute(&self, me: Id, state: &mut ServerState, out: &mut Out<Self>) {
+        let replicas = &mut state.disk.replicas;
+        let length = match state.tasks[0] {
+            Task::Advance { handle, version, create } => {
+                if create {
+                    replicas.insert(handle, Replica::default());
+                }
+                state.writes.insert(handle, (version, 0));
+                replicas.get_mut(&handle).ok_or(Failure::Refused).map(|replica| {
+                    replica.version = version;
+                    replica.cells.len()
+                })
+            }
+            Task::Write(mutation) => {
+                state.writes.entry(mutation.handle).and_modify(|(_, writes)| *writes += 1);
+                let replica = state.failure.take().map_or(replicas.get_mut(&mutation.handle).ok_or(Failure::Refused), Err);
+                replica.map(|replica| write(&mut replica.cells, mutation))
+            }
+            Task::Copy(handle, version, ref sources) => {
+                state.is_fetching = true;
+                state.writes.remove(&handle);
+                return out.wire(sources[0], Wire::Fetch(None, handle, version));
+            }
+            ref task => {
+                state.writes.remove(&task.handle());
+                replicas.remove(&task.handle());
+                Ok(0)
+            }
+        };
+        self.finish(me, state, length, out);
+    }
+
+    fn finish(&self, me: Id, state: &mut ServerState, length: Result<usize, Failure>, out: &mut Out<Self>) {
+        let task = state.tasks.pop_front().expect("a task is running");
+        state.is_fetching = false;
+        out.save(state.disk.clone());
+        self.request(me, state, Request::Done(task, length.map(|length| length as u32)), out);
+    }
+}
+
+fn write(cells: &mut Vec<Cell>, Mutation { data, extent, .. }: Mutation) -> usize {
+    cells.resize(cells.len().max((extent.offset + extent.bytes) as usize), None);
+    for byte in 0..extent.bytes {
+        cells[(extent.offset + byte) as usize] = (!extent.is_padding).then_some((data.client, data.ticket, byte));
+    }
+    cells.len()
+}
+
+impl Actor for ServerHost {
+    type Msg = Event<ServerInput, (), Wire>;
+    type State = ServerState;
+    type Storage = Disk;
+    type Timer = ();
+    type Random = ();
+
+    fn on_start(&self, me: Id, saved: &Option<Disk>, out: &mut Out<Self>) -> ServerState {
+        let (mut commands, disk) = (Out::new(), saved.clone().unwrap_or_default());
+        let server = self.server.on_start(me, &saved.as_ref().map(|disk| disk.epoch), &mut commands);
+        let found = Request::Found(disk.replicas.iter().map(|(handle, replica)| (*handle, replica.version)).collect());
+        let (writes, tasks) = Default::default();
+        let mut state = ServerState { server, writes, disk, tasks, is_fetching: false, failure: None };
+        self.pass_on(&mut state, commands, out);
+        self.request(me, &mut state, Request::Clock(after(0)), out);
+        let mut first = Out::new();
+        self.request(me, &mut state, found, &mut first);
+        // The very first heartbeat is in the master's prologue.
+        *out = std::mem::take(out)
+            .into_iter()
+            .chain(first.into_iter().filter(|command| saved.is_some() || !matches!(command, Command::Send(..))))
+            .collect();
+        state
+    }
+
+    fn on_msg(&self, me: Id, state: &mut Cow<ServerState>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        if event == Event::Request(ServerInput::Heartbeat) {
+            return self.on_timeout(me, state, &(), out);
+        }
+        let state = state.to_mut();
+        match event {
+            Event::Request(ServerInput::Clock(terms)) => self.request(me, state, Request::Clock(after(terms)), out),
+            Event::Request(ServerInput::Damage(handle)) => self.request(me, state, Request::Damaged(handle), out),
+            Event::Request(ServerInput::Restart) => *state = self.on_start(me, &Some(state.disk.clone()), out),
+            Event::Request(ServerInput::Fail(failure)) => state.failure = Some(failure),
+            Event::Wire(Wire::Control(message)) => self.deliver(me, state, from, Event::Wire(message), out),
+            Event::Wire(Wire::Fetch(attempt, handle, version)) => {
+                let replica = state.disk.replicas.get(&handle).filter(|replica| replica.version >= version);
+                out.wire(from, Wire::Content(attempt, handle, version, replica.cloned()));
+            }
+            Event::Wire(Wire::Content(_, handle, version, replica)) if state.is_fetching => {
+                if matches!(state.tasks[0], Task::Copy(wanted, at, _) if (wanted, at) == (handle, version)) {
+                    let length = replica.as_ref().map(|replica| replica.cells.len()).ok_or(Failure::Refused);
+                    state.disk.replicas.extend(replica.map(|replica| (handle, Replica { version, ..replica })));
+                    self.finish(me, state, length, out);
+                }
+            }
+            _ => {}
+        }
+        self.work(me, state, out);
+    }
+
+    fn on_timeout(&self, me: Id, state: &mut Cow<ServerState>, (): &(), out: &mut Out<Self>) {
+        let state = state.to_mut();
+        // A copy times out with the next heartbeat.
+        if state.is_fetching {
+            self.finish(me, state, Err(Failure::Refused), out);
+        }
+        let commands = handle(&mut state.server, |state, out| self.server.on_timeout(me, state, &(), out));
+        self.pass_on(state, commands, out);
+        self.work(me, state, out);
+    }
+
+    fn on_random(&self, me: Id, state: &mut Cow<ServerState>, (): &(), out: &mut Out<Self>) {
+        let state = state.to_mut();
+        self.execute(me, state, out);
+        self.work(me, state, out);
+    }
+
+    fn name(&self) -> String {
+        self.server.name()
+    }
+}

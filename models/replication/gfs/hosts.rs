@@ -1,0 +1,282 @@
+//! The environments of the master and the clients. A host passes on only the timers that a system wants to expire.
+
+use super::disk::{Cell, Replica};
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::time::Duration;
+use synod::event::{Emit, Event};
+use synod::replication::gfs::client::{self, Indication, Operation, Request};
+use synod::replication::gfs::master::{self, Timer};
+use synod::replication::gfs::{Access, Answer, Attempt, Client, Error, Handle, Location, Master, Message, Namespace};
+use synod::replication::gfs::{Query, Ticket, Version};
+use synod::stack::inner::handle;
+use synod::stateright::actor::{Actor, Command, Id, Out};
+use synod::time::clock::Reading;
+
+/// The unit of all timers.
+pub const UNIT: Duration = Duration::from_millis(50);
+
+/// The term of a lease.
+pub const TERM: Duration = Duration::from_secs(1);
+
+/// Returns the reading of an exact clock after this many terms.
+pub fn after(terms: u32) -> Reading {
+    Reading { earliest: TERM * terms, latest: TERM * terms }
+}
+
+/// A message on the network.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Wire {
+    /// A message of the protocol.
+    Control(Message),
+    /// Asks for a replica with at least this version: for a client's read, or else for a copy.
+    Fetch(Option<Attempt>, Handle, Version),
+    /// The response, which repeats the request.
+    Content(Option<Attempt>, Handle, Version, Option<Replica>),
+}
+
+/// The master, with one empty file and a clock that jumps by a term whenever a lease keeps a chunk from being written.
+#[derive(Clone)]
+pub struct MasterHost {
+    /// The master.
+    pub master: Master,
+    /// The messages that the master has received before the run begins.
+    pub prologue: Vec<(Id, Message)>,
+    /// Whether timeouts expire. Otherwise only the script suspects a server.
+    pub timeouts: bool,
+}
+
+/// A request to a [`MasterHost`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum MasterInput {
+    /// The timeout for this server expires, although the server may be alive.
+    Suspect(Id),
+    /// A term passes.
+    Tick,
+    /// The master restarts at once, so that no message is lost.
+    Restart,
+}
+
+impl MasterHost {
+    fn run(&self, state: &mut master::State, out: &mut Out<Self>, step: impl FnOnce(&mut Cow<master::State>, &mut Out<Master>)) {
+        let (mut saves, was_blocked) = (false, Self::is_blocked(state));
+        for command in handle(state, step) {
+            match command {
+                Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
+                Command::Save(_) => saves = true,
+                Command::SetTimer(timer, duration) if self.timeouts || timer == Timer::Settled => {
+                    out.set_timer(Some(timer), duration);
+                }
+                _ => {}
+            }
+        }
+        if saves {
+            out.save((state.saved.clone(), state.now));
+        }
+        match (was_blocked, Self::is_blocked(state)) {
+            (false, true) => out.set_timer(None, UNIT..UNIT),
+            (true, false) => out.cancel_timer(None),
+            _ => {}
+        }
+    }
+
+    fn is_blocked(state: &master::State) -> bool {
+        state.saved.chunks.iter().any(|(handle, chunk)| {
+            let is_absent = |primary| !state.holders(*handle).contains(&primary);
+            chunk.primary().is_some_and(|(primary, lease)| is_absent(primary) && !lease.has_expired(state.now))
+        })
+    }
+
+    fn tick(&self, me: Id, state: &mut master::State, out: &mut Out<Self>) {
+        let now = Reading { earliest: state.now.earliest + TERM, latest: state.now.latest + TERM };
+        // The clock survives a crash.
+        out.save((state.saved.clone(), now));
+        self.run(state, out, |state, out| self.master.on_msg(me, state, me, Event::Request(now), out));
+    }
+}
+
+impl Actor for MasterHost {
+    type Msg = Event<MasterInput, (), Wire>;
+    type State = master::State;
+    type Storage = (Namespace, Reading);
+    type Timer = Option<Timer>;
+    type Random = ();
+
+    fn on_start(&self, me: Id, saved: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
+        let (namespace, now) = saved.clone().map_or((None, after(0)), |(namespace, now)| (Some(namespace), now));
+        let mut state = self.master.on_start(me, &namespace, &mut Out::new());
+        let mut receive = |from, event| handle(&mut state, |state, out| self.master.on_msg(me, state, from, event, out));
+        let _: Out<Master> = receive(me, Event::Request(now));
+        if saved.is_none() {
+            let query = Query::Create("/file".parse().expect("the path is valid"), Access::Write);
+            receive(me, Event::Wire(Message::Ask { ticket: Ticket::default(), floor: Ticket::default(), user: 0, query }));
+            for (from, message) in &self.prologue {
+                receive(*from, Event::Wire(message.clone()));
+                if self.timeouts {
+                    out.set_timer(Some(Timer::Silent(*from)), 2 * UNIT..2 * UNIT);
+                }
+            }
+            let _: Out<Master> = handle(&mut state, |state, out| self.master.on_timeout(me, state, &Timer::Settled, out));
+            out.save((state.saved.clone(), now));
+        }
+        if Self::is_blocked(&state) {
+            out.set_timer(None, UNIT..UNIT);
+        }
+        state
+    }
+
+    fn on_msg(&self, me: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        match event {
+            Event::Request(MasterInput::Suspect(server)) => self.on_timeout(me, state, &Some(Timer::Silent(server)), out),
+            Event::Request(MasterInput::Restart) => {
+                *state = Cow::Owned(self.on_start(me, &Some((state.saved.clone(), state.now)), out));
+            }
+            Event::Request(MasterInput::Tick) => self.tick(me, state.to_mut(), out),
+            Event::Wire(Wire::Control(message)) => {
+                let event = Event::Wire(message);
+                self.run(state.to_mut(), out, |state, out| self.master.on_msg(me, state, from, event, out));
+            }
+            _ => {}
+        }
+    }
+
+    fn on_timeout(&self, me: Id, state: &mut Cow<Self::State>, timer: &Self::Timer, out: &mut Out<Self>) {
+        match timer {
+            Some(timer) => self.run(state.to_mut(), out, |state, out| self.master.on_timeout(me, state, timer, out)),
+            None => self.tick(me, state.to_mut(), out),
+        }
+    }
+
+    fn name(&self) -> String {
+        self.master.name()
+    }
+}
+
+/// A client with one operation at a time, whose pushes succeed at once and whose reads go to the last replica.
+#[derive(Clone)]
+pub struct ClientHost {
+    /// The client.
+    pub client: Client,
+    /// Selects the timers that expire.
+    pub expires: fn(&client::Timer) -> bool,
+}
+
+/// The end of an operation.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum Outcome {
+    /// A record append is acknowledged.
+    Appended(Record),
+    /// A read of the chunk with this index has returned these cells.
+    Read(u32, Vec<Cell>),
+    /// Any other result.
+    Other(Result<Answer, Error>),
+}
+
+/// An acknowledged record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Record {
+    /// The index of its chunk.
+    pub index: u32,
+    /// Its offset in the chunk.
+    pub offset: u32,
+    /// Its length.
+    pub bytes: u32,
+    /// Its chunk.
+    pub handle: Handle,
+    /// The version of the lease under which it was written.
+    pub version: Version,
+    /// The attempt that succeeded.
+    pub data: Attempt,
+}
+
+/// The state of a [`ClientHost`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct ClientState {
+    client: client::State,
+    operation: Option<Operation>,
+    transfer: Option<(Attempt, Location)>,
+}
+
+impl ClientHost {
+    fn deliver(&self, me: Id, state: &mut ClientState, event: <Client as Actor>::Msg, read: &[Cell], out: &mut Out<Self>) {
+        let commands = handle(&mut state.client, |state, out| self.client.on_msg(me, state, me, event, out));
+        self.pass_on(me, state, commands, read, out);
+    }
+
+    fn pass_on(&self, me: Id, state: &mut ClientState, commands: Out<Client>, read: &[Cell], out: &mut Out<Self>) {
+        let mut pushed = None;
+        for command in commands {
+            match command {
+                Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
+                Command::Send(_, Event::Indication(Indication::Transfer(_, attempt, location))) => {
+                    match (&state.operation, location.replicas.last()) {
+                        (Some(Operation::Read(..)), Some(server)) => {
+                            out.wire(*server, Wire::Fetch(Some(attempt), location.handle, location.version));
+                        }
+                        _ => pushed = Some(attempt),
+                    }
+                    state.transfer = Some((attempt, location));
+                }
+                Command::Send(_, Event::Indication(Indication::Ended(_, result))) => {
+                    let outcome = match (state.operation.take(), state.transfer.take(), result) {
+                        (Some(Operation::Append(_, bytes)), Some((data, at)), Ok(Answer::Written { index, offset })) => {
+                            Outcome::Appended(Record { index, offset, bytes, handle: at.handle, version: at.version, data })
+                        }
+                        (Some(Operation::Read(_, index)), _, Ok(_)) => Outcome::Read(index, read.to_vec()),
+                        (_, _, result) => Outcome::Other(result),
+                    };
+                    out.indicate(me, outcome);
+                }
+                Command::Save(incarnation) => out.save(incarnation),
+                Command::SetTimer(timer, duration) if (self.expires)(&timer) => out.set_timer(timer, duration),
+                Command::CancelTimer(timer) => out.cancel_timer(timer),
+                _ => {}
+            }
+        }
+        if let Some(attempt) = pushed {
+            self.deliver(me, state, Event::Request(Request::Transferred(attempt, true)), &[], out);
+        }
+    }
+}
+
+impl Actor for ClientHost {
+    type Msg = Event<Operation, Outcome, Wire>;
+    type State = ClientState;
+    type Storage = u64;
+    type Timer = client::Timer;
+    type Random = ();
+
+    fn on_start(&self, me: Id, incarnation: &Option<u64>, out: &mut Out<Self>) -> ClientState {
+        let mut commands = Out::new();
+        let client = self.client.on_start(me, incarnation, &mut commands);
+        let mut state = ClientState { client, operation: None, transfer: None };
+        self.pass_on(me, &mut state, commands, &[], out);
+        state
+    }
+
+    fn on_msg(&self, me: Id, state: &mut Cow<ClientState>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        match event {
+            Event::Request(operation) => {
+                state.operation = Some(operation.clone());
+                self.deliver(me, state, Event::Request(Request::Start(0, operation)), &[], out);
+            }
+            Event::Wire(Wire::Control(message)) => self.deliver(me, state, Event::Wire(message), &[], out),
+            Event::Wire(Wire::Content(Some(attempt), _, _, replica)) => {
+                let fetched = Event::Request(Request::Transferred(attempt, replica.is_some()));
+                self.deliver(me, state, fetched, &replica.unwrap_or_default().cells, out);
+            }
+            _ => {}
+        }
+    }
+
+    fn on_timeout(&self, me: Id, state: &mut Cow<ClientState>, timer: &client::Timer, out: &mut Out<Self>) {
+        let state = state.to_mut();
+        let commands = handle(&mut state.client, |state, out| self.client.on_timeout(me, state, timer, out));
+        self.pass_on(me, state, commands, &[], out);
+    }
+
+    fn name(&self) -> String {
+        self.client.name()
+    }
+}

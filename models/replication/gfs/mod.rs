@@ -1,0 +1,255 @@
+//! The systems of [`synod::replication::gfs`]. Process 0 is the master, then come the chunk servers, then the clients.
+//!
+//! The master is one process here. [`assembled`] replicates it, and is simulated.
+
+use crate::Algorithm;
+use disk::{ServerHost, ServerInput};
+use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT};
+use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_replica, restoring, safe, succeeding};
+use synod::by_hand;
+use synod::replication::gfs::chunk_server::Request;
+use synod::replication::gfs::client::{Operation, Timer};
+use synod::replication::gfs::{Access, ChunkServer, Client, Error, Failure, Master, Query, Settings};
+use synod::stack::{Either, Role};
+use synod::stateright::actor::Id;
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
+
+pub mod assembled;
+pub mod disk;
+pub mod hosts;
+pub mod properties;
+pub mod spec;
+
+/// Returns the registry entry for GFS.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "gfs",
+        family: "replication",
+        summary: "GFS: a master grants leases on chunks, whose primaries order writes and record appends",
+        spec: "Gfs.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+const APPEND: Operation = Operation::Append(1, 1);
+const LARGE: Operation = Operation::Append(1, 2);
+const READ: Operation = Operation::Read(1, 0);
+
+const fn write(index: u32) -> Operation {
+    Operation::Write { file: 1, index, offset: 0, bytes: 1 }
+}
+
+systems! {
+    /// two clients append records to three replicas, and one reads
+    healthy: verified(1, live(3, agreeing(Setup { replicas: 3, ..Setup::new(3) }.system(&[&[APPEND, READ], &[APPEND]]))));
+    /// two clients append records that do not fit into one chunk
+    overflow: verified(1, live(2, agreeing(Setup::new(2).system(&[&[APPEND], &[LARGE]]))));
+    /// two clients overwrite the same byte
+    overwrites: verified(1, live(2, agreeing(Setup::new(2).system(&[&[write(0)], &[write(0)]]))));
+    /// changes of the namespace are duplicated, and take effect once
+    namespace: verified(1, namespace());
+    /// a replica lacks the pushed data, and the client retries under a new lease
+    write_fails: verified(1, live(2, failing(Failure::Refused, Setup::patient(2).system(&[&[APPEND], &[APPEND]]))));
+    /// the disk of a replica is full, and the client gets that error
+    disk_full: verified(1, ending(failing(Failure::Full, Setup::new(2).system(&[&[APPEND, APPEND]])))
+        .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
+    /// the primary's lease ends unless its heartbeat has it extended; safety only
+    lease_expires: verified(1, succeeding(2, expiring()));
+    /// any chunk server crashes, with synchronous timeouts
+    server_crashes: verified(1, restoring(live(1, Setup::timed(3).system(&[&[APPEND]]).crash_stop(among(1..=3)))));
+    /// a replica is damaged, and is restored from the other
+    damage: verified(1, restoring(live(1, damaged(Setup::timed(2).system(&[&[APPEND]])))));
+    /// the primary restarts, and forgets its lease
+    server_restarts: verified(1,
+        restoring(live(1, at_server(2, &[ServerInput::Restart], Setup::timed(2).system(&[&[APPEND]])))));
+    /// the master restarts, and rebuilds the locations from heartbeats
+    master_restarts: verified(1,
+        restoring(live(2, at_master(&[MasterInput::Restart], Setup::timed(2).system(&[&[APPEND, READ]])))));
+    /// a server is suspected falsely, and the extra replica is deleted when it returns
+    extra_replica: verified(1,
+        restoring(live(1, at_master(&[suspect(1)], Setup::timed(3).system(&[&[APPEND]])))));
+    /// one message is lost
+    lossy: verified(1, live(1, Setup::timed(2).system(&[&[APPEND]]).network(network().loss(1))));
+    /// the primary is suspected falsely, and later reports its replica; safety only
+    false_suspicion: verified(1, succeeding(2, suspecting(Setup::new(2).degraded().system(&[&[APPEND], &[APPEND]]))));
+    /// a message is duplicated, and a replica is damaged; safety only
+    old_commands: verified(1,
+        succeeding(1, damaged(Setup::new(2).system(&[&[APPEND]]).network(network().duplication(1)))));
+    /// disks are slow, the client times out at any time, and a chunk server restarts; safety only
+    slow_disks: verified(1, succeeding(1, slow_disks()));
+    /// the master crashes at any time, and the client times out; safety only
+    master_crashes: verified(1, succeeding(1, master_crashes()));
+    /// three replicas of the master, four chunk servers and three clients, with all faults; simulation only
+    assembled: endless(assembled::system());
+    /// an append is retried: expects that the file has the record twice
+    duplicates: violated(1, "a record is stored once", 1, every_replica("a record is stored once",
+        |cells| cells.len() < 2 || cells[0] != cells[1], failing(Failure::Refused, Setup::new(2).system(&[&[APPEND]]))));
+    /// a record does not fit: expects that the file has bytes that no client wrote
+    padding: violated(1, "a file has only records", 1, every_replica("a file has only records",
+        |cells| !cells.contains(&None), Setup::new(2).system(&[&[APPEND, LARGE]])));
+    /// a client reads through its cache: expects that it misses a record, because its replica has become stale
+    stale_read: violated(1, FRESH, 1, 
+        at_master(&[suspect(2)], Setup::new(2).degraded().system(&[&[APPEND, READ, READ], &[APPEND]])));
+    /// two clients write the same two chunks: expects that each chunk ends up with another client's data
+    no_order_across_chunks: violated(1, "writes have one order across chunks", 1, across_chunks());
+    /// the primary acknowledges before the secondaries have applied: expects that a replica lacks the record
+    early_acknowledgement: violated(1, DURABLE, 1, Setup { early: true, ..Setup::new(2) }.system(&[&[APPEND]]));
+    /// the old primary's clock is outside its bound: expects two primaries
+    slow_clock: violated(1, "a chunk has at most one primary", 1,
+        at_master(&[suspect(2)], Setup::new(2).degraded().system(&[&[APPEND], &[APPEND]]))
+            .always("a chunk has at most one primary").processes(|all| properties::has_one_primary(&all, |_, _| true)));
+}
+
+/// A process: the master, a chunk server or a client.
+pub type Process = Role<MasterHost, Role<ServerHost, ClientHost>>;
+
+/// The type of all systems.
+pub type Gfs = System<Process, History>;
+
+/// The parameters of a system. A chunk has two bytes. The first chunk is on servers 1 and 2, and 2 is its primary.
+#[derive(Clone, Copy)]
+pub struct Setup {
+    servers: usize,
+    replicas: usize,
+    min_replicas: usize,
+    chunk_bytes: u32,
+    /// Whether heartbeats and the master's timeouts expire.
+    is_timed: bool,
+    /// Whether a timer expires only when no message is in flight.
+    is_synchronous: bool,
+    client_timers: fn(&Timer) -> bool,
+    slow_disks: bool,
+    early: bool,
+}
+
+impl Setup {
+    /// Returns an asynchronous system with two replicas, in which a timer expires only when a script says so.
+    pub fn new(servers: usize) -> Self {
+        Setup { servers, replicas: 2, min_replicas: 2, chunk_bytes: 2, is_timed: false, is_synchronous: false, client_timers: |_| false, slow_disks: false, early: false }
+    }
+
+    /// Returns a system whose clients retry when nothing else can happen.
+    fn patient(servers: usize) -> Self {
+        Setup { is_synchronous: true, ..Setup::new(servers) }.retrying()
+    }
+
+    /// Returns a synchronous system with heartbeats, suspicions and retries.
+    pub fn timed(servers: usize) -> Self {
+        Setup { is_timed: true, ..Setup::patient(servers) }
+    }
+
+    fn retrying(self) -> Self {
+        Setup { client_timers: |timer| matches!(timer, Timer::Retry(_)), ..self }
+    }
+
+    /// Allows writes to one replica.
+    fn degraded(self) -> Self {
+        Setup { min_replicas: 1, ..self }
+    }
+
+    /// Returns the master, the chunk servers and this many clients.
+    pub fn processes(self, clients: usize) -> Vec<Process> {
+        const VALID: &str = "the settings are valid";
+        let mut settings = Settings::default();
+        (settings.chunk_bytes, settings.record_bytes, settings.acknowledge_early) = (self.chunk_bytes, 2, self.early);
+        (settings.replicas, settings.min_replicas) = (self.replicas, self.min_replicas);
+        (settings.lease, settings.heartbeat, settings.timeout) = (TERM, UNIT, 2 * UNIT);
+        (settings.deadline, settings.cache) = (3 * TERM, TERM);
+        let server = ChunkServer::new(Id::from(0), settings).expect(VALID);
+        let (_, first) = by_hand::Process::new(server.clone(), 1, 2).request(Request::Found(Vec::new())).sent.remove(0);
+        let prologue = (1..=self.servers).map(|id| (Id::from(id), first.clone())).collect();
+        let master = MasterHost { master: Master::new(settings).expect(VALID), prologue, timeouts: self.is_timed };
+        let server = ServerHost { server, heartbeats: self.is_timed, is_slow: self.slow_disks };
+        let client = ClientHost { client: Client::new(Id::from(0), 0, settings).expect(VALID), expires: self.client_timers };
+        let mut processes = vec![Role::First(master)];
+        processes.extend(vec![Role::Second(Role::First(server)); self.servers]);
+        processes.extend(vec![Role::Second(Role::Second(client)); clients]);
+        processes
+    }
+
+    /// Returns the system with the safety properties, and a client for each list of operations.
+    pub fn system(self, clients: &[&[Operation]]) -> Gfs {
+        let timing = if self.is_synchronous { Timing::Synchronous { unit: UNIT } } else { Timing::Asynchronous };
+        let system = safe(self.processes(clients.len())).network(network()).timing(timing);
+        (1 + self.servers..).zip(clients).fold(system, |system, (id, operations)| {
+            let requests = operations.iter().map(|operation| Either::Second(Either::Second(operation.clone())));
+            system.script(id, Script::in_turn(requests, |_, _| true))
+        })
+    }
+}
+
+fn network() -> Network {
+    Network::unordered().copies(1)
+}
+
+fn among(processes: std::ops::RangeInclusive<usize>) -> Faults {
+    Faults::at_most(1).among(processes)
+}
+
+fn live(operations: u32, system: Gfs) -> Gfs {
+    ending(succeeding(operations, system))
+}
+
+fn at_master(inputs: &[MasterInput], system: Gfs) -> Gfs {
+    system.script(0, Script::at_any_time(inputs.iter().copied().map(Either::First)))
+}
+
+fn at_server(id: usize, inputs: &[ServerInput], system: Gfs) -> Gfs {
+    system.script(id, Script::at_any_time(inputs.iter().map(|input| Either::Second(Either::First(*input)))))
+}
+
+fn failing(failure: Failure, system: Gfs) -> Gfs {
+    at_server(1, &[ServerInput::Fail(failure)], system)
+}
+
+fn damaged(system: Gfs) -> Gfs {
+    at_server(2, &[ServerInput::Damage(1)], system)
+}
+
+fn suspect(server: usize) -> MasterInput {
+    MasterInput::Suspect(Id::from(server))
+}
+
+/// The client's timer expires once, at any time.
+fn crashing(process: usize, system: Gfs) -> Gfs {
+    system.firings(1).network(network().loss(Limit::Unlimited)).crash_recovery(among(process..=process))
+}
+
+fn master_crashes() -> Gfs {
+    let system = Setup::new(2).degraded().retrying().system(&[&[APPEND]]);
+    crashing(0, at_server(1, &[ServerInput::Heartbeat], system))
+}
+
+fn suspecting(system: Gfs) -> Gfs {
+    at_master(&[suspect(2)], at_server(2, &[ServerInput::Heartbeat], system))
+}
+
+fn expiring() -> Gfs {
+    let system = Setup::new(2).system(&[&[APPEND, APPEND]]);
+    at_master(&[MasterInput::Tick], at_server(2, &[ServerInput::Heartbeat, ServerInput::Clock(1)], system))
+}
+
+fn slow_disks() -> Gfs {
+    crashing(1, Setup { slow_disks: true, ..Setup::new(2) }.retrying().system(&[&[APPEND]]))
+}
+
+fn namespace() -> Gfs {
+    let [old, new] = ["/old", "/new"].map(|path| path.parse().expect("the path is valid"));
+    let create = Query::Create(Clone::clone(&old), Access::Read);
+    let queries = [create.clone(), Query::Rename(old, Clone::clone(&new)), create, Query::Delete(new)];
+    let system = Setup::new(0).system(&[&queries.map(Operation::Query)]).network(network().duplication(2));
+    live(4, system).finally("each change has taken effect once").processes(|all| {
+        let listing = properties::master(&all).map(|master| master.read(0, &Query::List { directory: None, after: None }));
+        format!("{listing:?}") == r#"Some(Ok(Paths(["/file", "/old"])))"#
+    })
+}
+
+fn across_chunks() -> Gfs {
+    let system = Setup { replicas: 1, ..Setup::new(2).degraded() }.system(&[&[write(0), write(1)][..]; 2]);
+    system.finally("writes have one order across chunks").processes(|all| {
+        let writer = |handle| current(&all, handle).first().and_then(|replica| replica.cells[0]).map(|cell| cell.0);
+        writer(1) == writer(2)
+    })
+}

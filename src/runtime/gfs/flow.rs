@@ -1,0 +1,174 @@
+//! The data flow: pushes, reads and queries to a shadow master, on TCP connections of their own.
+
+use crate::replication::gfs::{Answer, Attempt, Error, Handle, Query, Version};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use stateright::actor::Id;
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::task::JoinSet;
+
+/// The most that one push carries, and so the size of the largest record with its header.
+pub(super) const PUSH_BYTES_MAX: usize = 16 << 20;
+const HEADER_BYTES_MAX: u32 = 1 << 20;
+const IDLE_MAX: usize = 16;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) enum Call {
+    /// The data follows. The server forwards it to the rest of the chain while it arrives, and responds with whether
+    /// all have it.
+    Push { data: Attempt, bytes: u32, checksum: u32, chain: Vec<Id> },
+    /// The response is a series of [`Piece`]s, each followed by its data, up to an empty one or `None`.
+    Read { handle: Handle, version: Version, start: u32, end: u32 },
+    /// The response is a [`Shadowed`].
+    Shadow { user: u32, query: Query },
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Piece {
+    pub bytes: u32,
+    pub replica_bytes: u32,
+}
+
+pub(super) type Shadowed = Result<Answer, Error>;
+
+pub(super) async fn send(stream: &mut TcpStream, header: &impl Serialize) -> io::Result<()> {
+    let body = postcard::to_stdvec(header).map_err(io::Error::other)?;
+    let (length, checksum) = ((body.len() as u32).to_be_bytes(), crc32fast::hash(&body).to_be_bytes());
+    stream.write_all(&[&length[..], &checksum, &body].concat()).await
+}
+
+pub(super) async fn receive<T: DeserializeOwned>(stream: &mut TcpStream) -> io::Result<T> {
+    let prefix = stream.read_u64().await?;
+    let (length, checksum) = ((prefix >> 32) as u32, prefix as u32);
+    if length > HEADER_BYTES_MAX {
+        return Err(io::Error::other("the peer does not speak the GFS data protocol"));
+    }
+    let mut body = vec![0; length as usize];
+    stream.read_exact(&mut body).await?;
+    if crc32fast::hash(&body) != checksum {
+        return Err(io::Error::other("a header has a wrong checksum"));
+    }
+    postcard::from_bytes(&body).map_err(io::Error::other)
+}
+
+/// Appends exactly `bytes` from the stream to `buffer`.
+pub(super) async fn receive_data(stream: &mut TcpStream, buffer: &mut Vec<u8>, bytes: usize) -> io::Result<()> {
+    buffer.reserve(bytes);
+    let mut rest = stream.take(bytes as u64);
+    while rest.limit() > 0 {
+        if rest.read_buf(buffer).await? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+    }
+    Ok(())
+}
+
+pub(super) async fn within<T>(timeout: Duration, work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    tokio::time::timeout(timeout, work).await?
+}
+
+/// Serves each connection in a task of its own, until the future is dropped.
+pub(super) async fn listen<F: Future<Output = io::Result<()>> + Send + 'static>(
+    listener: TcpListener,
+    serve: impl Fn(TcpStream) -> F,
+) -> std::convert::Infallible {
+    let mut connections = JoinSet::new();
+    loop {
+        while connections.try_join_next().is_some() {}
+        match listener.accept().await.and_then(|(stream, _)| stream.set_nodelay(true).map(|()| stream)) {
+            Ok(stream) => _ = connections.spawn(serve(stream)),
+            Err(error) => {
+                tracing::warn!("cannot accept a data connection: {error}");
+                tokio::time::sleep(Duration::from_millis(100)).await;
+            }
+        }
+    }
+}
+
+/// The data addresses of other processes, and idle connections to them.
+pub(super) struct Peers {
+    addresses: BTreeMap<Id, String>,
+    idle: Mutex<BTreeMap<Id, Vec<TcpStream>>>,
+    timeout: Duration,
+}
+
+impl Peers {
+    pub fn new(addresses: BTreeMap<Id, String>, timeout: Duration) -> Self {
+        Peers { addresses, idle: Mutex::default(), timeout }
+    }
+
+    pub fn len(&self) -> usize {
+        self.addresses.len()
+    }
+
+    fn take_idle(&self, peer: Id) -> Option<TcpStream> {
+        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_open = |stream: &TcpStream| stream.try_read(&mut [0]).is_err_and(|e| e.kind() == io::ErrorKind::WouldBlock);
+        std::iter::from_fn(|| idle.get_mut(&peer)?.pop()).find(is_open)
+    }
+
+    /// Sends a call. After a complete response, [`release`](Self::release) keeps the connection.
+    pub async fn call(&self, peer: Id, call: &Call) -> io::Result<TcpStream> {
+        let mut stream = match self.take_idle(peer) {
+            Some(stream) => stream,
+            None => {
+                let address = self.addresses.get(&peer).ok_or(io::ErrorKind::AddrNotAvailable)?;
+                within(self.timeout, TcpStream::connect(address)).await?
+            }
+        };
+        stream.set_nodelay(true)?;
+        send(&mut stream, call).await.map(|()| stream)
+    }
+
+    pub fn release(&self, peer: Id, stream: TcpStream) {
+        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+        let streams = idle.entry(peer).or_default();
+        if streams.len() < IDLE_MAX {
+            streams.push(stream);
+        }
+    }
+
+    /// Waits for the only response to a call.
+    pub async fn response<T: DeserializeOwned>(&self, peer: Id, mut stream: TcpStream) -> io::Result<T> {
+        let response = within(self.timeout, receive(&mut stream)).await?;
+        self.release(peer, stream);
+        Ok(response)
+    }
+
+    /// Pushes data along a chain of servers. Returns `true` if all have it.
+    pub async fn push(&self, data: Attempt, chain: &[Id], bytes: &[u8]) -> io::Result<bool> {
+        let Some((&first, rest)) = chain.split_first() else { return Ok(true) };
+        let call = Call::Push { data, bytes: bytes.len() as u32, checksum: crc32fast::hash(bytes), chain: rest.to_vec() };
+        let mut stream = self.call(first, &call).await?;
+        within(self.timeout, stream.write_all(bytes)).await?;
+        self.response(first, stream).await
+    }
+
+    /// Appends `start..end` of a replica to `buffer`, as far as it exists. Returns the replica's length.
+    pub async fn read(
+        &self,
+        server: Id,
+        (handle, version): (Handle, Version),
+        (start, end): (u32, u32),
+        buffer: &mut Vec<u8>,
+    ) -> io::Result<u32> {
+        let (mut stream, mut left) = (self.call(server, &Call::Read { handle, version, start, end }).await?, end - start);
+        // A silent server must leave time for another replica within the attempt.
+        let timeout = self.timeout / 3;
+        loop {
+            let piece: Option<Piece> = within(timeout, receive(&mut stream)).await?;
+            let Piece { bytes, replica_bytes } = piece.ok_or(io::ErrorKind::NotFound)?;
+            if bytes == 0 {
+                self.release(server, stream);
+                return Ok(replica_bytes);
+            }
+            left = left.checked_sub(bytes).ok_or(io::ErrorKind::InvalidData)?;
+            within(timeout, receive_data(&mut stream, buffer, bytes as usize)).await?;
+        }
+    }
+}

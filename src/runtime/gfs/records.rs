@@ -1,0 +1,107 @@
+//! The framing of appended records, by which a reader tells them from padding and from fragments of failed appends.
+//!
+//! A frame is a magic number, a CRC-32 of the file's ID and the rest of the frame, the length, the ID and the record.
+
+use super::flow::PUSH_BYTES_MAX;
+use super::{Error, File};
+use crate::replication::gfs::FileId;
+
+/// The length of the header that precedes each appended record.
+pub const RECORD_HEADER_BYTES: usize = 32;
+
+const MAGIC: [u8; 4] = *b"\xF5gfs";
+const READ_AHEAD: usize = 4 << 20;
+
+/// The ID of one call of [`File::append`]. Duplicates of a record have the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct RecordId {
+    pub(super) client: u32,
+    pub(super) incarnation: u64,
+    pub(super) number: u64,
+}
+
+/// An appended record.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Record {
+    /// Its ID.
+    pub id: RecordId,
+    /// The offset of its header in the file.
+    pub offset: u64,
+    /// Its content.
+    pub bytes: Vec<u8>,
+}
+
+fn checksum(file: FileId, rest: &[u8]) -> [u8; 4] {
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(&file.to_le_bytes());
+    hasher.update(rest);
+    hasher.finalize().to_le_bytes()
+}
+
+pub(super) fn frame(file: FileId, id: RecordId, record: &[u8]) -> Vec<u8> {
+    let (length, client) = ((record.len() as u32).to_le_bytes(), id.client.to_le_bytes());
+    let mut frame =
+        [&MAGIC[..], &[0; 4], &length, &client, &id.incarnation.to_le_bytes(), &id.number.to_le_bytes(), record].concat();
+    let checksum = checksum(file, &frame[8..]);
+    frame[4..8].copy_from_slice(&checksum);
+    frame
+}
+
+/// Reads the records of a file in order. It skips padding and fragments, but returns duplicates, and may return
+/// records whose append has failed.
+#[derive(Debug)]
+pub struct Records {
+    file: File,
+    buffer: Vec<u8>,
+    /// The offset of the buffer in the file.
+    start: u64,
+    /// The number of bytes of the buffer that have been examined.
+    used: usize,
+    is_at_end: bool,
+}
+
+impl Records {
+    pub(super) fn new(file: File) -> Self {
+        Records { file, buffer: Vec::new(), start: 0, used: 0, is_at_end: false }
+    }
+
+    /// Returns `true` if the buffer has this many unexamined bytes, after reading more if necessary.
+    async fn has(&mut self, bytes: usize) -> Result<bool, Error> {
+        if self.buffer.len() - self.used < bytes && !self.is_at_end {
+            let (mut more, wanted) = (Vec::new(), bytes.max(READ_AHEAD));
+            self.is_at_end = self.file.read_at(self.start + self.buffer.len() as u64, wanted, &mut more).await? < wanted;
+            self.buffer.drain(..self.used);
+            self.buffer.append(&mut more);
+            (self.start, self.used) = (self.start + self.used as u64, 0);
+        }
+        Ok(self.buffer.len() - self.used >= bytes)
+    }
+
+    fn number(&self, at: usize, bytes: usize) -> u64 {
+        self.buffer[self.used + at..][..bytes].iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte))
+    }
+
+    /// Returns the next record, or `None` at the end of the file.
+    ///
+    /// # Errors
+    ///
+    /// See [`File::read_at`]. The call may be repeated.
+    pub async fn next(&mut self) -> Result<Option<Record>, Error> {
+        while self.has(RECORD_HEADER_BYTES).await? {
+            let bytes = RECORD_HEADER_BYTES + self.number(8, 4) as usize;
+            if self.buffer[self.used..].starts_with(&MAGIC) && bytes <= PUSH_BYTES_MAX && self.has(bytes).await? {
+                let frame = &self.buffer[self.used..][..bytes];
+                if frame[4..8] == checksum(self.file.id, &frame[8..]) {
+                    let (client, incarnation, number) = (self.number(12, 4) as u32, self.number(16, 8), self.number(24, 8));
+                    let (id, offset) = (RecordId { client, incarnation, number }, self.start + self.used as u64);
+                    self.used += bytes;
+                    return Ok(Some(Record { id, offset, bytes: frame[RECORD_HEADER_BYTES..].to_vec() }));
+                }
+            }
+            let rest = &self.buffer[self.used + 1..];
+            self.used += 1 + rest.iter().position(|byte| *byte == MAGIC[0]).unwrap_or(rest.len());
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,134 @@
+//! A running master, shadow or chunk server.
+
+use super::chunk_server::ChunkServer;
+use super::cluster::NodeState;
+use super::flow::{self, Call, Shadowed};
+use super::{Cluster, Error, NodeHandle, request};
+use crate::replication::gfs::{self, master};
+use crate::runtime::clock::ClockSource;
+use crate::runtime::node;
+use crate::stack::Either;
+use std::io;
+use std::path::PathBuf;
+use std::time::Duration;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+
+/// What a replica of the master knows.
+#[derive(Default)]
+pub(super) struct View {
+    is_leader: bool,
+    master: Option<master::State>,
+}
+
+/// A running master, shadow or chunk server. It stops when it is dropped.
+pub struct Server {
+    node: NodeHandle,
+    view: Option<watch::Receiver<View>>,
+    task: JoinSet<io::Result<()>>,
+}
+
+impl Server {
+    pub(super) fn view() -> (watch::Receiver<View>, impl FnMut(&NodeState) + Send + 'static) {
+        let (sender, receiver) = watch::channel(View::default());
+        let observer = move |state: &NodeState| {
+            if let Either::First(master) = state.actor() {
+                let master = (state.steps() > 0).then(|| master.clone());
+                sender.send_replace(View { is_leader: state.is_leader(), master });
+            }
+        };
+        (receiver, observer)
+    }
+
+    pub(super) fn master(
+        cluster: &Cluster,
+        node: NodeHandle,
+        listener: TcpListener,
+        clock: ClockSource,
+        view: watch::Receiver<View>,
+    ) -> Self {
+        let (mut task, handle, seen, period) = (JoinSet::new(), node.clone(), view.clone(), cluster.settings.heartbeat);
+        task.spawn(async move {
+            let mut indications = handle.indications();
+            tokio::select! {
+                () = async { while indications.next().await.is_some() {} } => Ok(()),
+                never = supply_time(&handle, &clock, &seen, period) => match never {},
+                never = flow::listen(listener, |stream| answer(stream, seen.clone())) => match never {},
+            }
+        });
+        Server { node, view: Some(view), task }
+    }
+
+    pub(super) async fn chunk_server(
+        cluster: &Cluster,
+        node: NodeHandle,
+        listener: TcpListener,
+        clock: ClockSource,
+        directory: PathBuf,
+    ) -> Result<Self, Error> {
+        let (mut task, server) = (JoinSet::new(), ChunkServer::open(cluster, node.clone(), clock, directory).await?);
+        task.spawn(server.run(listener));
+        Ok(Server { node, view: None, task })
+    }
+
+    /// Returns `true` if this is the replica of the master that regards itself as the leader.
+    pub fn is_leader(&self) -> bool {
+        self.view.as_ref().is_some_and(|view| view.borrow().is_leader)
+    }
+
+    /// Waits until the server has stopped, and returns the reason. A chunk server stops if its disk fails in another
+    /// way than by damage or lack of space.
+    ///
+    /// # Cancel safety
+    ///
+    /// This method is cancel safe.
+    pub async fn stopped(&mut self) -> Error {
+        match self.task.join_next().await {
+            Some(Ok(Err(error))) => error.into(),
+            Some(Err(panic)) => node::Error::Panicked(panic.to_string()).into(),
+            _ => self.node.stopped().await.into(),
+        }
+    }
+
+    /// Stops the server, and waits until its storage is closed and its ports are released.
+    ///
+    /// # Errors
+    ///
+    /// Returns the reason if the server had already stopped.
+    pub async fn shutdown(mut self) -> Result<(), Error> {
+        let result = self.node.shutdown().await;
+        match self.stopped().await {
+            Error::Node(_) => Ok(result?),
+            error => Err(error),
+        }
+    }
+}
+
+/// Only the leader supplies readings, because each one is an entry of the log.
+async fn supply_time(
+    node: &NodeHandle,
+    clock: &ClockSource,
+    view: &watch::Receiver<View>,
+    period: Duration,
+) -> std::convert::Infallible {
+    loop {
+        let is_leader = view.borrow().is_leader;
+        match is_leader.then(|| clock.now()) {
+            Some(Ok(now)) => request(node, Either::First(now)).await,
+            Some(Err(why)) => tracing::warn!("the master's clock stands still, so leases cannot be renewed: {why}"),
+            None => {}
+        }
+        tokio::time::sleep(period / 2).await;
+    }
+}
+
+/// Answers read-only queries from this replica's copy of the master's state.
+async fn answer(mut stream: TcpStream, view: watch::Receiver<View>) -> io::Result<()> {
+    while let Call::Shadow { user, query } = flow::receive(&mut stream).await? {
+        let read = |master: &master::State| master.read(user, &query);
+        let answer: Shadowed = view.borrow().master.as_ref().map_or(Err(gfs::Error::Unavailable), read);
+        flow::send(&mut stream, &answer).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,235 @@
+//! Clusters on TCP and real files, in one program. No result depends on timing.
+
+use super::*;
+use crate::replication::gfs::{Access, Error as Reason, PathError, Settings};
+use crate::runtime::clock::ClockSource;
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::PathBuf;
+use std::time::Duration;
+
+const CHUNK: usize = 100_000;
+
+pub(in crate::runtime) struct Fixture {
+    servers: Vec<Option<Server>>,
+    clients: Vec<Client>,
+    cluster: Cluster,
+    addresses: Vec<Address>,
+    directory: tempfile::TempDir,
+}
+
+async fn until(mut condition: impl AsyncFnMut() -> bool) {
+    let wait = async {
+        while !condition().await {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(300), wait).await.expect("the condition holds eventually");
+}
+
+fn pattern(bytes: usize) -> Vec<u8> {
+    (0..bytes).map(|index| (index % 251) as u8).collect()
+}
+
+async fn content(file: &File) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    file.read_at(0, usize::MAX, &mut bytes).await.unwrap();
+    bytes
+}
+
+impl Fixture {
+    pub async fn start(masters: usize, shadows: usize, chunk_servers: usize) -> Self {
+        Self::start_with(masters, shadows, chunk_servers, |cluster| cluster).await
+    }
+
+    /// Starts a cluster with two replicas of each chunk, and clients for the users 0 and 1.
+    async fn start_with(masters: usize, shadows: usize, chunk_servers: usize, change: fn(Cluster) -> Cluster) -> Self {
+        let [heartbeat, timeout, lease] = [100, 2_000, 2_000].map(Duration::from_millis);
+        let settings = Settings { chunk_bytes: CHUNK as u32, record_bytes: 30_000, replicas: 2, ..Settings::default() };
+        let (servers, mut endpoints) = (masters + shadows + chunk_servers, Vec::new());
+        for _ in 0..servers + 2 {
+            endpoints.push(Endpoint::bind(&Address::new("127.0.0.1:0", "127.0.0.1:0")).await.unwrap());
+        }
+        let addresses = Vec::from_iter(endpoints.iter().map(|endpoint| endpoint.address().clone()));
+        let mut rest = addresses.iter().cloned();
+        let cluster = Cluster::new("test", Settings { heartbeat, timeout, lease, ..settings })
+            .masters(rest.by_ref().take(masters))
+            .shadows(rest.by_ref().take(shadows))
+            .chunk_servers(rest.by_ref().take(chunk_servers));
+        let (cluster, directory) = (change(cluster.clients(rest)), tempfile::tempdir().unwrap());
+        let mut fixture = Fixture { servers: Vec::new(), clients: Vec::new(), cluster, addresses, directory };
+        for (node, endpoint) in endpoints.into_iter().enumerate() {
+            fixture.cluster.format(node, fixture.path(node)).unwrap();
+            if node < servers {
+                fixture.servers.push(Some(fixture.serve(node, endpoint).await.unwrap()));
+            } else {
+                let client = fixture.cluster.connect(node, endpoint, fixture.path(node), (node - servers) as u32);
+                fixture.clients.push(client.await.unwrap());
+            }
+        }
+        fixture
+    }
+
+    pub fn client(&self) -> &Client {
+        &self.clients[0]
+    }
+
+    fn path(&self, node: usize) -> PathBuf {
+        self.directory.path().join(node.to_string())
+    }
+
+    async fn serve(&self, node: usize, endpoint: Endpoint) -> Result<Server, Error> {
+        self.cluster.serve(node, endpoint, self.path(node), ClockSource::system(Duration::from_millis(1))).await
+    }
+
+    async fn stop(&mut self, node: usize) {
+        self.servers[node].take().unwrap().shutdown().await.unwrap();
+    }
+
+    /// Another test may have the port for a while.
+    async fn restart(&mut self, node: usize) {
+        let mut endpoint = None;
+        until(async || {
+            endpoint = Endpoint::bind(&self.addresses[node]).await.ok();
+            endpoint.is_some()
+        })
+        .await;
+        self.servers[node] = Some(self.serve(node, endpoint.unwrap()).await.unwrap());
+    }
+
+    /// Returns the files of a chunk at the servers that are up.
+    fn replicas(&self, handle: u64) -> Vec<PathBuf> {
+        let up = (0..self.servers.len()).filter(|node| self.servers[*node].is_some());
+        up.map(|node| self.path(node).join(format!("chunks/{handle}.chunk"))).filter(|path| path.exists()).collect()
+    }
+}
+
+#[tokio::test]
+async fn writes_cross_chunks_leave_holes_and_survive_a_restart_of_all_servers() {
+    let mut fixture = Fixture::start(1, 0, 2).await;
+    let (file, mut expected) = (fixture.client().create("/a/b").await.unwrap(), pattern(2 * CHUNK + 10));
+    assert_eq!((file.length().await.unwrap(), content(&file).await), (0, Vec::new()));
+    file.write_at(0, &expected).await.unwrap();
+    file.write_at(CHUNK as u64 - 2, b"over").await.unwrap();
+    file.write_at(4 * CHUNK as u64 + 5, b"end").await.unwrap();
+    expected[CHUNK - 2..CHUNK + 2].copy_from_slice(b"over");
+    expected.resize(4 * CHUNK + 5, 0);
+    expected.extend(b"end");
+    for node in 0..3 {
+        fixture.stop(node).await;
+    }
+    for node in 0..3 {
+        fixture.restart(node).await;
+    }
+    let other = fixture.clients[1].open("/a/b").await.unwrap();
+    assert_eq!(other.length().await.unwrap(), expected.len() as u64);
+    assert!(content(&other).await == expected);
+    assert_eq!(other.read_at(u64::MAX, 10, &mut Vec::new()).await.unwrap(), 0);
+
+    fixture.client().delete("/a/b").await.unwrap();
+    until(async || (1..=4).all(|handle| fixture.replicas(handle).is_empty())).await;
+    assert_eq!(file.write_at(0, b"late").await.unwrap_err().reason(), Some(Reason::NotFound));
+}
+
+#[tokio::test]
+async fn records_survive_the_loss_of_a_server_and_of_the_leader_and_damage_is_repaired() {
+    let mut fixture = Fixture::start(3, 0, 3).await;
+    let (file, mut appended) = (fixture.client().create("/log").await.unwrap(), BTreeSet::new());
+    let other = fixture.clients[1].open("/log").await.unwrap();
+    for number in 0..8_u8 {
+        if number == 3 {
+            let leader = |fixture: &Fixture| fixture.servers.iter().flatten().position(Server::is_leader);
+            until(async || leader(&fixture).is_some()).await;
+            fixture.stop(leader(&fixture).unwrap()).await;
+            fixture.stop(3).await;
+        }
+        let records = [vec![number; 20_000], Vec::new()];
+        let (first, second) = tokio::join!(file.append(&records[0]), other.append(&records[1]));
+        appended.extend([first.unwrap(), second.unwrap()].into_iter().zip(records));
+    }
+    until(async || (1..=2).all(|handle| fixture.replicas(handle).len() == 2)).await;
+
+    // The first byte of the data. Only the background verification reads it.
+    let path = fixture.replicas(1).remove(0);
+    let first_byte = || fs::read(&path).ok().map(|bytes| bytes[8192]);
+    let (intact, mut damaged) = (first_byte(), fs::File::options().write(true).open(&path).unwrap());
+    std::io::Seek::seek(&mut damaged, std::io::SeekFrom::Start(8192)).unwrap();
+    std::io::Write::write_all(&mut damaged, b"?").unwrap();
+    until(async || first_byte() == intact).await;
+
+    let mut records = file.records().await.unwrap();
+    while let Some(record) = records.next().await.unwrap() {
+        appended.remove(&(record.offset, record.bytes));
+    }
+    assert!(appended.is_empty());
+}
+
+#[tokio::test]
+async fn bad_input_gets_typed_errors_and_changes_nothing() {
+    let fixture = Fixture::start(1, 0, 2).await;
+    let (owner, guest) = (fixture.client(), &fixture.clients[1]);
+    let long = format!("/{}", "a".repeat(1024));
+    for (path, reason) in [("/a/../b", PathError::Dots), ("/a//b", PathError::EmptyComponent), (&long, PathError::TooLong(1025))] {
+        assert!(matches!(owner.create(path).await, Err(Error::Path(found)) if found == reason));
+    }
+    let file = owner.create_with("/d/file", Access::Read).await.unwrap();
+    file.append(&[1; 29_968]).await.unwrap();
+    let error = file.append(&[2; 29_969]).await.unwrap_err();
+    assert_eq!(error.to_string(), "\"/d/file\": the data (29969 bytes) must have at most 29968 bytes");
+    assert_eq!(file.write_at(u64::MAX, b"x").await.unwrap_err().reason(), Some(Reason::FileTooLarge));
+    assert_eq!(owner.create("/d/file").await.unwrap_err().reason(), Some(Reason::Exists));
+    assert_eq!(owner.open("/d").await.unwrap_err().reason(), Some(Reason::NotFound));
+    let shared = guest.open("/d/file").await.unwrap();
+    assert_eq!(shared.append(b"x").await.unwrap_err().reason(), Some(Reason::Denied));
+    assert_eq!(guest.delete("/d/file").await.unwrap_err().reason(), Some(Reason::Denied));
+    assert_eq!((owner.list("/").await.unwrap(), content(&shared).await.len()), (vec!["/d/file".to_string()], 30_000));
+
+    assert!(matches!(fixture.cluster.format(0, fixture.path(0)), Err(Error::Store(_))));
+    assert!(matches!(fixture.cluster.format(5, fixture.path(5)), Err(Error::Layout(_))));
+    let endpoint = Endpoint::bind(&Address::new("127.0.0.1:0", "127.0.0.1:0")).await.unwrap();
+    assert!(matches!(fixture.serve(3, endpoint).await, Err(Error::Layout(_))));
+}
+
+#[tokio::test]
+async fn a_full_disk_loses_nothing_and_a_deletion_makes_room() {
+    let fixture = Fixture::start_with(1, 0, 2, |cluster| cluster.capacity(2 * CHUNK as u64)).await;
+    let (client, data) = (fixture.client(), pattern(CHUNK));
+    let (kept, filler) = (client.create("/kept").await.unwrap(), client.create("/filler").await.unwrap());
+    kept.write_at(0, &data[..10]).await.unwrap();
+    filler.write_at(0, &data).await.unwrap();
+    assert_eq!(filler.write_at(CHUNK as u64, &data).await.unwrap_err().reason(), Some(Reason::Full));
+    assert_eq!(content(&kept).await, data[..10]);
+    assert!(content(&filler).await == data);
+    client.delete("/filler").await.unwrap();
+    until(async || kept.write_at(CHUNK as u64, &data).await.is_ok()).await;
+}
+
+#[tokio::test]
+async fn a_shadow_serves_reads_while_the_master_is_down() {
+    let mut fixture = Fixture::start(1, 1, 2).await;
+    fixture.client().create("/file").await.unwrap().write_at(0, b"text").await.unwrap();
+    let shadow = fixture.cluster.shadow_peers();
+    let call = flow::Call::Shadow { user: 0, query: gfs::Query::Locate(1, 0) };
+    until(async || {
+        let answer = shadow.response(0.into(), shadow.call(0.into(), &call).await.unwrap()).await;
+        matches!(answer, Ok(flow::Shadowed::Ok(gfs::Answer::Chunk(_))))
+    })
+    .await;
+    fixture.stop(0).await;
+    assert_eq!(content(&fixture.clients[1].open("/file").await.unwrap()).await, b"text");
+    assert_eq!(fixture.clients[1].list("/").await.unwrap(), ["/file"]);
+}
+
+#[tokio::test]
+async fn a_chunk_server_with_a_new_disk_is_refilled() {
+    let mut fixture = Fixture::start(1, 0, 2).await;
+    let file = fixture.client().create("/file").await.unwrap();
+    file.write_at(0, b"text").await.unwrap();
+    fixture.stop(1).await;
+    fs::remove_dir_all(fixture.path(1)).unwrap();
+    fixture.cluster.format(1, fixture.path(1)).unwrap();
+    fixture.restart(1).await;
+    until(async || fixture.replicas(1).len() == 2).await;
+    fixture.stop(2).await;
+    assert_eq!(content(&file).await, b"text");
+}

@@ -1,0 +1,206 @@
+//! The storage of a job's input and output: a shared file system, or GFS.
+
+use super::files::{self, Output, SUCCESS, TEMPORARY, at};
+use super::{Data, Error};
+use crate::replication::gfs::Error::{Exists, NotFound};
+use crate::runtime::gfs;
+use std::fs::{self, File};
+use std::io::{self, BufWriter, Read, Seek, SeekFrom};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The size of a transfer to or from GFS.
+const TRANSFER_BYTES: usize = 4 << 20;
+
+pub(super) type Writer<'a> = Box<dyn FnOnce(&mut BufWriter<File>) -> io::Result<()> + 'a>;
+
+/// The operations on a job's files. They block. [`Output`] documents those on the output.
+pub(super) trait Storage: Send + Sync {
+    /// Returns the path in a form that means the same to every process.
+    fn absolute(&self, path: &Path) -> io::Result<PathBuf>;
+    /// Returns the files for which an input stands, with their lengths.
+    fn list(&self, input: &Path) -> io::Result<Vec<(PathBuf, u64)>>;
+    /// Returns a reader from `offset` on, and the length of the file.
+    fn open(&self, path: &Path, offset: u64) -> io::Result<(Box<dyn Read>, u64)>;
+    fn prepare(&self, output: &Output) -> Result<(), Error>;
+    fn write(&self, output: &Output, name: &str, scratch: &Path, write: Writer<'_>) -> io::Result<()>;
+    fn commit(&self, output: &Output, partition: u32, attempt: &Data) -> io::Result<()>;
+    fn finish(&self, output: &Output, succeeded: bool) -> io::Result<()>;
+}
+
+/// Returns the storage of a job. It must be called in a tokio runtime.
+pub(super) fn select(is_in_gfs: bool, client: Option<&gfs::Client>) -> io::Result<Arc<dyn Storage>> {
+    match client {
+        _ if !is_in_gfs => Ok(Arc::new(Local)),
+        Some(client) => Ok(Arc::new(Gfs { client: client.clone(), runtime: tokio::runtime::Handle::current() })),
+        None => Err(io::Error::other("the job's files are in GFS: give the client and every executor a GFS client")),
+    }
+}
+
+/// A file system that all processes share.
+pub(super) struct Local;
+
+impl Storage for Local {
+    fn absolute(&self, path: &Path) -> io::Result<PathBuf> {
+        files::absolute(path)
+    }
+
+    fn list(&self, input: &Path) -> io::Result<Vec<(PathBuf, u64)>> {
+        let with_length = |file: PathBuf| match fs::metadata(&file).map_err(at(&file))? {
+            metadata if metadata.is_file() => Ok((files::absolute(&file)?, metadata.len())),
+            _ => Err(not_regular(&file)),
+        };
+        files::list(input).map_err(at(input))?.into_iter().map(with_length).collect()
+    }
+
+    fn open(&self, path: &Path, offset: u64) -> io::Result<(Box<dyn Read>, u64)> {
+        let mut file = File::open(path)?;
+        let length = file.metadata()?.len();
+        file.seek(SeekFrom::Start(offset))?;
+        Ok((Box::new(file), length))
+    }
+
+    fn prepare(&self, output: &Output) -> Result<(), Error> {
+        output.prepare()
+    }
+
+    fn write(&self, output: &Output, name: &str, _scratch: &Path, write: Writer<'_>) -> io::Result<()> {
+        output.write(name, write)
+    }
+
+    fn commit(&self, output: &Output, partition: u32, attempt: &Data) -> io::Result<()> {
+        output.commit(partition, attempt)
+    }
+
+    fn finish(&self, output: &Output, succeeded: bool) -> io::Result<()> {
+        output.finish(succeeded)
+    }
+}
+
+fn not_regular(path: &Path) -> io::Error {
+    at(path)(io::Error::other("an input must be a regular file, or a directory of them"))
+}
+
+#[derive(Clone)]
+struct Gfs {
+    client: gfs::Client,
+    runtime: tokio::runtime::Handle,
+}
+
+/// The paths of a job have passed [`Storage::absolute`], so they are text.
+fn text(path: &Path) -> String {
+    path.to_string_lossy().into_owned()
+}
+
+fn child(Output(directory): &Output, name: &str) -> String {
+    format!("{}/{name}", text(directory))
+}
+
+impl Gfs {
+    fn wait<T>(&self, operation: impl Future<Output = Result<T, gfs::Error>>) -> io::Result<T> {
+        self.runtime.block_on(operation).map_err(io::Error::other)
+    }
+
+    fn find(&self, path: &str) -> io::Result<Option<gfs::File>> {
+        match self.runtime.block_on(self.client.open(path)) {
+            Err(error) if error.reason() == Some(NotFound) => Ok(None),
+            file => file.map(Some).map_err(io::Error::other),
+        }
+    }
+}
+
+impl Storage for Gfs {
+    fn absolute(&self, path: &Path) -> io::Result<PathBuf> {
+        let text = path.to_str().ok_or(io::Error::other("the path must be valid UTF-8")).map_err(at(path))?;
+        text.parse::<crate::replication::gfs::Path>().map_err(io::Error::other).map_err(at(path))?;
+        Ok(path.into())
+    }
+
+    fn list(&self, input: &Path) -> io::Result<Vec<(PathBuf, u64)>> {
+        let input = text(&self.absolute(input)?);
+        let mut paths = vec![input.clone()];
+        if self.find(&input)?.is_none() {
+            let below = self.wait(self.client.list(&input))?;
+            // With nothing below it, the input stays a file, which is reported as missing.
+            if !below.is_empty() {
+                paths = below.into_iter().filter(|path| !path[input.len() + 1..].starts_with(['_', '.'])).collect();
+            }
+        }
+        let with_length = |path: String| match path.get(input.len() + 1..) {
+            Some(name) if name.contains('/') => Err(not_regular(Path::new(&path))),
+            _ => Ok((PathBuf::from(&path), self.wait(async { self.client.open(&path).await?.length().await })?)),
+        };
+        paths.into_iter().map(with_length).collect()
+    }
+
+    fn open(&self, path: &Path, offset: u64) -> io::Result<(Box<dyn Read>, u64)> {
+        let file = self.wait(self.client.open(&text(path)))?;
+        let length = self.wait(file.length())?;
+        Ok((Box::new(Reader { gfs: self.clone(), file, offset, length, buffer: io::Cursor::default() }), length))
+    }
+
+    fn prepare(&self, output: &Output) -> Result<(), Error> {
+        let (paths, temporary) = (self.wait(self.client.list(&text(&output.0)))?, child(output, TEMPORARY) + "/");
+        if paths.contains(&child(output, SUCCESS)) {
+            return Err(Error::OutputComplete(output.0.clone()));
+        }
+        let is_empty = paths.iter().all(|path| path.starts_with(&temporary)) && self.find(&text(&output.0))?.is_none();
+        if is_empty { Ok(()) } else { Err(Error::OutputNotEmpty(output.0.clone())) }
+    }
+
+    /// The output goes to a local file first, because a reduce writes in small pieces.
+    fn write(&self, output: &Output, name: &str, scratch: &Path, write: Writer<'_>) -> io::Result<()> {
+        let (local, path) = (scratch.join("output"), child(output, &format!("{TEMPORARY}/{name}")));
+        let mut writer = BufWriter::with_capacity(1 << 16, File::create(&local).map_err(at(&local))?);
+        write(&mut writer)?;
+        writer.into_inner().map_err(io::Error::from).map_err(at(&local))?;
+        // Another cluster of workers may have left an attempt with this name.
+        if self.find(&path)?.is_some() {
+            self.wait(self.client.delete(&path))?;
+        }
+        let (mut source, file) = (File::open(&local).map_err(at(&local))?, self.wait(self.client.create(&path))?);
+        let (mut offset, mut buffer) = (0, Vec::new());
+        while source.by_ref().take(TRANSFER_BYTES as u64).read_to_end(&mut buffer).map_err(at(&local))? > 0 {
+            self.wait(file.write_at(offset, &buffer))?;
+            offset += buffer.len() as u64;
+            buffer.clear();
+        }
+        Ok(())
+    }
+
+    fn commit(&self, output: &Output, partition: u32, attempt: &Data) -> io::Result<()> {
+        let from = child(output, &format!("{TEMPORARY}/{}", attempt.attempt()?.file_name()));
+        let to = child(output, &Output::part_name(partition));
+        if self.find(&to)?.is_some() { Ok(()) } else { self.wait(self.client.rename(&from, &to)) }
+    }
+
+    fn finish(&self, output: &Output, succeeded: bool) -> io::Result<()> {
+        for path in self.wait(self.client.list(&child(output, TEMPORARY)))? {
+            _ = self.wait(self.client.delete(&path));
+        }
+        match succeeded.then(|| self.runtime.block_on(self.client.create(&child(output, SUCCESS)))) {
+            Some(Err(error)) if error.reason() != Some(Exists) => Err(io::Error::other(error)),
+            _ => Ok(()),
+        }
+    }
+}
+
+struct Reader {
+    gfs: Gfs,
+    file: gfs::File,
+    offset: u64,
+    length: u64,
+    buffer: io::Cursor<Vec<u8>>,
+}
+
+impl Read for Reader {
+    fn read(&mut self, target: &mut [u8]) -> io::Result<usize> {
+        if self.buffer.position() == self.buffer.get_ref().len() as u64 {
+            let bytes = self.length.saturating_sub(self.offset).min(TRANSFER_BYTES as u64) as usize;
+            self.buffer.set_position(0);
+            self.buffer.get_mut().clear();
+            self.offset += self.gfs.wait(self.file.read_at(self.offset, bytes, self.buffer.get_mut()))? as u64;
+        }
+        self.buffer.read(target)
+    }
+}
