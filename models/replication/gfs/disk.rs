@@ -72,7 +72,14 @@ pub struct ServerState {
 }
 
 impl ServerHost {
-    fn deliver(&self, me: Id, state: &mut ServerState, from: Id, event: <ChunkServer as Actor>::Msg, out: &mut Out<Self>) {
+    fn deliver(
+        &self,
+        me: Id,
+        state: &mut ServerState,
+        from: Id,
+        event: <ChunkServer as Actor>::Msg,
+        out: &mut Out<Self>,
+    ) {
         let commands = handle(&mut state.server, |state, out| self.server.on_msg(me, state, from, event, out));
         self.pass_on(state, commands, out);
     }
@@ -121,7 +128,8 @@ impl ServerHost {
             }
             Task::Write(mutation) => {
                 state.writes.entry(mutation.handle).and_modify(|(_, writes)| *writes += 1);
-                let replica = state.failure.take().map_or(replicas.get_mut(&mutation.handle).ok_or(Failure::Refused), Err);
+                let replica =
+                    state.failure.take().map_or(replicas.get_mut(&mutation.handle).ok_or(Failure::Refused), Err);
                 replica.map(|replica| write(&mut replica.cells, mutation))
             }
             Task::Copy(handle, version, ref sources) => {

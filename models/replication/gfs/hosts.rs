@@ -58,7 +58,12 @@ pub enum MasterInput {
 }
 
 impl MasterHost {
-    fn run(&self, state: &mut master::State, out: &mut Out<Self>, step: impl FnOnce(&mut Cow<master::State>, &mut Out<Master>)) {
+    fn run(
+        &self,
+        state: &mut master::State,
+        out: &mut Out<Self>,
+        step: impl FnOnce(&mut Cow<master::State>, &mut Out<Master>),
+    ) {
         let (mut saves, was_blocked) = (false, Self::is_blocked(state));
         for command in handle(state, step) {
             match command {
@@ -105,18 +110,23 @@ impl Actor for MasterHost {
     fn on_start(&self, me: Id, saved: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
         let (namespace, now) = saved.clone().map_or((None, after(0)), |(namespace, now)| (Some(namespace), now));
         let mut state = self.master.on_start(me, &namespace, &mut Out::new());
-        let mut receive = |from, event| handle(&mut state, |state, out| self.master.on_msg(me, state, from, event, out));
+        let mut receive =
+            |from, event| handle(&mut state, |state, out| self.master.on_msg(me, state, from, event, out));
         let _: Out<Master> = receive(me, Event::Request(now));
         if saved.is_none() {
             let query = Query::Create("/file".parse().expect("the path is valid"), Access::Write);
-            receive(me, Event::Wire(Message::Ask { ticket: Ticket::default(), floor: Ticket::default(), user: 0, query }));
+            receive(
+                me,
+                Event::Wire(Message::Ask { ticket: Ticket::default(), floor: Ticket::default(), user: 0, query }),
+            );
             for (from, message) in &self.prologue {
                 receive(*from, Event::Wire(message.clone()));
                 if self.timeouts {
                     out.set_timer(Some(Timer::Silent(*from)), 2 * UNIT..2 * UNIT);
                 }
             }
-            let _: Out<Master> = handle(&mut state, |state, out| self.master.on_timeout(me, state, &Timer::Settled, out));
+            let _: Out<Master> =
+                handle(&mut state, |state, out| self.master.on_timeout(me, state, &Timer::Settled, out));
             out.save((state.saved.clone(), now));
         }
         if Self::is_blocked(&state) {
@@ -127,7 +137,9 @@ impl Actor for MasterHost {
 
     fn on_msg(&self, me: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {
-            Event::Request(MasterInput::Suspect(server)) => self.on_timeout(me, state, &Some(Timer::Silent(server)), out),
+            Event::Request(MasterInput::Suspect(server)) => {
+                self.on_timeout(me, state, &Some(Timer::Silent(server)), out)
+            }
             Event::Request(MasterInput::Restart) => {
                 *state = Cow::Owned(self.on_start(me, &Some((state.saved.clone(), state.now)), out));
             }
@@ -198,7 +210,14 @@ pub struct ClientState {
 }
 
 impl ClientHost {
-    fn deliver(&self, me: Id, state: &mut ClientState, event: <Client as Actor>::Msg, read: &[Cell], out: &mut Out<Self>) {
+    fn deliver(
+        &self,
+        me: Id,
+        state: &mut ClientState,
+        event: <Client as Actor>::Msg,
+        read: &[Cell],
+        out: &mut Out<Self>,
+    ) {
         let commands = handle(&mut state.client, |state, out| self.client.on_msg(me, state, me, event, out));
         self.pass_on(me, state, commands, read, out);
     }
@@ -219,9 +238,18 @@ impl ClientHost {
                 }
                 Command::Send(_, Event::Indication(Indication::Ended(_, result))) => {
                     let outcome = match (state.operation.take(), state.transfer.take(), result) {
-                        (Some(Operation::Append(_, bytes)), Some((data, at)), Ok(Answer::Written { index, offset })) => {
-                            Outcome::Appended(Record { index, offset, bytes, handle: at.handle, version: at.version, data })
-                        }
+                        (
+                            Some(Operation::Append(_, bytes)),
+                            Some((data, at)),
+                            Ok(Answer::Written { index, offset }),
+                        ) => Outcome::Appended(Record {
+                            index,
+                            offset,
+                            bytes,
+                            handle: at.handle,
+                            version: at.version,
+                            data,
+                        }),
                         (Some(Operation::Read(_, index)), _, Ok(_)) => Outcome::Read(index, read.to_vec()),
                         (_, _, result) => Outcome::Other(result),
                     };

@@ -37,69 +37,74 @@ const APPEND: Operation = Operation::Append(1, 1);
 const LARGE: Operation = Operation::Append(1, 2);
 const READ: Operation = Operation::Read(1, 0);
 
+/// One client or two, each with one append.
+const ONE: &[&[Operation]] = &[&[APPEND]];
+const TWO: &[&[Operation]] = &[&[APPEND], &[APPEND]];
+
 const fn write(index: u32) -> Operation {
     Operation::Write { file: 1, index, offset: 0, bytes: 1 }
 }
 
 systems! {
     /// two clients append records to three replicas, and one reads
-    healthy: verified(1, live(3, agreeing(Setup { replicas: 3, ..Setup::new(3) }.system(&[&[APPEND, READ], &[APPEND]]))));
+    healthy: verified(492,
+        live(3, agreeing(Setup { replicas: 3, ..Setup::new(3) }.system(&[&[APPEND, READ], &[APPEND]]))));
     /// two clients append records that do not fit into one chunk
-    overflow: verified(1, live(2, agreeing(Setup::new(2).system(&[&[APPEND], &[LARGE]]))));
+    overflow: verified(200, live(2, agreeing(Setup::new(2).system(&[&[APPEND], &[LARGE]]))));
     /// two clients overwrite the same byte
-    overwrites: verified(1, live(2, agreeing(Setup::new(2).system(&[&[write(0)], &[write(0)]]))));
+    overwrites: verified(116, live(2, agreeing(Setup::new(2).system(&[&[write(0)], &[write(0)]]))));
     /// changes of the namespace are duplicated, and take effect once
-    namespace: verified(1, namespace());
+    namespace: verified(237, namespace());
     /// a replica lacks the pushed data, and the client retries under a new lease
-    write_fails: verified(1, live(2, failing(Failure::Refused, Setup::patient(2).system(&[&[APPEND], &[APPEND]]))));
+    write_fails: verified(2_438, live(2, failing(Failure::Refused, Setup::patient(2).system(TWO))));
     /// the disk of a replica is full, and the client gets that error
-    disk_full: verified(1, ending(failing(Failure::Full, Setup::new(2).system(&[&[APPEND, APPEND]])))
+    disk_full: verified(53, ending(failing(Failure::Full, Setup::new(2).system(&[&[APPEND, APPEND]])))
         .sometimes("an append fails").history(|history| history.errors.contains(&Error::Full)));
     /// the primary's lease ends unless its heartbeat has it extended; safety only
-    lease_expires: verified(1, succeeding(2, expiring()));
+    lease_expires: verified(1_383, succeeding(2, expiring()));
+    /// the primary is suspected falsely, and is replaced once its lease has expired; safety only
+    primary_replaced: verified(18_708,
+        succeeding(2, at_server(1, &[ServerInput::Clock(1)], at_server(2, &[ServerInput::Clock(1)], suspected(TWO)))));
     /// any chunk server crashes, with synchronous timeouts
-    server_crashes: verified(1, restoring(live(1, Setup::timed(3).system(&[&[APPEND]]).crash_stop(among(1..=3)))));
+    server_crashes: verified(5_308, recovering(Setup::timed(3).system(ONE).crash_stop(among(1..=3))));
     /// a replica is damaged, and is restored from the other
-    damage: verified(1, restoring(live(1, damaged(Setup::timed(2).system(&[&[APPEND]])))));
+    damage: verified(8_568, recovering(damaged(Setup::timed(2).system(ONE))));
     /// the primary restarts, and forgets its lease
-    server_restarts: verified(1,
-        restoring(live(1, at_server(2, &[ServerInput::Restart], Setup::timed(2).system(&[&[APPEND]])))));
+    server_restarts: verified(1_644, recovering(at_server(2, &[ServerInput::Restart], Setup::timed(2).system(ONE))));
     /// the master restarts, and rebuilds the locations from heartbeats
-    master_restarts: verified(1,
+    master_restarts: verified(5_204,
         restoring(live(2, at_master(&[MasterInput::Restart], Setup::timed(2).system(&[&[APPEND, READ]])))));
     /// a server is suspected falsely, and the extra replica is deleted when it returns
-    extra_replica: verified(1,
-        restoring(live(1, at_master(&[suspect(1)], Setup::timed(3).system(&[&[APPEND]])))));
+    extra_replica: verified(17_747, recovering(at_master(&[suspect(1)], Setup::timed(3).system(ONE))));
     /// one message is lost
-    lossy: verified(1, live(1, Setup::timed(2).system(&[&[APPEND]]).network(network().loss(1))));
-    /// the primary is suspected falsely, and later reports its replica; safety only
-    false_suspicion: verified(1, succeeding(2, suspecting(Setup::new(2).degraded().system(&[&[APPEND], &[APPEND]]))));
+    lossy: verified(1_773, live(1, Setup::timed(2).system(ONE).network(network().loss(1))));
+    /// the primary is suspected falsely, and reports its replica after it has become stale; safety only
+    stale_replica: verified(52_294, succeeding(2, at_server(2, &[ServerInput::Heartbeat], suspected(TWO))));
     /// a message is duplicated, and a replica is damaged; safety only
-    old_commands: verified(1,
-        succeeding(1, damaged(Setup::new(2).system(&[&[APPEND]]).network(network().duplication(1)))));
+    old_commands: verified(9_382, succeeding(1, damaged(Setup::new(2).system(ONE).network(network().duplication(1)))));
     /// disks are slow, the client times out at any time, and a chunk server restarts; safety only
-    slow_disks: verified(1, succeeding(1, slow_disks()));
+    slow_disks: verified(3_326,
+        succeeding(1, crashing(1, Setup { slow_disks: true, ..Setup::new(2) }.retrying().system(ONE))));
     /// the master crashes at any time, and the client times out; safety only
-    master_crashes: verified(1, succeeding(1, master_crashes()));
+    master_crashes: verified(5_762, succeeding(1,
+        crashing(0, at_server(1, &[ServerInput::Heartbeat], Setup::new(2).degraded().retrying().system(ONE)))));
     /// three replicas of the master, four chunk servers and three clients, with all faults; simulation only
     assembled: endless(assembled::system());
     /// an append is retried: expects that the file has the record twice
-    duplicates: violated(1, "a record is stored once", 1, every_replica("a record is stored once",
-        |cells| cells.len() < 2 || cells[0] != cells[1], failing(Failure::Refused, Setup::new(2).system(&[&[APPEND]]))));
+    duplicates: violated(47, "a record is stored once", 19, every_replica("a record is stored once",
+        |cells| cells.len() < 2 || cells[0] != cells[1], failing(Failure::Refused, Setup::new(2).system(ONE))));
     /// a record does not fit: expects that the file has bytes that no client wrote
-    padding: violated(1, "a file has only records", 1, every_replica("a file has only records",
+    padding: violated(19, "a file has only records", 13, every_replica("a file has only records",
         |cells| !cells.contains(&None), Setup::new(2).system(&[&[APPEND, LARGE]])));
     /// a client reads through its cache: expects that it misses a record, because its replica has become stale
-    stale_read: violated(1, FRESH, 1, 
-        at_master(&[suspect(2)], Setup::new(2).degraded().system(&[&[APPEND, READ, READ], &[APPEND]])));
+    stale_read: violated(2_968, FRESH, 28, suspected(&[&[APPEND, READ, READ], &[APPEND]]));
     /// two clients write the same two chunks: expects that each chunk ends up with another client's data
-    no_order_across_chunks: violated(1, "writes have one order across chunks", 1, across_chunks());
+    no_order_across_chunks: violated(232, "writes have one order across chunks", 24, across_chunks());
     /// the primary acknowledges before the secondaries have applied: expects that a replica lacks the record
-    early_acknowledgement: violated(1, DURABLE, 1, Setup { early: true, ..Setup::new(2) }.system(&[&[APPEND]]));
+    early_acknowledgement: violated(16, DURABLE, 9, Setup { early: true, ..Setup::new(2) }.system(ONE));
     /// the old primary's clock is outside its bound: expects two primaries
-    slow_clock: violated(1, "a chunk has at most one primary", 1,
-        at_master(&[suspect(2)], Setup::new(2).degraded().system(&[&[APPEND], &[APPEND]]))
-            .always("a chunk has at most one primary").processes(|all| properties::has_one_primary(&all, |_, _| true)));
+    slow_clock: violated(955, "a chunk has at most one primary", 16, suspected(TWO)
+        .always("a chunk has at most one primary").processes(|all| properties::has_one_primary(&all, |_, _| true)));
 }
 
 /// A process: the master, a chunk server or a client.
@@ -127,7 +132,17 @@ pub struct Setup {
 impl Setup {
     /// Returns an asynchronous system with two replicas, in which a timer expires only when a script says so.
     pub fn new(servers: usize) -> Self {
-        Setup { servers, replicas: 2, min_replicas: 2, chunk_bytes: 2, is_timed: false, is_synchronous: false, client_timers: |_| false, slow_disks: false, early: false }
+        Setup {
+            servers,
+            replicas: 2,
+            min_replicas: 2,
+            chunk_bytes: 2,
+            is_timed: false,
+            is_synchronous: false,
+            client_timers: |_| false,
+            slow_disks: false,
+            early: false,
+        }
     }
 
     /// Returns a system whose clients retry when nothing else can happen.
@@ -162,7 +177,8 @@ impl Setup {
         let prologue = (1..=self.servers).map(|id| (Id::from(id), first.clone())).collect();
         let master = MasterHost { master: Master::new(settings).expect(VALID), prologue, timeouts: self.is_timed };
         let server = ServerHost { server, heartbeats: self.is_timed, is_slow: self.slow_disks };
-        let client = ClientHost { client: Client::new(Id::from(0), 0, settings).expect(VALID), expires: self.client_timers };
+        let client =
+            ClientHost { client: Client::new(Id::from(0), 0, settings).expect(VALID), expires: self.client_timers };
         let mut processes = vec![Role::First(master)];
         processes.extend(vec![Role::Second(Role::First(server)); self.servers]);
         processes.extend(vec![Role::Second(Role::Second(client)); clients]);
@@ -217,22 +233,18 @@ fn crashing(process: usize, system: Gfs) -> Gfs {
     system.firings(1).network(network().loss(Limit::Unlimited)).crash_recovery(among(process..=process))
 }
 
-fn master_crashes() -> Gfs {
-    let system = Setup::new(2).degraded().retrying().system(&[&[APPEND]]);
-    crashing(0, at_server(1, &[ServerInput::Heartbeat], system))
+/// The primary is suspected falsely, and the secondary alone may take writes.
+fn suspected(clients: &[&[Operation]]) -> Gfs {
+    at_master(&[suspect(2)], Setup::new(2).degraded().system(clients))
 }
 
-fn suspecting(system: Gfs) -> Gfs {
-    at_master(&[suspect(2)], at_server(2, &[ServerInput::Heartbeat], system))
+fn recovering(system: Gfs) -> Gfs {
+    restoring(live(1, system))
 }
 
 fn expiring() -> Gfs {
     let system = Setup::new(2).system(&[&[APPEND, APPEND]]);
     at_master(&[MasterInput::Tick], at_server(2, &[ServerInput::Heartbeat, ServerInput::Clock(1)], system))
-}
-
-fn slow_disks() -> Gfs {
-    crashing(1, Setup { slow_disks: true, ..Setup::new(2) }.retrying().system(&[&[APPEND]]))
 }
 
 fn namespace() -> Gfs {
@@ -241,7 +253,8 @@ fn namespace() -> Gfs {
     let queries = [create.clone(), Query::Rename(old, Clone::clone(&new)), create, Query::Delete(new)];
     let system = Setup::new(0).system(&[&queries.map(Operation::Query)]).network(network().duplication(2));
     live(4, system).finally("each change has taken effect once").processes(|all| {
-        let listing = properties::master(&all).map(|master| master.read(0, &Query::List { directory: None, after: None }));
+        let listing =
+            properties::master(&all).map(|master| master.read(0, &Query::List { directory: None, after: None }));
         format!("{listing:?}") == r#"Some(Ok(Paths(["/file", "/old"])))"#
     })
 }

@@ -23,9 +23,7 @@ pub fn suite() -> Suite {
         disks(&all).flat_map(|(_, disk)| disk.replicas.values()).all(|replica| replica.cells.len() <= 2)
     });
     let loss = before_writing(damaged(setup(2).system(&[&[APPEND]])));
-    let loss = loss.explore_while("until the second round ends").processes(|all| {
-        master(&all).is_none_or(|master| chunk(&all).proposed < 2 || !master.rounds.is_empty())
-    });
+    let loss = loss.explore_while("at most two rounds").processes(|all| chunk(&all).proposed <= 2);
     let stale = Setup { replicas: 1, ..setup(2).degraded() }.system(&[&[APPEND]]);
     let stale = before_writing(at_master(&[suspect(1)], at_server(1, &[ServerInput::Heartbeat], stale)));
     let instance = |config, system, steps| conformance(config, system).taking(steps).besides(UNSEEN);
@@ -34,7 +32,11 @@ pub fn suite() -> Suite {
     let sampled = conformance("MCGfs", at_master(&[suspect(3), suspect(1)], damaged(faulty)));
     let constants = [("N", 3), ("MaxVersion", 40), ("MaxWrites", 40), ("MaxLosses", 2)];
     Suite {
-        instances: vec![instance("MCGfsOrder", appends, 60), instance("MCGfsLoss", loss, 1), instance("MCGfs", stale, 1)],
+        instances: vec![
+            instance("MCGfsOrder", appends, 60),
+            instance("MCGfsLoss", loss, 38),
+            instance("MCGfs", stale, 16),
+        ],
         walks: 20,
         sampled: vec![constants.into_iter().fold(sampled, |check, (name, value)| check.constant(name, number(value)))],
         mutants: Vec::new(),
@@ -134,7 +136,8 @@ fn state(view: &View<'_, Process, History>) -> State {
         record([("version", number(version)), ("data", data(&cells))])
     };
     let session = |id| {
-        let (version, next) = server(&view.processes, id).and_then(|host| host.writes.get(&1).copied()).unwrap_or((0, 0));
+        let (version, next) =
+            server(&view.processes, id).and_then(|host| host.writes.get(&1).copied()).unwrap_or((0, 0));
         record([("version", number(version)), ("next", number(next))])
     };
     let deleted = |id| server(&view.processes, id)?.server.deleted.get(&1).copied();

@@ -159,7 +159,15 @@ impl ChunkServer {
         out.wire(self.master, Message::Stored { epoch: state.epoch, handle, version: state.version(handle) });
     }
 
-    fn on_advance(&self, me: Id, state: &mut State, handle: Handle, base: Version, version: Version, out: &mut Out<Self>) {
+    fn on_advance(
+        &self,
+        me: Id,
+        state: &mut State,
+        handle: Handle,
+        base: Version,
+        version: Version,
+        out: &mut Out<Self>,
+    ) {
         if state.version(handle) >= version {
             self.confirm(state, handle, out);
         } else if state.version(handle) >= base && !state.has_begun(handle, version) {
@@ -280,7 +288,9 @@ impl ChunkServer {
             // Without this: mutant obeys_earlier_epoch.
             Message::Advance { epoch, .. } | Message::Copy { epoch, .. } if epoch != state.epoch => {}
             Message::Advance { handle, base, version, .. } => self.on_advance(me, state, handle, base, version, out),
-            Message::Copy { handle, version, .. } if state.version(handle) >= version => self.confirm(state, handle, out),
+            Message::Copy { handle, version, .. } if state.version(handle) >= version => {
+                self.confirm(state, handle, out)
+            }
             Message::Copy { handle, version, sources, .. } if !state.has_begun(handle, version) => {
                 state.sessions.remove(&handle);
                 state.copying.insert(handle);

@@ -129,7 +129,7 @@ pub struct State {
     changes: BTreeSet<Ticket>,
     /// The locations for reading and for writing, by file and index.
     cache: BTreeMap<((FileId, bool), u32), Location>,
-    /// Whether a query has timed out since the master's last reply.
+    /// Whether a read-only query has timed out since the master's last reply.
     is_master_silent: bool,
 }
 
@@ -179,7 +179,9 @@ impl Client {
                     out.indicate(me, Indication::Unanswered(open.number, ticket, query.clone()));
                 }
                 out.wire(self.master, Message::Ask { ticket, floor, user: self.user, query });
-                Self::enter(state, ticket, Phase::Asking, self.settings.timeout, out);
+                // A repeated query is harmless, unlike a repeated mutation, so it need not wait as long.
+                let timeout = (self.settings.timeout / 4).max(self.settings.heartbeat);
+                Self::enter(state, ticket, Phase::Asking, timeout, out);
             }
         }
     }
@@ -283,7 +285,7 @@ impl Client {
         match open.phase.clone() {
             Phase::Transferring(location) | Phase::Writing(location) => self.fail(me, state, ticket, &location, out),
             phase => {
-                state.is_master_silent |= phase == Phase::Asking;
+                state.is_master_silent |= phase == Phase::Asking && open.query().is_read_only();
                 self.locate(me, state, ticket, out);
             }
         }
@@ -307,7 +309,9 @@ impl Actor for Client {
         let state = state.to_mut();
         match event {
             Event::Request(Request::Start(number, operation)) => self.on_operation(me, state, number, operation, out),
-            Event::Request(Request::Transferred(data, succeeded)) => self.on_transferred(me, state, data, succeeded, out),
+            Event::Request(Request::Transferred(data, succeeded)) => {
+                self.on_transferred(me, state, data, succeeded, out)
+            }
             Event::Request(Request::Cancel(ticket)) => Self::end(me, state, ticket, Err(Error::TimedOut), out),
             Event::Request(Request::Shadowed(ticket, result)) => self.on_reply(me, state, ticket, result, out),
             Event::Wire(Message::Reply(ticket, result)) => {

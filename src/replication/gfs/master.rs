@@ -83,7 +83,9 @@ impl State {
                 match (self.saved.chunks[&handle].version, self.holders(handle)) {
                     (0, _) => Ok(Answer::Hole),
                     (_, replicas) if replicas.is_empty() => Err(Error::Unavailable),
-                    (version, replicas) => Ok(Answer::Chunk(Location { index, handle, version, replicas, lease: None })),
+                    (version, replicas) => {
+                        Ok(Answer::Chunk(Location { index, handle, version, replicas, lease: None }))
+                    }
                 }
             }
             _ => Err(Error::Denied),
@@ -128,7 +130,9 @@ impl Master {
     ) {
         let mut freed = Vec::new();
         let changed = match query {
-            Query::Create(path, others) => state.saved.once(client, ticket, floor, |all| all.create(path, user, others)),
+            Query::Create(path, others) => {
+                state.saved.once(client, ticket, floor, |all| all.create(path, user, others))
+            }
             Query::Rename(from, to) => state.saved.once(client, ticket, floor, |all| all.rename(&from, to, user)),
             Query::Delete(path) => state.saved.once(client, ticket, floor, |all| all.delete(&path, user, &mut freed)),
             Query::Lease { file, index, or_last, failed } => {

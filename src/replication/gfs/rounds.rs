@@ -78,7 +78,6 @@ impl Master {
     pub(super) fn tend(&self, state: &mut State, handle: Handle, out: &mut Out<Self>) -> bool {
         if let Some(round) = state.rounds.get(&handle).cloned() {
             if state.is_viable(handle, &round) {
-                // Without this: mutant grants_before_version_is_stored.
                 if !round.pending.is_empty() {
                     return false;
                 }
@@ -187,7 +186,12 @@ impl Master {
         out.save(state.saved.clone());
     }
 
-    pub(super) fn reply_to_waiting(state: &mut State, handle: Handle, result: Result<Answer, Error>, out: &mut Out<Self>) {
+    pub(super) fn reply_to_waiting(
+        state: &mut State,
+        handle: Handle,
+        result: Result<Answer, Error>,
+        out: &mut Out<Self>,
+    ) {
         for (client, ticket, _) in state.waiting.remove(&handle).into_iter().flatten() {
             out.wire(client, Message::Reply(ticket, result.clone()));
         }

@@ -76,7 +76,9 @@ impl Cell {
             for id in 1..=5 {
                 for indication in std::mem::take(&mut self.cluster.told[id]) {
                     match indication {
-                        Either::Second(Either::First(task)) => self.server(id, chunk_server::Request::Done(task, Ok(0))),
+                        Either::Second(Either::First(task)) => {
+                            self.server(id, chunk_server::Request::Done(task, Ok(0)))
+                        }
                         Either::Second(Either::Second(Indication::Transfer(0, attempt, _))) => {
                             self.client(id, client::Request::Transferred(attempt, true));
                         }
@@ -113,7 +115,9 @@ impl Cell {
 #[test]
 fn six_appends_fill_three_chunks_in_the_order_of_arrival() {
     let mut cell = Cell::new(settings());
-    (1..=6).for_each(|record| cell.client(4 + record as usize % 2, client::Request::Start(record, Operation::Append(1, 1))));
+    (1..=6).for_each(|record| {
+        cell.client(4 + record as usize % 2, client::Request::Start(record, Operation::Append(1, 1)))
+    });
     // The order in which the records arrive at the first, the second and the third primary.
     for record in [&[1, 2, 3, 4, 5, 6][..], &[4, 5, 3, 6], &[6, 3]].concat() {
         cell.settle();
@@ -171,7 +175,9 @@ fn a_lease_is_renewed_while_it_is_used_and_replaced_once_it_has_expired() {
 #[test]
 fn the_namespace_enforces_rights_and_lists_in_pages() {
     let mut cell = Cell::new(settings());
-    for (name, others) in [("/d/none", Access::None), ("/d/read", Access::Read), ("/d.", Access::Write), ("/e", Access::Write)] {
+    for (name, others) in
+        [("/d/none", Access::None), ("/d/read", Access::Read), ("/d.", Access::Write), ("/e", Access::Write)]
+    {
         cell.ask(4, Query::Create(path(name), others)).unwrap();
     }
     assert_eq!(cell.run(5, Operation::Read(2, 0)), Err(Error::Denied));
@@ -180,7 +186,8 @@ fn the_namespace_enforces_rights_and_lists_in_pages() {
     assert_eq!(cell.ask(5, Query::Rename(path("/d/read"), path("/x"))), Err(Error::Denied));
     assert_eq!(cell.ask(4, Query::Rename(path("/d/read"), path("/e"))), Err(Error::Exists));
     assert_eq!(cell.ask(4, Query::Delete(path("/x"))), Err(Error::NotFound));
-    let list = |directory: &str, after: Option<&str>| Query::List { directory: Some(path(directory)), after: after.map(path) };
+    let list =
+        |directory: &str, after: Option<&str>| Query::List { directory: Some(path(directory)), after: after.map(path) };
     assert_eq!(cell.ask(5, list("/d", None)), Ok(Answer::Paths(vec![path("/d/none"), path("/d/read")])));
     assert_eq!(cell.ask(5, list("/d", Some("/d/none"))), Ok(Answer::Paths(vec![path("/d/read")])));
     (0..300).for_each(|number| _ = cell.ask(4, Query::Create(path(&format!("/m/{number}")), Access::Read)));
@@ -191,14 +198,18 @@ fn the_namespace_enforces_rights_and_lists_in_pages() {
 #[test]
 fn invalid_paths_sizes_and_settings_are_refused() {
     use PathError::*;
-    let bad = [("", Relative), ("a", Relative), ("/", EmptyComponent), ("/a/", EmptyComponent), ("/.", Dots), ("/\0", Nul)];
+    let bad =
+        [("", Relative), ("a", Relative), ("/", EmptyComponent), ("/a/", EmptyComponent), ("/.", Dots), ("/\0", Nul)];
     bad.into_iter().for_each(|(path, error)| assert_eq!(path.parse::<Path>(), Err(error)));
     assert!("/a".repeat(512).parse::<Path>().is_ok() && "/..a/ü".parse::<Path>().is_ok());
     assert!(serde_json::from_str::<Path>("\"/..\"").is_err());
     let mut cell = Cell::new(settings());
     assert_eq!(cell.run(4, Operation::Append(1, 3)), Err(Error::Size { bytes: 3, limit: 2 }));
     assert_eq!(cell.run(4, Operation::Append(1, 0)), Err(Error::Size { bytes: 0, limit: 2 }));
-    assert_eq!(cell.run(4, Operation::Write { file: 1, index: 0, offset: 1, bytes: 2 }), Err(Error::Size { bytes: 2, limit: 1 }));
+    assert_eq!(
+        cell.run(4, Operation::Write { file: 1, index: 0, offset: 1, bytes: 2 }),
+        Err(Error::Size { bytes: 2, limit: 1 })
+    );
     assert_eq!(cell.write(u32::MAX), Err(Error::FileTooLarge));
     let changes: [(&str, fn(&mut Settings)); 9] = [
         ("chunk_bytes (0)", |all| all.chunk_bytes = 0),
@@ -275,5 +286,8 @@ fn a_client_turns_to_a_shadow_and_gives_up_at_its_deadline() {
     assert_eq!(client.request(stat(9)).indications, []);
     let expired = client.step(Input::Timeout(client::Timer::Deadline(ticket(0))));
     assert_eq!(expired.indications, [Indication::Ended(7, Err(Error::TimedOut))]);
-    assert_eq!(client.request(client::Request::Cancel(ticket(2))).indications, [Indication::Ended(9, Err(Error::TimedOut))]);
+    assert_eq!(
+        client.request(client::Request::Cancel(ticket(2))).indications,
+        [Indication::Ended(9, Err(Error::TimedOut))]
+    );
 }

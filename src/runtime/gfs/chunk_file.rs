@@ -50,7 +50,8 @@ impl ChunkFile {
         let file = File::options().read(true).write(true).open(path)?;
         let mut header = [0; 36];
         (&file).read_exact(&mut header)?;
-        let number = |at: usize, bytes: usize| header[at..at + bytes].iter().rev().fold(0, |n, b| n << 8 | u64::from(*b));
+        let number =
+            |at: usize, bytes: usize| header[at..at + bytes].iter().rev().fold(0, |n, b| n << 8 | u64::from(*b));
         let (version, length, tail_checksum) = (number(16, 8), number(24, 4) as usize, number(28, 4) as u32);
         let chunk = ChunkFile { file, path: path.into(), handle, version, length, tail_checksum };
         verify(chunk.header() == header, "the header").map(|()| chunk)

@@ -129,7 +129,8 @@ impl ChunkServer {
                 spawn_blocking(move || replicas.delete(handle, is_damaged).map(|()| vec![Ok(0)])).await?
             }
             Task::Advance { version, create: true, .. } => {
-                spawn_blocking(move || Ok(vec![Ok(replicas.install(handle, &replicas.create(handle, version)?)?)])).await?
+                spawn_blocking(move || Ok(vec![Ok(replicas.install(handle, &replicas.create(handle, version)?)?)]))
+                    .await?
             }
             _ => {
                 let work = |(task, staged): &Queued| (task.clone(), staged.as_ref().map(|staged| staged.bytes.clone()));
@@ -186,7 +187,8 @@ impl ChunkServer {
             if buffer.is_empty() {
                 return spawn_blocking(move || replicas.install(handle, &chunk).map(Ok)).await?;
             }
-            (chunk, buffer) = spawn_blocking(move || chunk.write(start as usize, &buffer).map(|()| (chunk, buffer))).await??;
+            (chunk, buffer) =
+                spawn_blocking(move || chunk.write(start as usize, &buffer).map(|()| (chunk, buffer))).await??;
         }
     }
 
@@ -216,7 +218,10 @@ impl ChunkServer {
         let room = self.staging.reserve(bytes).await;
         let mut next = None;
         if let Some((&server, rest)) = chain.split_first() {
-            next = Some((server, self.peers.call(server, &Call::Push { data, bytes, checksum, chain: rest.to_vec() }).await?));
+            next = Some((
+                server,
+                self.peers.call(server, &Call::Push { data, bytes, checksum, chain: rest.to_vec() }).await?,
+            ));
         }
         let (mut buffer, mut hasher) = (Vec::with_capacity(bytes as usize), crc32fast::Hasher::new());
         while buffer.len() < bytes as usize {
@@ -259,7 +264,12 @@ impl ChunkServer {
         result.ok()?
     }
 
-    async fn send_range(&self, stream: &mut TcpStream, replica: (Handle, Version), mut range: Range<usize>) -> io::Result<()> {
+    async fn send_range(
+        &self,
+        stream: &mut TcpStream,
+        replica: (Handle, Version),
+        mut range: Range<usize>,
+    ) -> io::Result<()> {
         let mut buffer = Vec::new();
         while let Some((length, piece)) = self.read(replica, range.clone(), &mut buffer).await {
             flow::send(stream, &Some(Piece { bytes: piece.len() as u32, replica_bytes: length as u32 })).await?;

@@ -74,7 +74,8 @@ async fn dispatch(node: NodeHandle, open: Arc<Open>) {
         while cancellations.try_join_next().is_some() {}
         if let Some(ticket) = ticket.filter(|_| !is_wanted) {
             let node = node.clone();
-            cancellations.spawn(async move { request(&node, Either::Second(Either::Second(Request::Cancel(ticket)))).await });
+            cancellations
+                .spawn(async move { request(&node, Either::Second(Either::Second(Request::Cancel(ticket)))).await });
         }
     }
 }
@@ -193,7 +194,12 @@ impl Client {
         Ok(self.0.node.request(Either::Second(Either::Second(request))).await?)
     }
 
-    pub(super) async fn run(&self, path: &str, operation: Operation, mut payload: Payload<'_>) -> Result<Answer, Error> {
+    pub(super) async fn run(
+        &self,
+        path: &str,
+        operation: Operation,
+        mut payload: Payload<'_>,
+    ) -> Result<Answer, Error> {
         let _turn = self.0.turns.acquire().await;
         let (number, (sender, mut indications)) = (self.0.numbers.fetch_add(1, Relaxed), mpsc::unbounded_channel());
         self.0.open.lock().insert(number, sender);

@@ -59,7 +59,8 @@ impl Endpoint {
     /// Fails if a port cannot be bound.
     pub async fn bind(address: &Address) -> Result<Self, Error> {
         let named = |error: io::Error| io::Error::new(error.kind(), format!("cannot bind {}: {error}", address.data));
-        let (control, data) = (Tcp::bind(&address.control).await?, TcpListener::bind(&address.data).await.map_err(named)?);
+        let (control, data) =
+            (Tcp::bind(&address.control).await?, TcpListener::bind(&address.data).await.map_err(named)?);
         let address = Address::new(control.address().to_string(), data.local_addr()?.to_string());
         Ok(Endpoint { control, data, address })
     }

@@ -138,7 +138,8 @@ impl File {
             return Err(self.error(gfs::Error::Size { bytes: record.len() as u64, limit }));
         }
         let frame = records::frame(self.id, self.client.new_record_id(), record);
-        match self.client.run(&self.path, Operation::Append(self.id, frame.len() as u32), Payload::Push(&frame)).await? {
+        match self.client.run(&self.path, Operation::Append(self.id, frame.len() as u32), Payload::Push(&frame)).await?
+        {
             Answer::Written { index, offset } => Ok(u64::from(index) * self.chunk_bytes() + u64::from(offset)),
             _ => unreachable!("an append ends with its place"),
         }

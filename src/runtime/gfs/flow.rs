@@ -108,7 +108,8 @@ impl Peers {
 
     fn take_idle(&self, peer: Id) -> Option<TcpStream> {
         let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_open = |stream: &TcpStream| stream.try_read(&mut [0]).is_err_and(|e| e.kind() == io::ErrorKind::WouldBlock);
+        let is_open =
+            |stream: &TcpStream| stream.try_read(&mut [0]).is_err_and(|e| e.kind() == io::ErrorKind::WouldBlock);
         std::iter::from_fn(|| idle.get_mut(&peer)?.pop()).find(is_open)
     }
 
@@ -143,7 +144,8 @@ impl Peers {
     /// Pushes data along a chain of servers. Returns `true` if all have it.
     pub async fn push(&self, data: Attempt, chain: &[Id], bytes: &[u8]) -> io::Result<bool> {
         let Some((&first, rest)) = chain.split_first() else { return Ok(true) };
-        let call = Call::Push { data, bytes: bytes.len() as u32, checksum: crc32fast::hash(bytes), chain: rest.to_vec() };
+        let call =
+            Call::Push { data, bytes: bytes.len() as u32, checksum: crc32fast::hash(bytes), chain: rest.to_vec() };
         let mut stream = self.call(first, &call).await?;
         within(self.timeout, stream.write_all(bytes)).await?;
         self.response(first, stream).await
@@ -157,7 +159,8 @@ impl Peers {
         (start, end): (u32, u32),
         buffer: &mut Vec<u8>,
     ) -> io::Result<u32> {
-        let (mut stream, mut left) = (self.call(server, &Call::Read { handle, version, start, end }).await?, end - start);
+        let (mut stream, mut left) =
+            (self.call(server, &Call::Read { handle, version, start, end }).await?, end - start);
         // A silent server must leave time for another replica within the attempt.
         let timeout = self.timeout / 3;
         loop {

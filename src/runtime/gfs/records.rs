@@ -42,7 +42,8 @@ fn checksum(file: FileId, rest: &[u8]) -> [u8; 4] {
 pub(super) fn frame(file: FileId, id: RecordId, record: &[u8]) -> Vec<u8> {
     let (length, client) = ((record.len() as u32).to_le_bytes(), id.client.to_le_bytes());
     let mut frame =
-        [&MAGIC[..], &[0; 4], &length, &client, &id.incarnation.to_le_bytes(), &id.number.to_le_bytes(), record].concat();
+        [&MAGIC[..], &[0; 4], &length, &client, &id.incarnation.to_le_bytes(), &id.number.to_le_bytes(), record]
+            .concat();
     let checksum = checksum(file, &frame[8..]);
     frame[4..8].copy_from_slice(&checksum);
     frame
@@ -70,7 +71,8 @@ impl Records {
     async fn has(&mut self, bytes: usize) -> Result<bool, Error> {
         if self.buffer.len() - self.used < bytes && !self.is_at_end {
             let (mut more, wanted) = (Vec::new(), bytes.max(READ_AHEAD));
-            self.is_at_end = self.file.read_at(self.start + self.buffer.len() as u64, wanted, &mut more).await? < wanted;
+            self.is_at_end =
+                self.file.read_at(self.start + self.buffer.len() as u64, wanted, &mut more).await? < wanted;
             self.buffer.drain(..self.used);
             self.buffer.append(&mut more);
             (self.start, self.used) = (self.start + self.used as u64, 0);
@@ -93,7 +95,8 @@ impl Records {
             if self.buffer[self.used..].starts_with(&MAGIC) && bytes <= PUSH_BYTES_MAX && self.has(bytes).await? {
                 let frame = &self.buffer[self.used..][..bytes];
                 if frame[4..8] == checksum(self.file.id, &frame[8..]) {
-                    let (client, incarnation, number) = (self.number(12, 4) as u32, self.number(16, 8), self.number(24, 8));
+                    let (client, incarnation, number) =
+                        (self.number(12, 4) as u32, self.number(16, 8), self.number(24, 8));
                     let (id, offset) = (RecordId { client, incarnation, number }, self.start + self.used as u64);
                     self.used += bytes;
                     return Ok(Some(Record { id, offset, bytes: frame[RECORD_HEADER_BYTES..].to_vec() }));

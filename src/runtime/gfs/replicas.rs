@@ -166,7 +166,9 @@ impl Replicas {
 /// Separates a full disk, which loses nothing, from other errors.
 pub(super) fn unless_full<T>(result: io::Result<T>) -> io::Result<Result<T, Failure>> {
     match result {
-        Err(error) if matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded) => Ok(Err(Failure::Full)),
+        Err(error) if matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded) => {
+            Ok(Err(Failure::Full))
+        }
         result => result.map(Ok),
     }
 }

@@ -169,7 +169,9 @@ async fn bad_input_gets_typed_errors_and_changes_nothing() {
     let fixture = Fixture::start(1, 0, 2).await;
     let (owner, guest) = (fixture.client(), &fixture.clients[1]);
     let long = format!("/{}", "a".repeat(1024));
-    for (path, reason) in [("/a/../b", PathError::Dots), ("/a//b", PathError::EmptyComponent), (&long, PathError::TooLong(1025))] {
+    for (path, reason) in
+        [("/a/../b", PathError::Dots), ("/a//b", PathError::EmptyComponent), (&long, PathError::TooLong(1025))]
+    {
         assert!(matches!(owner.create(path).await, Err(Error::Path(found)) if found == reason));
     }
     let file = owner.create_with("/d/file", Access::Read).await.unwrap();

@@ -36,7 +36,14 @@ impl Job {
         output: impl Into<PathBuf>,
     ) -> Self {
         let inputs = inputs.into_iter().map(Into::into).collect();
-        Job { program: program.into(), inputs, output: output.into(), partitions: 8, split_bytes: 64 << 20, is_in_gfs: false }
+        Job {
+            program: program.into(),
+            inputs,
+            output: output.into(),
+            partitions: 8,
+            split_bytes: 64 << 20,
+            is_in_gfs: false,
+        }
     }
 
     /// Takes the inputs and the output as paths in GFS. The [client](Client::with_gfs) and every
@@ -60,7 +67,7 @@ impl Job {
         let size = NonZeroU64::new(self.split_bytes).ok_or(Error::EmptySplits)?;
         let splits = files::split(storage, &self.inputs, size, self.partitions)?.into_iter().map(Data::Split).collect();
         let output = Output(storage.absolute(&self.output)?);
- let program = Plan { program: self.program, output, is_in_gfs: self.is_in_gfs };
+        let program = Plan { program: self.program, output, is_in_gfs: self.is_in_gfs };
         Ok(protocol::Job { program, splits, partitions: self.partitions })
     }
 }
@@ -153,7 +160,7 @@ impl Client {
 impl Session {
     async fn run(&mut self, job: Job, progress: &mut (dyn FnMut(Progress) + Send)) -> JobResult {
         let storage = storage::select(job.is_in_gfs, self.gfs.as_ref())?;
- let inputs = storage.clone();
+        let inputs = storage.clone();
         let job = blocking(move || Ok(job.plan(&*inputs))).await??;
         loop {
             if !self.is_ready

@@ -151,7 +151,7 @@ impl Executor {
             (Phase::Map, [Data::Split(split)], Some(partitions)) => {
                 let (split, output) = (split.clone(), attempt.path(&self.directory));
                 let run = move || program.run_map(&*storage, &split, partitions, self.buffer_bytes, &scratch, &output);
- blocking(run).await?;
+                blocking(run).await?;
             }
             (Phase::Map, ..) => return Err(io::Error::other("a map needs one split and at least one partition")),
             (Phase::Reduce, ..) => {
@@ -161,7 +161,15 @@ impl Executor {
                     Err(holder) => return Ok(Outcome::Unreachable(holder)),
                 };
                 let name = attempt.file_name();
-                blocking(move || storage.write(&plan.output, &name, &scratch, Box::new(|file| program.run_reduce(runs, &scratch, file)))).await?;
+                blocking(move || {
+                    storage.write(
+                        &plan.output,
+                        &name,
+                        &scratch,
+                        Box::new(|file| program.run_reduce(runs, &scratch, file)),
+                    )
+                })
+                .await?;
             }
         }
         Ok(Outcome::Done(Data::Written(attempt)))

@@ -41,7 +41,12 @@ pub(super) fn absolute(path: &Path) -> io::Result<PathBuf> {
 }
 
 /// Divides files into splits. A directory stands for its files, except those whose names begin with `_` or `.`.
-pub(super) fn split(storage: &dyn Storage, inputs: &[PathBuf], size: NonZeroU64, partitions: u32) -> Result<Vec<Split>, Error> {
+pub(super) fn split(
+    storage: &dyn Storage,
+    inputs: &[PathBuf],
+    size: NonZeroU64,
+    partitions: u32,
+) -> Result<Vec<Split>, Error> {
     let mut files = Vec::new();
     for input in inputs {
         files.extend(storage.list(input)?);
@@ -73,7 +78,11 @@ pub(super) fn list(input: &Path) -> io::Result<Vec<PathBuf>> {
 
 impl Split {
     /// Calls `visit` with each line. Its errors get the file and the offset.
-    pub(super) fn read(&self, storage: &dyn Storage, mut visit: impl FnMut(Record<'_>) -> io::Result<()>) -> io::Result<()> {
+    pub(super) fn read(
+        &self,
+        storage: &dyn Storage,
+        mut visit: impl FnMut(Record<'_>) -> io::Result<()>,
+    ) -> io::Result<()> {
         let mut offset = self.start;
         let mut read = || {
             // The previous byte shows whether a line begins exactly at the start.
