@@ -97,6 +97,13 @@ fn words_are_counted_although_workers_fail() {
 }
 
 #[test]
+fn files_and_records_survive_killed_servers_and_damage() {
+    let ended = Command::new(env!("CARGO_BIN_EXE_gfs")).arg("4").output().expect("it starts");
+    let (output, errors) = (String::from_utf8_lossy(&ended.stdout), String::from_utf8_lossy(&ended.stderr));
+    assert!(ended.status.success() && output.contains("the damage is repaired"), "{output}{errors}");
+}
+
+#[test]
 fn processes_that_share_a_page_lose_no_update() {
     assert_eq!(run(env!("CARGO_BIN_EXE_shared_memory")), "lazy: [100, 100, 100, 300]\neager: [100, 100, 100, 300]\n");
 }

@@ -73,6 +73,7 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("primary_backup", "primary-backup replication", "passive-replication"),
     ("chain", "chain replication", "chain-replication"),
     ("dynamo", "Dynamo", "leaderless sloppy-quorum hinted-handoff"),
+    ("gfs", "Google File System", "record-append distributed-file-system"),
     ("last_writer", "last-writer-wins (LWW) map", "lww lww-map last-writer-wins"),
     ("multi_value", "multi-value register (MVR) map", "mvr mv-register"),
     ("merged", "state-based CRDT replication", "state-based cvrdt anti-entropy"),

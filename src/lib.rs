@@ -43,7 +43,7 @@
 //! | [`detector`] | failure detectors |
 //! | [`election`] | leader election |
 //! | [`mutex`] | mutual exclusion |
-//! | [`replication`] | state machine, primary-backup and chain replication; Dynamo |
+//! | [`replication`] | state machine, primary-backup and chain replication; Dynamo; GFS |
 //! | [`crdt`] | CRDTs and operational transformation |
 //! | [`snapshot`] | consistent global snapshots |
 //! | [`batch`] | MapReduce |

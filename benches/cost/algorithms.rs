@@ -3,7 +3,7 @@
 use crate::workloads::{
     Broadcasts, Bytes, Commits, CriticalSections, InTurn, Keys, Requests, Stream, TimedWrites, Transfers,
 };
-use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, whole};
+use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, gfs, run, whole};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use synod::broadcast::{agreed::Agreed, best_effort::BestEffort, causal::Causal, eager::Eager, fifo::Fifo};
@@ -73,7 +73,7 @@ impl Algorithm {
 
 /// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
 pub fn all() -> Vec<Algorithm> {
-    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, services]
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, files, services]
         .iter()
         .flat_map(|family| family())
         .collect()
@@ -348,6 +348,10 @@ fn mutexes() -> Vec<Algorithm> {
 
 fn batches() -> Vec<Algorithm> {
     vec![Algorithm::new("map_reduce", |load| run(batch::process, batch::Jobs::default(), changes, load))]
+}
+
+fn files() -> Vec<Algorithm> {
+    vec![Algorithm::new("gfs", |load| run(gfs::process, gfs::Appends, whole, load)).needing_all()]
 }
 
 fn registers() -> Vec<Algorithm> {

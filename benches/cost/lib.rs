@@ -7,6 +7,7 @@
 pub mod algorithms;
 mod batch;
 mod cluster;
+mod gfs;
 mod value;
 pub mod workloads;
 

@@ -70,6 +70,8 @@ pub enum Problem {
     Snapshot,
     /// Batch jobs, with the coordinator at process [`SERVER`].
     Batch,
+    /// Record appends to a file, with the master at process [`SERVER`] and the client at the last process.
+    Appends,
 }
 
 /// The order in which messages are delivered.

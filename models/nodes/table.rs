@@ -38,6 +38,7 @@ use synod::register::{
     announcing::Announcing, bitwise::Bitwise, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
     many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
 };
+use synod::replication::gfs::{self, ChunkServer, Master};
 use synod::replication::{active::Active, chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, view::View};
 use synod::service::job_handler::JobHandler;
 use synod::shared_memory::{atomic_snapshot::AtomicSnapshot, ownership::Ownership, single_copy};
@@ -252,6 +253,8 @@ pub fn deployments() -> Vec<Deployment> {
         chandy_lamport: Problem::Snapshot, Transport, Faults { stops: Tolerance::None, stopped: 0, ..STOPS } =>
             Stack::new(ChandyLamport::new(n, Counting(n)), PerfectLinks::new().in_order());
 
+        gfs: Problem::Appends, Transport, Faults { stopped: 1, ..RECOVERS } => gfs(n, id);
+
         map_reduce: Problem::Batch, Transport, RECOVERS => map_reduce(id);
 
         job_handler: Problem::Jobs, Transport, RECOVERS => JobHandler::asynchronous(|job: P| job, 1 << 14);
@@ -267,6 +270,19 @@ fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {
     match id {
         SERVER => Role::First(Coordinator::new(3 * DELAY, 2 * DELAY)),
         _ => Role::Second(Worker::new(Id::from(SERVER), DELAY / 2)),
+    }
+}
+
+fn gfs(n: usize, id: usize) -> Role<Master, Role<ChunkServer, gfs::Client>> {
+    const VALID: &str = "the settings are valid";
+    let mut settings = gfs::Settings::default();
+    (settings.chunk_bytes, settings.record_bytes) = (4_096, 1);
+    (settings.heartbeat, settings.timeout, settings.lease) = (DELAY / 2, 4 * DELAY, 10 * DELAY);
+    settings.deadline = 100_000 * DELAY;
+    match id {
+        SERVER => Role::First(Master::new(settings).expect(VALID)),
+        _ if id + 1 < n => Role::Second(Role::First(ChunkServer::new(Id::from(SERVER), settings).expect(VALID))),
+        _ => Role::Second(Role::Second(gfs::Client::new(Id::from(SERVER), 0, settings).expect(VALID))),
     }
 }
 

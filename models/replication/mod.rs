@@ -3,6 +3,7 @@
 pub mod active;
 pub mod chain;
 pub mod dynamo;
+pub mod gfs;
 pub mod nondeterminism;
 pub mod primary_backup;
 pub mod restarts;
@@ -10,5 +11,5 @@ pub mod views;
 
 /// Returns the algorithms of this family.
 pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![active::algorithm(), primary_backup::algorithm(), chain::algorithm(), dynamo::algorithm()]
+    vec![active::algorithm(), primary_backup::algorithm(), chain::algorithm(), dynamo::algorithm(), gfs::algorithm()]
 }

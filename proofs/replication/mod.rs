@@ -1,3 +1,4 @@
 //! Harnesses for replication.
 
 mod dynamo;
+mod gfs;

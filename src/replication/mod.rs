@@ -3,7 +3,8 @@
 //!
 //! [`active`] (state machine replication) delivers the commands to each replica by a broadcast. In [`primary_backup`]
 //! and [`chain`], one member of a [`view`] orders them. [`dynamo`] orders nothing: it keeps concurrent writes as
-//! siblings, and so stays available during partitions.
+//! siblings, and so stays available during partitions. [`gfs`] replicates the chunks of large files, each under a
+//! primary with a lease.
 //!
 //! Replicas stay equal if they apply the same commands in the same order. A state machine that tolerates reordered or
 //! missing commands needs less. The table shows whether the replicas converge over each kind of broadcast:
@@ -20,6 +21,7 @@
 pub mod active;
 pub mod chain;
 pub mod dynamo;
+pub mod gfs;
 pub mod group;
 pub mod primary_backup;
 pub mod raid;

@@ -11,6 +11,7 @@
 //! | [`replica`] | state machine replication behind one handle |
 //! | [`map_reduce`] | MapReduce jobs on files |
 //! | [`clock`] | a node's clock with an error bound, from NTP servers or the system clock |
+//! | [`gfs`] | a distributed file system |
 //! | [`store`] | node storage: the state of one process that survives a crash (not the key-value store) |
 //! | [`transport`] | message transport between nodes, over TCP or in memory |
 //! | [`core`] | the sans-I/O core of a process, for your own event loop |
@@ -23,6 +24,7 @@
 pub mod batch;
 pub mod clock;
 pub mod core;
+pub mod gfs;
 pub mod map_reduce;
 pub mod node;
 mod one_line;

@@ -20,8 +20,8 @@
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
 //! | batch jobs | `Batch.tla` | |
 //!
-//! The specifications with a limit search all orders or all subsets. Records of `commit_wait` and `chandy_lamport` are
-//! not checked; the verdict gives the reason.
+//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `chandy_lamport` and
+//! `gfs` are not checked; the verdict gives the reason.
 
 pub mod batch;
 pub mod commit;
@@ -161,6 +161,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Siblings { fresh } => siblings::map(fresh, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
         Problem::Batch => batch::map(&typed(history)),
+        Problem::Appends => return Err(Unmapped::Unknown("Gfs.tla needs the contents of the replicas")),
         Problem::Snapshot => {
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }

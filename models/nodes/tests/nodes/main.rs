@@ -143,7 +143,7 @@ fn replay(row: Deployment, directory: &Path) -> Result<(), String> {
     if judgement.nodes.len() != cluster::NODES || judgement.nodes.iter().any(|node| node.unjudged > 0) {
         return Err(format!("records are missing: {:?}", judgement.nodes));
     }
-    let has_no_spec = matches!(row.problem, Problem::Snapshot | Problem::Transaction { clocked: true });
+    let has_no_spec = matches!(row.problem, Problem::Appends | Problem::Snapshot | Problem::Transaction { clocked: true });
     match judgement.spec {
         Verdict::Judged { report, .. } if report.refusal.is_none() && report.pairs > 0 => Ok(()),
         Verdict::Judged { report, .. } => Err(report.to_string()),

@@ -9,6 +9,7 @@ macro_rules! require {
     };
 }
 
+mod appends;
 mod batch;
 mod commit;
 mod consensus;
@@ -80,11 +81,12 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
+        Problem::Appends => Box::<appends::Appends>::default(),
         Problem::Batch => Box::<batch::Jobs>::default(),
     }
 }
 
-pub const ORACLES: [(&str, fn()); 20] = [
+pub const ORACLES: [(&str, fn()); 21] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("stream", stream::rejects),
@@ -104,6 +106,7 @@ pub const ORACLES: [(&str, fn()); 20] = [
     ("siblings", siblings::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
+    ("appends", appends::rejects),
     ("batch", batch::rejects),
 ];
 
