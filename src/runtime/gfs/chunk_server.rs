@@ -100,7 +100,10 @@ impl ChunkServer {
                 indication = indications.next() => {
                     let Some(indication) = indication else { break };
                     let Some(Either::Second(Either::First(task))) = indication.into_inner() else { continue };
-                    let staged = if let Task::Write(mutation) = &task { self.staging.take(mutation.data) } else { None };
+                    let staged = match &task {
+                        Task::Write(mutation) => self.staging.take(mutation.data),
+                        _ => None,
+                    };
                     let (handle, is_busy) = (task.handle(), queues.contains_key(&task.handle()));
                     queues.entry(handle).or_default().push_back((task, staged));
                     if is_busy { continue } else { handle }

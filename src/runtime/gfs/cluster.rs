@@ -159,7 +159,7 @@ impl Cluster {
     pub fn format(&self, node: usize, directory: impl AsRef<Path>) -> Result<(), Error> {
         let mut store = Store::create(directory.as_ref().join("node"), &self.owner(node)?)?;
         if node >= self.group() {
-            // If the node replaces one that has lost its disk, its epochs or incarnations must exceed those of that one.
+            // A node that replaces another must have higher epochs or incarnations than that one had.
             let first = if self.is_chunk_server(node) { Either::First(micros()) } else { Either::Second(micros()) };
             store.start()?;
             store.save(&Storage::Actor(Either::Second(first)))?;

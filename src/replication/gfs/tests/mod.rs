@@ -1,6 +1,8 @@
 //! What the systems do not check: the source's examples, the namespace, limits, and long sequences of late messages.
 
-use super::chunk_server::{self, Task};
+mod one_server;
+
+use super::chunk_server;
 use super::client::{self, Indication, Operation};
 use super::master::Timer;
 use super::*;
@@ -256,19 +258,6 @@ fn full_servers_get_no_replica() {
     }
     assert_eq!(cell.master().holders(1), [2, 3].map(Id::from));
     assert_eq!(cell.run(4, Operation::Read(1, 2)), Ok(Answer::Hole));
-}
-
-/// TLC found this run. The new session would repeat serial numbers, which old confirmations would match.
-#[test]
-fn a_late_command_does_not_revive_a_deleted_replica() {
-    let mut server = Process::new(ChunkServer::new(0.into(), settings()).unwrap(), 1, 2);
-    let create = Message::Advance { epoch: 1, handle: 1, base: 0, version: 1 };
-    let task = server.receive(0, create.clone()).indications.remove(0);
-    server.request(chunk_server::Request::Done(task, Ok(0)));
-    assert_eq!(server.receive(0, Message::Delete(1, 1)).indications, []);
-    assert_eq!(server.receive(0, Message::Delete(1, 2)).indications, [Task::Delete(1)]);
-    assert_eq!(server.receive(0, create).indications, []);
-    assert_eq!(server.receive(0, Message::Advance { epoch: 1, handle: 1, base: 2, version: 3 }).indications, []);
 }
 
 #[test]
