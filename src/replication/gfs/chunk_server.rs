@@ -279,7 +279,8 @@ impl ChunkServer {
     fn on_message(&self, me: Id, state: &mut State, from: Id, message: Message, out: &mut Out<Self>) {
         match message {
             Message::Write { data, location, offset, bytes } => {
-                if self.order(state, data, location, (offset, bytes), out).is_none() {
+                let ordered = self.order(state, data, location, (offset, bytes), out);
+                if ordered.is_none() {
                     out.wire(from, Message::Written(data, Err(Failure::Refused)));
                 }
             }
@@ -301,14 +302,14 @@ impl ChunkServer {
                     session.lease = session.lease.max(lease);
                 }
             }
-            Message::Delete(handle, below) => {
-                if (1..below).contains(&state.version(handle)) && !state.has_begun(handle, below) {
-                    // Nothing depends on the chunks of a deleted file.
-                    if below != Version::MAX {
-                        state.deleted.insert(handle, state.version(handle));
-                    }
-                    Self::delete(me, state, handle, out);
+            Message::Delete(handle, below)
+                if (1..below).contains(&state.version(handle)) && !state.has_begun(handle, below) =>
+            {
+                // Nothing depends on the chunks of a deleted file.
+                if below != Version::MAX {
+                    state.deleted.insert(handle, state.version(handle));
                 }
+                Self::delete(me, state, handle, out);
             }
             Message::Poll => {
                 let mut next = self.report(state, 0, out);

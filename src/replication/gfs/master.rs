@@ -258,11 +258,11 @@ impl Actor for Master {
                 self.on_ask(state, (from, user), (ticket, floor), query, out);
             }
             Event::Wire(Message::Heartbeat(heartbeat)) => self.on_heartbeat(state, from, heartbeat, out),
-            Event::Wire(Message::Stored { epoch, handle, version }) => {
-                if state.servers.get(&from).is_some_and(|server| server.epoch == epoch) {
-                    self.on_replica(state, from, handle, version, out);
-                    self.tend(state, handle, out);
-                }
+            Event::Wire(Message::Stored { epoch, handle, version })
+                if state.servers.get(&from).is_some_and(|server| server.epoch == epoch) =>
+            {
+                self.on_replica(state, from, handle, version, out);
+                self.tend(state, handle, out);
             }
             _ => {}
         }

@@ -1,5 +1,7 @@
 //! What the systems do not check: the source's examples, the namespace, limits, and long sequences of late messages.
 
+mod one_client;
+mod one_master;
 mod one_server;
 
 use super::chunk_server;

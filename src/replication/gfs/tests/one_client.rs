@@ -1,0 +1,95 @@
+//! One client: its cache, its timers, and responses that come late.
+
+use super::super::client::{Request, Timer};
+use super::*;
+use crate::step::{Change, Effects};
+
+fn client() -> Process<Client> {
+    Process::new(Client::new(0.into(), 0, settings()).unwrap(), 2, 3)
+}
+
+fn ticket(sequence: u64) -> Ticket {
+    Ticket { incarnation: 1, sequence }
+}
+
+fn attempt(sequence: u64, number: u32) -> Attempt {
+    Attempt { client: 2.into(), ticket: ticket(sequence), number }
+}
+
+fn start(client: &mut Process<Client>, operation: Operation) -> Effects<Client> {
+    client.request(Request::Start(0, operation))
+}
+
+fn locate(client: &mut Process<Client>, sequence: u64, index: u32) -> Effects<Client> {
+    let location = Location { index, handle: index.into(), version: 1, replicas: vec![1.into()], lease: None };
+    client.receive(0, Message::Reply(ticket(sequence), Ok(Answer::Chunk(location))))
+}
+
+fn sets(effects: &Effects<Client>, timer: Timer) -> bool {
+    effects.changes.iter().any(|change| matches!(change, Change::SetTimer(set, _) if *set == timer))
+}
+
+fn asks(effects: &Effects<Client>) -> bool {
+    matches!(effects.sent[..], [(_, Message::Ask { .. })]) && effects.indications.is_empty()
+}
+
+#[test]
+fn the_floor_is_the_oldest_open_change_and_tickets_survive_a_restart() {
+    let mut client = client();
+    let floor = |client: &mut Process<Client>, query| match start(client, Operation::Query(query)).sent[..] {
+        [(_, Message::Ask { floor, .. })] => floor,
+        _ => panic!("no query"),
+    };
+    floor(&mut client, Query::Stat(1));
+    assert_eq!([0, 1].map(|_| floor(&mut client, Query::Delete(path("/a")))), [ticket(1); 2]);
+    client.restart();
+    assert_eq!(floor(&mut client, Query::Delete(path("/a"))), Ticket { incarnation: 2, sequence: 0 });
+}
+
+#[test]
+fn the_cache_serves_one_chunk_to_reads_and_the_last_to_appends_until_it_is_cleared() {
+    let mut client = client();
+    assert!(sets(&start(&mut client, Operation::Read(1, 3)), Timer::Deadline(ticket(0))));
+    assert!(sets(&locate(&mut client, 0, 3), Timer::Cache));
+    assert!(asks(&start(&mut client, Operation::Read(1, 2))) && asks(&start(&mut client, Operation::Append(1, 1))));
+    assert!(!sets(&locate(&mut client, 2, 3), Timer::Cache), "use must not postpone the expiry");
+    assert!(!asks(&start(&mut client, Operation::Append(1, 1))) && !asks(&start(&mut client, Operation::Read(1, 3))));
+    start(&mut client, Operation::Query(Query::Stat(1)));
+    let file = Metadata { id: 1, owner: 0, others: Access::Read, chunks: 4 };
+    let ended = client.receive(0, Message::Reply(ticket(5), Ok(Answer::File(file))));
+    assert!(ended.changes.contains(&Change::CancelTimer(Timer::Deadline(ticket(5)))));
+    assert!(asks(&start(&mut client, Operation::Read(1, 3))));
+}
+
+#[test]
+fn a_failed_read_asks_the_master_and_pauses_after_a_second_failure() {
+    let mut client = client();
+    start(&mut client, Operation::Read(1, 0));
+    locate(&mut client, 0, 0);
+    assert!(asks(&client.request(Request::Transferred(attempt(0, 0), false))));
+    assert!(asks(&start(&mut client, Operation::Read(1, 0))), "the location has left the cache");
+    locate(&mut client, 1, 0);
+    assert!(asks(&client.step(Input::Timeout(Timer::Retry(ticket(1))))));
+    assert!(matches!(locate(&mut client, 0, 0).indications[..], [Indication::Transfer(..)]));
+    assert_eq!(client.request(Request::Transferred(attempt(0, 0), true)).indications, []);
+    let paused = client.request(Request::Transferred(attempt(0, 1), false));
+    assert!(paused.sent.is_empty() && sets(&paused, Timer::Retry(ticket(0))));
+    locate(&mut client, 1, 0);
+    assert_eq!(client.step(Input::Timeout(Timer::Retry(ticket(0)))).sent.len(), 1, "it distrusts the cache");
+}
+
+#[test]
+fn after_padding_an_append_takes_a_new_attempt_in_a_later_chunk() {
+    let mut client = client();
+    start(&mut client, Operation::Query(Query::Stat(1)));
+    client.step(Input::Timeout(Timer::Retry(ticket(0))));
+    assert!(asks(&start(&mut client, Operation::Append(1, 2))), "a shadow grants no lease");
+    locate(&mut client, 1, 0);
+    client.request(Request::Transferred(attempt(1, 0), true));
+    assert!(asks(&client.receive(1, Message::Written(attempt(1, 0), Ok(place(1, 2, 2))))));
+    assert_eq!(locate(&mut client, 1, 0).indications, []);
+    assert!(matches!(
+        locate(&mut client, 1, 1).indications[..],
+        [Indication::Transfer(_, Attempt { number: 1, .. }, _)]
+    ));
+}
