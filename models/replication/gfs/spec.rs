@@ -46,8 +46,8 @@ pub fn suite() -> Suite {
 fn before_writing(system: Gfs) -> Gfs {
     system.explore_while("until a client writes, or waits for a second lease").everything(|view| {
         let waits = master(&view.processes).is_some_and(|master| !master.waiting.is_empty());
-        !(waits && chunk(&view.processes).version > 0)
-            && !view.messages.iter().any(|sent| matches!(sent.message, Wire::Control(Message::Write { .. })))
+        let writes = view.messages.iter().any(|sent| matches!(sent.message, Wire::Control(Message::Write { .. })));
+        !(writes || waits && chunk(&view.processes).version > 0)
     })
 }
 
