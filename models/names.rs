@@ -75,6 +75,7 @@ const NAMES: &[(&str, &str, &str)] = &[
     ("chain", "chain replication", "chain-replication"),
     ("dynamo", "Dynamo", "leaderless sloppy-quorum hinted-handoff"),
     ("group", "replicated group", "replicated-actor paxos-group raft-group"),
+    ("gfs", "Google File System", "record-append distributed-file-system"),
     ("last_writer", "last-writer-wins (LWW) map", "lww lww-map last-writer-wins"),
     ("multi_value", "multi-value register (MVR) map", "mvr mv-register"),
     ("merged", "state-based CRDT replication", "state-based cvrdt anti-entropy"),

@@ -3,7 +3,7 @@
 use crate::workloads::{
     Broadcasts, Bytes, Commits, CriticalSections, InTurn, Keys, Requests, Stream, TimedWrites, Transfers,
 };
-use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, time, whole};
+use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, gfs, run, time, whole};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::time::Duration;
@@ -76,7 +76,7 @@ impl Algorithm {
 
 /// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
 pub fn all() -> Vec<Algorithm> {
-    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, services, clocks]
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, files, services, clocks]
         .iter()
         .flat_map(|family| family())
         .collect()
@@ -391,6 +391,10 @@ fn mutexes() -> Vec<Algorithm> {
 
 fn batches() -> Vec<Algorithm> {
     vec![Algorithm::new("map_reduce", |load| run(batch::process, batch::Jobs::default(), changes, load))]
+}
+
+fn files() -> Vec<Algorithm> {
+    vec![Algorithm::new("gfs", |load| run(gfs::process, gfs::Appends, whole, load)).needing_all()]
 }
 
 fn registers() -> Vec<Algorithm> {

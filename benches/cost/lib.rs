@@ -7,8 +7,9 @@
 pub mod algorithms;
 mod batch;
 mod cluster;
-mod time;
+mod gfs;
 mod spanner;
+mod time;
 mod value;
 pub mod workloads;
 

@@ -39,6 +39,7 @@ use synod::register::{
     announcing::Announcing, bitwise::Bitwise, invalidation::Invalidation, locked::Locked, many_readers::ManyReaders,
     many_writers::ManyWriters, masking::Masking, read_one::ReadOne, signed::Signed,
 };
+use synod::replication::gfs::{self, ChunkServer, Master};
 use synod::replication::group::Group;
 use synod::replication::{active::Active, chain::Chain, dynamo::Dynamo, primary_backup::PrimaryBackup, view::View};
 use synod::service::job_handler::JobHandler;
@@ -266,6 +267,7 @@ pub fn deployments() -> Vec<Deployment> {
 
         ntp: Problem::Time, Transport, Faults { stopped: 1, ..RECOVERS } => ntp_process(n, id);
         lease: Problem::Lease, Transport, RECOVERS => Leases::new(Id::from(SERVER), DELAY);
+        gfs: Problem::Appends, Transport, Faults { stopped: 1, ..RECOVERS } => gfs(n, id);
 
         map_reduce: Problem::Batch, Transport, RECOVERS => map_reduce(id);
 
@@ -288,6 +290,19 @@ fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {
 fn ntp_process(n: usize, id: usize) -> Role<ntp::Client, ntp::Server> {
     let client = ntp::Client::new(processes(n).skip(TIME_CLIENTS)).poll(DELAY);
     if id < TIME_CLIENTS { Role::First(client) } else { Role::Second(ntp::Server) }
+}
+
+fn gfs(n: usize, id: usize) -> Role<Master, Role<ChunkServer, gfs::Client>> {
+    const VALID: &str = "the settings are valid";
+    let mut settings = gfs::Settings::default();
+    (settings.chunk_bytes, settings.record_bytes) = (4_096, 1);
+    (settings.heartbeat, settings.timeout, settings.lease) = (DELAY / 2, 4 * DELAY, 10 * DELAY);
+    settings.deadline = 100_000 * DELAY;
+    match id {
+        SERVER => Role::First(Master::new(settings).expect(VALID)),
+        _ if id + 1 < n => Role::Second(Role::First(ChunkServer::new(Id::from(SERVER), settings).expect(VALID))),
+        _ => Role::Second(Role::Second(gfs::Client::new(Id::from(SERVER), 0, settings).expect(VALID))),
+    }
 }
 
 fn voters(n: usize) -> Configuration {

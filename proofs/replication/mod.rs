@@ -1,4 +1,5 @@
 //! Harnesses for replication.
 
 mod dynamo;
+mod gfs;
 mod group;

@@ -21,7 +21,7 @@
 //! | CRDTs | `Convergence.tla` | at a restart, or when a value is added twice; `LastWriter` after 10 values |
 //! | batch jobs | `Batch.tla` | |
 //!
-//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `spanner` and
+//! The specifications with a limit search all orders or all subsets. Records of `commit_wait`, `spanner`, `gfs` and
 //! `chandy_lamport` are not checked; the verdict gives the reason.
 
 pub mod batch;
@@ -165,6 +165,7 @@ pub fn check(problem: Problem, n: usize, history: &[Entry], events: usize) -> Re
         Problem::Siblings { fresh } => siblings::map(fresh, &typed(history)),
         Problem::Crdt(crdt) => crdt::map(n, crdt, &crdt::history(crdt, history)),
         Problem::Batch => batch::map(&typed(history)),
+        Problem::Appends => return Err(Unmapped::Unknown("Gfs.tla needs the contents of the replicas")),
         Problem::Snapshot => {
             return Err(Unmapped::Unknown("Snapshot.tla models only an application that passes coins around a ring"));
         }

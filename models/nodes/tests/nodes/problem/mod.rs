@@ -9,6 +9,7 @@ macro_rules! require {
     };
 }
 
+mod appends;
 mod batch;
 mod commit;
 mod consensus;
@@ -85,11 +86,12 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
+        Problem::Appends => Box::<appends::Appends>::default(),
         Problem::Batch => Box::<batch::Jobs>::default(),
     }
 }
 
-pub const ORACLES: [(&str, fn()); 22] = [
+pub const ORACLES: [(&str, fn()); 23] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("stream", stream::rejects),
@@ -111,6 +113,7 @@ pub const ORACLES: [(&str, fn()); 22] = [
     ("siblings", siblings::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
+    ("appends", appends::rejects),
     ("batch", batch::rejects),
 ];
 
