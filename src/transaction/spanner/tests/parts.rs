@@ -130,7 +130,9 @@ fn only_a_leader_with_a_valid_reading_feeds_the_log() {
     assert_eq!(cluster.in_flight.len(), 0);
     cluster.timeout(4, Either::First(group::Timer::Log(raft::Timer::Election)));
     let (_, _, of_another_shard) = cluster.in_flight.pop_front().unwrap();
-    assert!(cluster.processes[2].receive(4, of_another_shard).is_empty());
+    cluster.restart(2);
+    assert!(cluster.processes[2].receive(4, of_another_shard.clone()).is_empty());
+    assert!(!cluster.processes[2].receive(1, of_another_shard).is_empty());
 }
 
 /// A list of pieces, and a counter.
