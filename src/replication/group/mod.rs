@@ -25,8 +25,8 @@
 //!   [refused](Refusal), if that replica stays up and a majority is reachable.
 //! - Every replica emits the actor's [indications](Indication), numbered, except for those that a snapshot covers.
 //! - A timer fires once and never early, but may be arbitrarily late: a new leader starts all timers again.
-//! - Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does not
-//!   tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
+//! - Messages between processes may be lost, duplicated and reordered, even on a reliable network. If the actor does
+//!   not tolerate that, wrap it in [`linked`](crate::stack::linked): the state of its links is then replicated too.
 //!
 //! **Model**: that of the log. Replicas are crash-recovery processes with stable storage, and a group of 2f+1 voters
 //! tolerates f failures. The layout never changes. An input on which the actor panics stops every replica.
@@ -34,7 +34,7 @@
 //! **Faults**: crash, restart, loss, duplication, reordering.
 //!
 //! **Source**: state machine replication, as in Kleppmann, *Distributed Systems* (Cambridge 2021/22), section 5.3;
-//! section 8.2 describes Spanner, whose two-phase commit runs on such groups.
+//! section 8.2 describes Spanner, which combines it with two-phase commit.
 //!
 //! **Cost** of an input: one entry of the log, which batches and pipelines them. A message to a group goes to each of
 //! its voters. A snapshot encodes the whole state, after inputs of 4 MiB or of about half the state's size, whichever
@@ -176,14 +176,14 @@ impl<A: Replicable, L> Group<A, L> {
             let voters = ProcessSet::all(layout.voters_of(process).len());
             let learners = ProcessSet::all(layout.nodes_of(process).len()).difference(voters);
             let members = Configuration::with_learners(voters, learners).expect("a group has a voter");
-            log(Machine::new(actor.clone(), process, layout.processes()), members)
+            log(Machine::new(actor.clone(), process), members)
         });
         let first = layout.nodes_of(process).next().map_or(0, usize::from);
         Group { actor, log, layout: layout.clone(), node, process, first, backlog: BACKLOG, input_limit: INPUT_LIMIT }
     }
 
-    /// Changes the settings of the log, such as its timeouts. Snapshot intervals count the bytes of inputs. Has no effect
-    /// at an unreplicated process.
+    /// Changes the settings of the log, such as its timeouts. Snapshot intervals count the bytes of inputs. Has no
+    /// effect at an unreplicated process.
     pub fn configure(self, change: impl FnOnce(L) -> L) -> Self {
         Group { log: self.log.map(change), ..self }
     }

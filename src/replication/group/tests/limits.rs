@@ -55,6 +55,16 @@ fn inputs_above_the_limit_do_not_reach_the_log() {
     assert_eq!(values(&nodes, 0), ["0:ab".to_string(), format!("1:{fitting}")]);
 }
 
+#[test]
+fn a_group_survives_a_message_to_an_unknown_process() {
+    let mut nodes = start(Layout::new().group(2), |group| group);
+    elect(&mut nodes, 0);
+    nodes.request(0, Request::Send(1, "a".into()));
+    nodes.request(0, keep("b"));
+    nodes.settle();
+    assert_eq!(values(&nodes, 0), ["0:b"]);
+}
+
 fn node(layout: Layout, node: usize) -> Group<Archive> {
     Group::raft(Archive::default(), &layout, Id::from(node))
 }
@@ -76,7 +86,8 @@ refusals! {
         => "the layout has 2 processes, but 1 actors were given";
     an_unknown_node: node(Layout::new().group(3), 3) => "there is no node 3: the layout has 3 nodes";
     an_empty_backlog: node(Layout::new().group(3), 0).backlog(0) => "backlog must be at least 1";
-    a_learner_of_multi_paxos: Group::multi_paxos(Archive::default(), &Layout::new().group_with_learners(1, 1), Id::from(0))
+    a_learner_of_multi_paxos:
+        Group::multi_paxos(Archive::default(), &Layout::new().group_with_learners(1, 1), Id::from(0))
         => "Multi-Paxos has no learners";
     the_actor_of_another_node: Process::new(node(Layout::new().group(3), 0), 1, 3)
         => "the actor of node 0 was started as node 1";
