@@ -3,7 +3,7 @@
 use crate::workloads::{
     Broadcasts, Bytes, Commits, CriticalSections, InTurn, Keys, Requests, Stream, TimedWrites, Transfers,
 };
-use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, whole};
+use crate::{Cost, Load, PROCESSES as N, Value, batch, changes, run, time, whole};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::time::Duration;
@@ -76,7 +76,7 @@ impl Algorithm {
 
 /// Returns all algorithms that have repeated operations. Raft, the baseline, is the first.
 pub fn all() -> Vec<Algorithm> {
-    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, services]
+    [replication, links, broadcasts, crdts, commits, transactions, mutexes, registers, batches, services, clocks]
         .iter()
         .flat_map(|family| family())
         .collect()
@@ -357,6 +357,15 @@ fn transactions() -> Vec<Algorithm> {
             run(crate::spanner::process, crate::spanner::Commits::default(), changes, load)
         })
         .needing_all(),
+    ]
+}
+
+fn clocks() -> Vec<Algorithm> {
+    vec![
+        Algorithm::new("ntp", |load| run(time::ntp_process, time::Polls::default(), whole, load))
+            .one_at_a_time()
+            .needing_all(),
+        Algorithm::new("lease", |load| run(time::lease_process, time::Renewals, whole, load)).one_at_a_time(),
     ]
 }
 

@@ -8,6 +8,7 @@ pub mod algorithms;
 mod batch;
 mod cluster;
 mod spanner;
+mod time;
 mod value;
 pub mod workloads;
 

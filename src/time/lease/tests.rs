@@ -57,10 +57,21 @@ fn an_unknown_or_inverted_reading_suspends_the_lease_and_expires_nothing() {
         let mut cluster = cluster();
         cluster.request(1, Request::Acquire);
         cluster.request(2, Request::Acquire);
+        assert_eq!((tick(&mut cluster, 1, wrong), cluster.processes[0].storage), (vec![], None));
         assert_eq!([1, 2].map(|process| tick(&mut cluster, process, at(101))), [vec![held(1, 160)], vec![]]);
         assert_eq!(tick(&mut cluster, 1, wrong), [Indication::Lost]);
         assert_eq!([2, 1].map(|process| tick(&mut cluster, process, at(102))), [vec![], vec![held(1, 160)]]);
     }
+}
+
+#[test]
+fn only_the_grantor_grants_and_an_exact_clock_suffices() {
+    let mut cluster = cluster();
+    let exact = Reading::around(100 * SECOND, Duration::ZERO);
+    cluster.processes[1].receive(2, Message::Ask);
+    assert!(cluster.processes[1].request(exact.into()).is_empty());
+    cluster.request(2, Request::Acquire);
+    assert_eq!(tick(&mut cluster, 2, exact), [held(1, 160)]);
 }
 
 #[test]

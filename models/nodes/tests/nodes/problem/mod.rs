@@ -27,6 +27,7 @@ mod siblings;
 mod snapshot;
 mod spanner;
 mod stream;
+mod time;
 mod transaction;
 
 use crate::clients::Clients;
@@ -79,6 +80,8 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
         Problem::Detector { perfect } => Box::new(detector::Suspicions { perfect, suspected: Default::default() }),
         Problem::Election { orderly } => Box::new(election::Leaders { orderly, named: Default::default() }),
         Problem::Mutex => Box::<mutex::Visits>::default(),
+        Problem::Time => Box::new(time::Synchronizations(std::time::Instant::now())),
+        Problem::Lease => Box::<time::Tenures>::default(),
         Problem::Siblings { fresh } => Box::new(siblings::Updates::new(fresh)),
         Problem::Crdt(crdt) => Box::new(crdt::Edits::new(crdt)),
         Problem::Snapshot => Box::<snapshot::Snapshots>::default(),
@@ -86,7 +89,7 @@ pub fn workload(problem: Problem) -> Box<dyn Workload> {
     }
 }
 
-pub const ORACLES: [(&str, fn()); 20] = [
+pub const ORACLES: [(&str, fn()); 22] = [
     ("link", delivery::rejects_links),
     ("handshake", handshake::rejects),
     ("stream", stream::rejects),
@@ -103,6 +106,8 @@ pub const ORACLES: [(&str, fn()); 20] = [
     ("detector", detector::rejects),
     ("election", election::rejects),
     ("mutex", mutex::rejects),
+    ("time", time::rejects_readings),
+    ("lease", time::rejects_leases),
     ("siblings", siblings::rejects),
     ("crdt", crdt::rejects),
     ("snapshot", snapshot::rejects),
