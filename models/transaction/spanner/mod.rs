@@ -180,7 +180,7 @@ systems! {
                 reads.all(|reads| reads.len() < 2 || reads[&0] == reads[&1])
             }),
     );
-    /// the coordinator's group loses its majority for good: expects that a prepared participant blocks
+    /// the coordinator's group loses its majority permanently: expects that a prepared participant blocks
     lost_group: violated(
         24,
         "no transaction blocks",

@@ -43,7 +43,7 @@
 //! `proofs/spanner.rs`; and mutation testing. `docs/runs/spanner.md` has counterexamples for the properties that it
 //! does not guarantee.
 
-#![doc(alias("wound-wait", "safe time", "leader lease", "snapshot read", "distributed SQL"))]
+#![doc(alias("wound-wait", "safe time", "leader lease", "snapshot read"))]
 
 pub mod client;
 mod config;
