@@ -13,7 +13,8 @@
 //! that they acknowledge. One thread runs all clients, each with one request in flight. Client c of round r uses node
 //! (c + r) mod 3, so all three nodes receive requests, and a single client uses a different node in each round. Keys
 //! and values come from the same seed. Each client of the store has a keep-alive HTTP connection. The clients of an
-//! etcd node share one gRPC connection, as an application's tasks do; their gets are linearizable, which is the default.
+//! etcd node share one gRPC connection, as an application's tasks do; their gets are linearizable, which is the
+//! default.
 //!
 //! The sides alternate in each round, always on fresh clusters, and the figures are medians. The client's own maximum
 //! throughput is measured first, against a server that responds immediately.

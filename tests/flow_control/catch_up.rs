@@ -65,7 +65,7 @@ impl<A: Module<Request = Request<String>> + Clone> Run<A> {
     fn tick(&mut self, rate: usize) -> u64 {
         self.written += 1;
         self.cluster.request(0, Request::Propose { number: self.written, command: "x".repeat(2000) });
-        if self.written % 8 == 0 {
+        if self.written.is_multiple_of(8) {
             self.cluster.timeout(0, self.subject.timers[1].clone());
         }
         let mut room = rate;

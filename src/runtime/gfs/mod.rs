@@ -1,4 +1,4 @@
-//! GFS on nodes: stores the files whose metadata and mutations [`gfs`](crate::replication::gfs) manages.
+//! GFS on nodes: stores the files whose metadata and mutations [`gfs`] manages.
 //!
 //! 1. Bind an [`Endpoint`] for each node, and describe the [`Cluster`] by their addresses.
 //! 2. [Format](Cluster::format) a directory for each node, once.
