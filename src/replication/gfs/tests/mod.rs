@@ -1,5 +1,6 @@
 //! What the systems do not check: the source's examples, the namespace, limits, and long sequences of late messages.
 
+mod one_chunk;
 mod one_client;
 mod one_master;
 mod one_server;
@@ -76,7 +77,11 @@ impl Cell {
 
     /// Delivers all messages. Every task and transfer succeeds, and replicas are empty when their version changes.
     fn settle(&mut self) {
-        while self.cluster.settle() > 0 || self.cluster.told.iter().any(|told| !told.is_empty()) {
+        let mut steps = 0;
+        while !self.cluster.in_flight.is_empty() || self.cluster.told.iter().any(|told| !told.is_empty()) {
+            steps += 1;
+            assert!(steps < 2_000, "the processes do not become idle");
+            self.cluster.deliver(0);
             for id in 1..=5 {
                 for indication in std::mem::take(&mut self.cluster.told[id]) {
                     match indication {
@@ -200,12 +205,36 @@ fn the_namespace_enforces_rights_and_lists_in_pages() {
 }
 
 #[test]
+fn a_path_names_one_file_and_is_free_after_a_rename_or_a_deletion() {
+    let mut cell = Cell::new(settings());
+    let create = |name| Query::Create(path(name), Access::Read);
+    let file = |id, others, chunks| Ok(Answer::File(Metadata { id, owner: 4, others, chunks }));
+    assert_eq!(cell.ask(4, create("/file")), Err(Error::Exists));
+    cell.write(2).unwrap();
+    assert_eq!(cell.ask(4, Query::Rename(path("/file"), path("/new"))), file(1, Access::Write, 3));
+    assert_eq!(cell.ask(4, create("/file")), file(2, Access::Read, 0));
+    cell.ask(4, Query::Delete(path("/new"))).unwrap();
+    assert_eq!(cell.ask(4, Query::Stat(1)), Err(Error::NotFound));
+    assert!(cell.master().saved.handles.is_empty());
+    assert_eq!(cell.ask(4, create("/new")), file(3, Access::Read, 0));
+}
+
+#[test]
+fn an_append_goes_to_the_last_chunk_and_a_write_to_its_own() {
+    let mut cell = Cell::new(settings());
+    cell.write(2).unwrap();
+    assert_eq!(cell.run(5, Operation::Append(1, 1)), Ok(Answer::Written { index: 2, offset: 1 }));
+    assert_eq!(cell.write(0), Ok(Answer::Written { index: 0, offset: 0 }));
+}
+
+#[test]
 fn invalid_paths_sizes_and_settings_are_refused() {
     use PathError::*;
     let bad =
         [("", Relative), ("a", Relative), ("/", EmptyComponent), ("/a/", EmptyComponent), ("/.", Dots), ("/\0", Nul)];
     bad.into_iter().for_each(|(path, error)| assert_eq!(path.parse::<Path>(), Err(error)));
     assert!("/a".repeat(512).parse::<Path>().is_ok() && "/..a/ü".parse::<Path>().is_ok());
+    assert_eq!(("/a".repeat(512) + "a").parse::<Path>(), Err(TooLong(1025)));
     assert!(serde_json::from_str::<Path>("\"/..\"").is_err());
     let mut cell = Cell::new(settings());
     assert_eq!(cell.run(4, Operation::Append(1, 3)), Err(Error::Size { bytes: 3, limit: 2 }));

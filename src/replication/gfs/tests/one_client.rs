@@ -29,6 +29,10 @@ fn sets(effects: &Effects<Client>, timer: Timer) -> bool {
     effects.changes.iter().any(|change| matches!(change, Change::SetTimer(set, _) if *set == timer))
 }
 
+fn transfers(effects: &Effects<Client>) -> bool {
+    matches!(effects.indications[..], [Indication::Transfer(..)])
+}
+
 fn asks(effects: &Effects<Client>) -> bool {
     matches!(effects.sent[..], [(_, Message::Ask { .. })]) && effects.indications.is_empty()
 }
@@ -70,7 +74,7 @@ fn a_failed_read_asks_the_master_and_pauses_after_a_second_failure() {
     assert!(asks(&start(&mut client, Operation::Read(1, 0))), "the location has left the cache");
     locate(&mut client, 1, 0);
     assert!(asks(&client.step(Input::Timeout(Timer::Retry(ticket(1))))));
-    assert!(matches!(locate(&mut client, 0, 0).indications[..], [Indication::Transfer(..)]));
+    assert!(transfers(&locate(&mut client, 0, 0)));
     assert_eq!(client.request(Request::Transferred(attempt(0, 0), true)).indications, []);
     let paused = client.request(Request::Transferred(attempt(0, 1), false));
     assert!(paused.sent.is_empty() && sets(&paused, Timer::Retry(ticket(0))));
@@ -92,4 +96,44 @@ fn after_padding_an_append_takes_a_new_attempt_in_a_later_chunk() {
         locate(&mut client, 1, 1).indications[..],
         [Indication::Transfer(_, Attempt { number: 1, .. }, _)]
     ));
+}
+
+#[test]
+fn a_retried_append_ignores_its_failed_lease_and_the_result_of_its_earlier_attempt() {
+    for (handle, version, is_new) in [(1, 1, false), (1, 2, false), (1, 3, true), (2, 1, true)] {
+        let lease = |handle, version| {
+            let location = Location { index: 0, handle, version, replicas: vec![1.into()], lease: None };
+            Message::Reply(ticket(0), Ok(Answer::Chunk(location)))
+        };
+        let mut client = client();
+        start(&mut client, Operation::Append(1, 1));
+        client.receive(0, lease(1, 2));
+        client.request(Request::Transferred(attempt(0, 0), false));
+        assert_eq!(transfers(&client.receive(0, lease(handle, version))), is_new);
+        client.request(Request::Transferred(attempt(0, 1), true));
+        assert_eq!(client.receive(1, Message::Written(attempt(0, 0), Ok(place(0, 1, 2)))).indications, []);
+    }
+}
+
+#[test]
+fn a_full_disk_ends_an_append_and_its_timers() {
+    let mut client = client();
+    start(&mut client, Operation::Append(1, 1));
+    locate(&mut client, 0, 0);
+    client.request(Request::Transferred(attempt(0, 0), true));
+    let ended = client.receive(1, Message::Written(attempt(0, 0), Err(Failure::Full)));
+    assert_eq!(ended.indications, [Indication::Ended(0, Err(Error::Full))]);
+    assert_eq!(ended.changes, [Timer::Retry(ticket(0)), Timer::Deadline(ticket(0))].map(Change::CancelTimer));
+}
+
+#[test]
+fn neither_a_pause_nor_a_slow_lease_sends_a_read_to_a_shadow() {
+    let (mut client, pause) = (client(), settings().heartbeat);
+    start(&mut client, Operation::Read(1, 0));
+    let paused = client.receive(0, Message::Reply(ticket(0), Err(Error::Unavailable)));
+    assert_eq!(paused.changes, [Change::SetTimer(Timer::Retry(ticket(0)), pause..pause)]);
+    start(&mut client, Operation::Append(1, 1));
+    for sequence in [1, 0] {
+        assert!(asks(&client.step(Input::Timeout(Timer::Retry(ticket(sequence))))));
+    }
 }

@@ -1,7 +1,7 @@
-//! One master: what it saves, deletion during a round, and reports that come late.
+//! One master: what it saves, its timers, deletion during a round, and messages that come late.
 
 use super::*;
-use crate::step::Effects;
+use crate::step::{Change, Effects};
 
 /// Returns a master with file 1, and the chunk servers 1 and 2 in their second epoch.
 fn master() -> Process<Master> {
@@ -73,4 +73,23 @@ fn late_reports_neither_add_nor_remove_a_replica() {
     assert_eq!(master.state.holders(1), [1.into()]);
     master.receive(1, heartbeat(3, &[]));
     assert_eq!(master.state.holders(1), []);
+}
+
+#[test]
+fn a_change_below_the_floor_is_ignored_although_its_result_is_forgotten() {
+    let mut master = master();
+    let ticket = Ticket { incarnation: 1, sequence: 2 };
+    master.receive(3, Message::Ask { ticket, floor: ticket, user: 0, query: Query::Delete(path("/a")) });
+    assert_eq!(ask(&mut master, 1, Query::Create(path("/a"), Access::Write)).sent, []);
+    assert_eq!(master.state.read(0, &Query::Open(path("/a"))), Err(Error::NotFound));
+}
+
+#[test]
+fn a_first_heartbeat_starts_the_timers_and_needs_no_poll_if_it_is_complete() {
+    let (mut master, timeout) = (master(), settings().timeout);
+    master.restart();
+    let joined = master.receive(1, heartbeat(2, &[]));
+    let set = |timer, after| Change::SetTimer(timer, after..after);
+    assert_eq!(joined.changes, [set(Timer::Settled, timeout / 2), set(Timer::Silent(1.into()), timeout)]);
+    assert_eq!(joined.sent, []);
 }

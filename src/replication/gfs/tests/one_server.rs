@@ -2,10 +2,19 @@
 
 use super::super::chunk_server::{Request, Task};
 use super::*;
+use crate::step::{Change, Effects};
+
+fn server(settings: Settings) -> Process<ChunkServer> {
+    Process::new(ChunkServer::new(0.into(), settings).unwrap(), 1, 4)
+}
 
 /// Returns a server with version 1 of chunk 1.
 fn holder() -> Process<ChunkServer> {
-    let mut server = Process::new(ChunkServer::new(0.into(), settings()).unwrap(), 1, 3);
+    holder_with(settings())
+}
+
+fn holder_with(settings: Settings) -> Process<ChunkServer> {
+    let mut server = server(settings);
     server.request(Request::Clock(at(0)));
     let task = server.receive(0, advance(0, 1)).indications.remove(0);
     server.request(Request::Done(task, Ok(0)));
@@ -24,12 +33,26 @@ fn stored(version: Version) -> [(Id, Message); 1] {
     [(0.into(), Message::Stored { epoch: 1, handle: 1, version })]
 }
 
-/// Returns `true` if the server, as the only replica, orders a write under version 1.
-fn orders(server: &mut Process<ChunkServer>, offset: u32, bytes: u32) -> bool {
+/// Client 2 writes under version 1, whose secondary is server 3.
+fn write(server: &mut Process<ChunkServer>, offset: u32, bytes: u32) -> Effects<ChunkServer> {
     let lease = Some(Lease::until(Duration::MAX));
-    let location = Location { index: 0, handle: 1, version: 1, replicas: vec![1.into()], lease };
+    let location = Location { index: 0, handle: 1, version: 1, replicas: vec![1.into(), 3.into()], lease };
     let data = Attempt { client: 2.into(), ticket: Ticket::default(), number: 0 };
-    !server.receive(2, Message::Write { data, location, offset: Some(offset), bytes }).indications.is_empty()
+    server.receive(2, Message::Write { data, location, offset: Some(offset), bytes })
+}
+
+fn orders(server: &mut Process<ChunkServer>, offset: u32, bytes: u32) -> bool {
+    !write(server, offset, bytes).indications.is_empty()
+}
+
+fn ordered(server: &mut Process<ChunkServer>) -> Mutation {
+    let [Task::Write(mutation)] = write(server, 0, 1).indications[..] else { panic!("no mutation") };
+    mutation
+}
+
+fn heartbeat(mut effects: Effects<ChunkServer>) -> Heartbeat {
+    let Some((_, Message::Heartbeat(heartbeat))) = effects.sent.pop() else { panic!("no heartbeat") };
+    heartbeat
 }
 
 /// The new session would repeat serial numbers, which old confirmations would match.
@@ -81,4 +104,61 @@ fn damage_starts_a_saved_epoch_unless_a_copy_replaces_the_replica() {
 fn a_write_must_end_within_the_chunk() {
     let mut server = holder();
     assert!(orders(&mut server, 1, 1) && !orders(&mut server, 1, 2));
+}
+
+#[test]
+fn a_damaged_replica_is_deleted_and_reported_once_and_old_commands_are_void() {
+    let mut server = holder();
+    let damaged = server.request(Request::Damaged(1));
+    assert_eq!(damaged.indications, [Task::Delete(1)]);
+    assert!(matches!(heartbeat(damaged), Heartbeat { epoch: 2, replicas, .. } if replicas.is_empty()));
+    assert!(!orders(&mut server, 0, 1));
+    assert_eq!(server.request(Request::Damaged(1)).saved, None);
+    for late in [advance(0, 1), copy(2)] {
+        assert_eq!(server.receive(0, late).indications, []);
+    }
+}
+
+#[test]
+fn only_the_first_version_creates_a_replica_and_a_new_version_fences_the_old() {
+    let advanced = |version, create| [Task::Advance { handle: 1, version, create }];
+    assert_eq!(server(settings()).receive(0, advance(0, 1)).indications, advanced(1, true));
+    let mut server = holder();
+    let late = ordered(&mut server);
+    assert_eq!(server.receive(0, advance(1, 2)).indications, advanced(2, false));
+    let refusal = Message::Applied(late, Err(Failure::Refused));
+    assert_eq!(server.receive(3, Message::Apply(late)).sent, [(3.into(), refusal)]);
+}
+
+#[test]
+fn a_primary_waits_for_its_secondary_unless_it_acknowledges_early() {
+    for acknowledge_early in [false, true] {
+        let mut server = holder_with(Settings { acknowledge_early, ..settings() });
+        let mutation = ordered(&mut server);
+        let own = server.request(Request::Done(Task::Write(mutation), Ok(1))).sent;
+        let secondary = server.receive(3, Message::Applied(mutation, Ok(()))).sent;
+        let (acknowledgement, other) = if acknowledge_early { (own, secondary) } else { (secondary, own) };
+        assert_eq!(acknowledgement, [(2.into(), Message::Written(mutation.data, Ok(mutation.extent)))]);
+        assert_eq!(other, []);
+    }
+}
+
+#[test]
+fn the_failure_of_a_secondary_is_reported_at_once_and_is_final() {
+    let mut server = holder();
+    let mutation = ordered(&mut server);
+    let failed = server.receive(3, Message::Applied(mutation, Err(Failure::Full)));
+    assert_eq!(failed.sent, [(2.into(), Message::Written(mutation.data, Err(Failure::Full)))]);
+    assert_eq!(server.request(Request::Done(Task::Write(mutation), Ok(1))).sent, []);
+}
+
+#[test]
+fn a_restarted_server_reports_its_disk_in_adjacent_pages_under_a_new_epoch() {
+    let mut server = server(settings());
+    server.restart();
+    let found = server.request(Request::Found((1..=300).map(|handle| (handle, 1)).collect()));
+    assert_eq!(found.changes, [Change::SetTimer((), settings().heartbeat..settings().heartbeat)]);
+    let pages = [found, server.step(Input::Timeout(()))].map(heartbeat);
+    let summaries = pages.map(|heartbeat| (heartbeat.epoch, heartbeat.page, heartbeat.replicas.len()));
+    assert_eq!(summaries, [(2, (0, 256), 256), (2, (257, Handle::MAX), 44)]);
 }
