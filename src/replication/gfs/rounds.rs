@@ -46,7 +46,7 @@ impl State {
         let (is_new, holders) = (self.saved.chunks[&handle].version == 0, self.holders(handle));
         let can_store = |member| is_new && round.pending.contains(member) && self.has_room(member);
         round.members.iter().all(|member| holders.contains(member) || can_store(member))
-            && self.targets.get(&handle).is_none_or(|target| holders.contains(target) || self.has_room(target))
+            && self.targets.get(&handle).is_none_or(|target| self.has_room(target))
     }
 }
 

@@ -217,3 +217,19 @@ fn an_extra_replica_becomes_stale_and_is_deleted_only_while_the_chunk_has_enough
     master.suspect(1);
     assert_eq!(master.report(2, 1, Some(1)), []);
 }
+
+/// A second copy would fail for lack of room, and the chunk would get no lease until files are deleted.
+#[test]
+fn a_round_does_not_wait_for_a_target_that_an_earlier_copy_has_filled() {
+    let mut master = Rounds::leased(settings(), &[1, 2, 3]);
+    master.suspect(1);
+    assert_eq!(master.store(&[2], 2), [Copy(3, 2)]);
+    master.suspect(3);
+    master.report(3, 1, None);
+    master.0.step(Input::Timeout(Timer::Settled));
+    assert_eq!(master.lease(None), [Advance(2, 3)]);
+    master.store(&[3], 2);
+    assert_eq!(master.store(&[2], 3), [Copy(3, 3)]);
+    assert_eq!(master.fill(3), [Advance(2, 4), Advance(3, 4)]);
+    assert_eq!(master.store(&[2, 3], 4), [Grant(4, vec![2, 3])]);
+}
