@@ -49,6 +49,9 @@ pub struct Judge {
     /// A cas that fails without an error found another value
     #[arg(long)]
     pub failed_cas_is_mismatch: bool,
+    /// Do not check reads of a register that return nil, like Knossos
+    #[arg(long)]
+    pub ignore_nil_reads: bool,
     /// Maximum states per search
     #[arg(value_name = "N", value_parser = amount::positive, allow_hyphen_values = true, default_value = "10000000")]
     #[arg(long = "max-states", alias = "positions")]

@@ -170,6 +170,21 @@ fn most_basic(index: &Index, model: Consistency, max_states: u64) -> Option<Witn
     })
 }
 
+/// Returns whether the history is not linearizable only because of reads that Knossos ignores.
+pub fn rests_on_nil_reads(history: &History, witness: &Witness, model: Consistency, max_states: u64) -> bool {
+    let is_blamed = |read: &usize| witness.concerned.binary_search(read).is_ok();
+    if model != Consistency::Ordered(Model::Linearizable) || !history.nil_reads().iter().any(is_blamed) {
+        return false;
+    }
+    let mut history = history.clone();
+    history.ignore_nil_reads();
+    is_soon_satisfied(&history, model, max_states)
+}
+
+fn is_soon_satisfied(history: &History, model: Consistency, max_states: u64) -> bool {
+    matches!(check(&Index::new(history), model, attempt(history, max_states)), Ok(Verdict::Satisfied))
+}
+
 /// Returns an initial value with which the history would satisfy the model, if the witness suggests one.
 pub fn better_initial(history: &History, witness: &Witness, model: Consistency, max_states: u64) -> Option<Value> {
     let observations = witness.concerned.iter().flat_map(|index| {
@@ -185,7 +200,5 @@ pub fn better_initial(history: &History, witness: &Witness, model: Consistency, 
         !is_written && **value != history.initial && value.elements().is_none() && !history.has_locks
     });
     let history = History { initial: candidates.next()?.2.clone(), ..history.clone() };
-    let index = Index::new(&history);
-    let is_satisfied = matches!(check(&index, model, attempt(&history, max_states)), Ok(Verdict::Satisfied));
-    is_satisfied.then(|| history.initial.clone())
+    is_soon_satisfied(&history, model, max_states).then_some(history.initial)
 }

@@ -43,7 +43,7 @@ enum Update {
     Read(Report),
     Checked(Status),
     Explained(Explanation),
-    Suggested(Option<value::Value>),
+    Suggested { initial: Option<value::Value>, rests_on_nil_reads: bool },
     Refused(String),
 }
 
@@ -87,8 +87,8 @@ pub fn run(args: &Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
                 }
                 report.explanation = Some(explanation);
             }
-            Update::Suggested(initial) => {
-                report.initial = initial;
+            Update::Suggested { initial, rests_on_nil_reads } => {
+                (report.initial, report.rests_on_nil_reads) = (initial, rests_on_nil_reads);
                 break;
             }
         }
@@ -114,8 +114,9 @@ pub fn run(args: &Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 fn work(input: impl Read, args: &Judge, updates: &Sender<Update>) -> Result<(), String> {
     // Nothing is lost if the time limit has passed and the receiver is gone.
     let send = |update| _ = updates.send(update);
-    let (format, initial) = (args.format, args.initial.clone().unwrap_or_default());
-    let options = input::Options { format, initial, failed_cas_is_mismatch: args.failed_cas_is_mismatch };
+    let Judge { format, failed_cas_is_mismatch, ignore_nil_reads, .. } = *args;
+    let initial = args.initial.clone().unwrap_or_default();
+    let options = input::Options { format, initial, failed_cas_is_mismatch, ignore_nil_reads };
     let history = input::read(input, &options)?;
     send(Update::Read(Report::of(args.model, &history)));
     let index = graph::Index::new(&history);
@@ -127,7 +128,9 @@ fn work(input: impl Read, args: &Judge, updates: &Sender<Update>) -> Result<(), 
             let witness = explain();
             send(Update::Explained(Explanation::new(&history, &witness, args.model)));
             let suggest = || check::better_initial(&history, &witness, args.model, args.positions);
-            send(Update::Suggested(args.initial.is_none().then(suggest).flatten()));
+            let initial = args.initial.is_none().then(suggest).flatten();
+            let rests_on_nil_reads = check::rests_on_nil_reads(&history, &witness, args.model, args.positions);
+            send(Update::Suggested { initial, rests_on_nil_reads });
         }
     }
     Ok(())

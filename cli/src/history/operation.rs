@@ -1,7 +1,7 @@
 //! A history: the operations of all clients, and what they returned.
 
 use super::value::{Value, shortened};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The time of a response that never came.
 pub const NEVER: u32 = u32::MAX;
@@ -124,6 +124,33 @@ impl History {
 
     pub fn has_transactions(&self) -> bool {
         self.operations.iter().any(|operation| operation.accesses.len() > 1)
+    }
+
+    /// Counts events or lines that are not checked.
+    pub fn ignore(&mut self, reason: &'static str, line: usize, count: u64) {
+        self.ignored.entry(reason).or_insert(Ignored { count: 0, first_line: line }).count += count;
+    }
+
+    /// Returns the reads of a register that returned `nil`, outside transactions.
+    pub fn nil_reads(&self) -> Vec<usize> {
+        let accesses = || self.operations.iter().flat_map(|operation| &operation.accesses);
+        let is_of_register = |access: &&Access| access.action.is_read_only() || access.action.written().is_some();
+        let others = BTreeSet::from_iter(accesses().filter(|one| !is_of_register(one)).map(|access| access.key));
+        let is_nil_read = |index: &usize| {
+            let Operation { accesses, results, .. } = &self.operations[*index];
+            matches!((&accesses[..], &results[..]), ([Access { key, action: Action::Read }], [Value::Nil])
+                if !others.contains(key))
+        };
+        (0..self.operations.len()).filter(is_nil_read).collect()
+    }
+
+    /// Treats the [`nil_reads`](Self::nil_reads) as failed.
+    pub fn ignore_nil_reads(&mut self) {
+        for index in self.nil_reads() {
+            let read = &mut self.operations[index];
+            (read.outcome, read.answered, read.results) = (Outcome::Failed, NEVER, Vec::new());
+            self.ignore("events of reads that returned nil", self.operations[index].lines.0, 2);
+        }
     }
 
     /// Describes an operation: "append 1 5, read 2: [3 4]".

@@ -32,6 +32,8 @@ pub struct Report {
     pub explanation: Option<Explanation>,
     /// An initial value with which the history satisfies the model.
     pub initial: Option<Value>,
+    /// Whether the history satisfies the model without its reads of `nil`.
+    pub rests_on_nil_reads: bool,
 }
 
 impl Report {
@@ -43,7 +45,16 @@ impl Report {
         let clients = BTreeSet::from_iter(history.effective().map(|index| history.operations[index].client)).len();
         let (operations, ignored) = (history.effective().count(), history.ignored.clone());
         let status = Status::Unknown(Limit::Time);
-        Report { model, operations, clients, ignored, status, explanation: None, initial: None }
+        Report {
+            model,
+            operations,
+            clients,
+            ignored,
+            status,
+            explanation: None,
+            initial: None,
+            rests_on_nil_reads: false,
+        }
     }
 
     pub fn headline(&self, args: &Judge) -> String {
@@ -83,7 +94,9 @@ impl Report {
             let argument = if is_plain { value.to_string() } else { format!("'{value}'") };
             format!("the history is valid if every key starts at {value}; if so, pass --initial {argument}")
         });
-        ignored.chain(unexplained).chain(initial).collect()
+        let nil_reads = "only reads of nil violate the model; to ignore them as Knossos does, pass --ignore-nil-reads";
+        let nil_reads = self.rests_on_nil_reads.then(|| nil_reads.into());
+        ignored.chain(unexplained).chain(initial).chain(nil_reads).collect()
     }
 
     pub fn row(&self, args: &Judge) -> Json {

@@ -91,6 +91,23 @@ synod: the history is valid if every key starts at 0; if so, pass --initial 0
 }
 
 #[test]
+fn reads_of_nil_are_ignored_only_on_request_and_only_for_registers() {
+    let lost = ["0 ok write 1 5", "1 ok read 1 nil"];
+    let found = judge("", &consecutive(&lost));
+    let hint = "synod: only reads of nil violate the model; to ignore them as Knossos does, pass --ignore-nil-reads\n";
+    assert_eq!((found.code, found.stderr.as_str()), (Some(1), hint));
+    let found = judge("--ignore-nil-reads", &consecutive(&lost));
+    let remark = "synod: ignored events of reads that returned nil: 2 (the first on line 3)\n";
+    assert_eq!((found.code, found.stderr.as_str()), (Some(0), remark));
+    for others in [["0 ok write 1 6", "1 ok read 1 5"], ["0 ok append 2 6", "1 ok read 2 []"]] {
+        let history = consecutive(&[lost, others].concat());
+        let found = judge("", &history);
+        assert_eq!((found.code, found.stderr.as_str()), (Some(1), ""));
+        assert_eq!(judge("--ignore-nil-reads", &history).code, Some(1));
+    }
+}
+
+#[test]
 fn a_file_that_is_none_is_refused_in_one_line() {
     let found = judge("", &STALE[..STALE.len() - 2]);
     assert_eq!((found.code, found.stdout.as_str()), (Some(2), ""));

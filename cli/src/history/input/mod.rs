@@ -11,7 +11,7 @@ mod syntax;
 pub use events::Format;
 pub use syntax::parse;
 
-use super::operation::{History, Ignored};
+use super::operation::{History, Operation};
 use super::value::Value;
 use events::{Entry, Event, Kind};
 use std::collections::HashMap;
@@ -29,6 +29,8 @@ pub struct Options {
     pub initial: Value,
     /// Whether a `cas` that failed without an error found a value other than the expected one.
     pub failed_cas_is_mismatch: bool,
+    /// Whether a read of a register that returned `nil` says nothing about its value.
+    pub ignore_nil_reads: bool,
 }
 
 /// Reads a history. Only the fields that are checked stay in memory.
@@ -42,7 +44,27 @@ pub fn read(input: impl Read, options: &Options) -> Result<History, String> {
     }
     history.initial = options.initial.clone();
     operations::interpret(calls, options, &mut history)?;
+    reject_unknown_object(&history)?;
+    if options.ignore_nil_reads {
+        history.ignore_nil_reads();
+    }
     Ok(history)
+}
+
+/// Rejects a history of reads alone if they return maps, as those of a bank do. Only a register can hold a map, and no
+/// function shows that this is one.
+fn reject_unknown_object(history: &History) -> Result<(), String> {
+    if history.initial != Value::Nil || !history.operations.iter().all(Operation::is_read_only) {
+        return Ok(());
+    }
+    let returns_map = |read: &&Operation| read.results.iter().any(|result| matches!(result, Value::Map(_)));
+    history.operations.iter().find(returns_map).map_or(Ok(()), |read| {
+        Err(format!(
+            "line {}: unknown object: a read returns a map, and the history has no updates; if it is a register, pass \
+             --initial",
+            read.lines.1.unwrap_or(read.lines.0)
+        ))
+    })
 }
 
 /// An event with its line, and its position among all events.
@@ -80,7 +102,7 @@ impl Pairing {
         let event = match event {
             Ok(event) => event,
             Err(reason) => {
-                ignore(&mut self.history, reason, line, 1);
+                self.history.ignore(reason, line, 1);
                 return Ok(());
             }
         };
@@ -113,10 +135,6 @@ impl Pairing {
     fn is_client(&self, process: &Value) -> bool {
         matches!(process, Value::Integer(_)) || self.clients.contains_key(process)
     }
-}
-
-fn ignore(history: &mut History, reason: &'static str, line: usize, count: u64) {
-    history.ignored.entry(reason).or_insert(Ignored { count: 0, first_line: line }).count += count;
 }
 
 fn size(value: &Value) -> usize {

@@ -3,7 +3,7 @@
 use super::super::operation::{Access, Action, History, NEVER, Operation, Outcome};
 use super::super::value::Value;
 use super::events::{Event, Kind, function_name};
-use super::{Call, Located, Options, ignore};
+use super::{Call, Located, Options};
 use std::collections::HashMap;
 use std::mem::take;
 
@@ -17,8 +17,8 @@ struct Part {
 /// The conventions of a history, which follow from all of its calls.
 #[derive(Default)]
 struct Conventions {
-    /// Values are pairs `[key value]`.
-    has_keys: bool,
+    /// If values are pairs `[key value]`, the line of an invocation that shows it.
+    keyed_on: Option<usize>,
     has_appends: bool,
     /// Appends extend strings, not lists.
     has_strings: bool,
@@ -79,7 +79,7 @@ pub fn interpret(calls: Vec<Call>, options: &Options, history: &mut History) -> 
             operation.accesses.push(Access { key, action });
         }
         match outcome {
-            Outcome::Failed => ignore(history, "events of failed operations, which had no effect", lines.0, 2),
+            Outcome::Failed => history.ignore("events of failed operations, which had no effect", lines.0, 2),
             Outcome::Unknown if is_drain => return Err(at_start("a drain must complete with ok or fail".to_string())),
             Outcome::Ok if is_drain => {
                 let drained = take(&mut operation.results[0]);
@@ -113,14 +113,15 @@ fn is_transaction(event: &Event) -> bool {
 
 impl Conventions {
     fn of(calls: &[Call]) -> Self {
-        let invocations = || calls.iter().map(|call| &call.invocation.event);
-        let plain = || invocations().filter(|event| event.key.is_none() && !is_transaction(event));
-        let is_keyed = |event: &Event| {
+        let invocations = || calls.iter().map(|call| &call.invocation);
+        let plain = || invocations().filter(|Located { event, .. }| event.key.is_none() && !is_transaction(event));
+        let is_keyed = |Located { event, .. }: &Located| {
             event.value.tuple().is_some_and(|[_, value]| event.function != "cas" || value.tuple::<2>().is_some())
         };
-        let reads_key =
-            |event: &Event| is_read(&event.function) && matches!(event.value.tuple(), Some([_, Value::Nil]));
-        let has_keys = plain().next().is_some() && plain().all(is_keyed) || plain().any(reads_key);
+        let reads_key = |Located { event, .. }: &&Located| {
+            is_read(&event.function) && matches!(event.value.tuple(), Some([_, Value::Nil]))
+        };
+        let keyed = plain().find(reads_key).or_else(|| plain().next().filter(|_| plain().all(is_keyed)));
         let [mut appends, mut appends_others, mut adds, mut counts, mut writes] = [false; 5];
         let [mut reads_lists, mut reads_numbers, mut has_transactions] = [false; 3];
         let mut note = |kind, function: &str, value: &Value| match (kind, function) {
@@ -145,14 +146,14 @@ impl Conventions {
                     let parts = event.value.elements().unwrap_or_default().iter().filter_map(Value::tuple);
                     parts.for_each(|[function, _, value]| note(event.kind, &function_name(function), value));
                 } else {
-                    let pair = event.value.tuple().filter(|_| has_keys && invocation.key.is_none());
+                    let pair = event.value.tuple().filter(|_| keyed.is_some() && invocation.key.is_none());
                     note(event.kind, &invocation.function, pair.map_or(&event.value, |[_, value]| value));
                 }
             }
         }
         let has_counters = counts || adds && reads_numbers;
         Conventions {
-            has_keys,
+            keyed_on: keyed.map(|invocation| invocation.line),
             has_appends: appends,
             has_strings: appends && !appends_others && !reads_lists,
             has_counters,
@@ -164,7 +165,7 @@ impl Conventions {
     /// Rejects a completion of any type that belongs to another invocation.
     fn check_completion(&self, invocation: &Located, completion: &Event) -> Result<(), String> {
         let Located { event: invoked @ Event { function, key, .. }, line, .. } = invocation;
-        let has_pairs = self.has_keys && key.is_none() && !is_transaction(invoked);
+        let has_pairs = self.keyed_on.is_some() && key.is_none() && !is_transaction(invoked);
         let pairs = invoked.value.tuple().zip(completion.value.tuple()).filter(|_| has_pairs);
         if !completion.function.is_empty() && !function.is_empty() && completion.function != *function
             || completion.key.is_some() && completion.key != *key
@@ -188,15 +189,13 @@ impl Conventions {
             };
             return parts.into_iter().map(part).collect();
         }
-        let (key, value) = match (key, value) {
-            (Some(key), value) => (key, value),
-            (None, Value::List(mut pair)) if self.has_keys && pair.len() == 2 => {
-                (take(&mut pair[0]), take(&mut pair[1]))
+        let (key, value) = match (key, value, self.keyed_on) {
+            (Some(key), value, _) => (key, value),
+            (None, Value::List(mut pair), Some(_)) if pair.len() == 2 => (take(&mut pair[0]), take(&mut pair[1])),
+            (None, value, Some(line)) if kind == Kind::Invoke || value != Value::Nil => {
+                return Err(format!("the value must be [key value], as on line {line}, not {}", value.brief()));
             }
-            (None, value) if self.has_keys && (kind == Kind::Invoke || value != Value::Nil) => {
-                return Err(format!("the value must be [key value], as in other events, not {}", value.brief()));
-            }
-            (None, value) => (default_key.clone(), value),
+            (None, value, _) => (default_key.clone(), value),
         };
         Ok(vec![Part { function, key, value }])
     }

@@ -2,6 +2,7 @@
 
 use super::super::input::{Format, Options, parse, read};
 use super::super::value::Value;
+use super::consecutive;
 use std::io::{self, Read};
 
 const EDN: &str = "\
@@ -116,7 +117,12 @@ fn an_error_names_its_line_and_cause() {
         (format!("{keyed}{{:process 0, :type :info, :f :read, :value [2 nil]}}"), other),
         (format!("{txn}[[:append 2 2]]}}"), other),
         (format!("{txn}[[:append 1 3]]}}"), "line 2: the completion has another value than its invocation on line 1"),
-        (format!("{keyed}{}", write.replace('0', "1")), "line 2: the value must be [key value]"),
+        (format!("{keyed}{}", write.replace('0', "1")), "line 2: the value must be [key value], as on line 1, not 3"),
+        (
+            format!("{keyed}{{:process 0, :type :ok, :f :read, :value [1 2 3]}}"),
+            "line 2: the value must be [key value], as on line 1, not [1 2 3]",
+        ),
+        (consecutive("0 ok read {0 10, 1 10}"), "line 2: unknown object: a read returns a map"),
         (write.replace("write", "transfer"), "line 1: unknown f \"transfer\"; expected read, write,"),
         (write.replace("invoke", "began"), "line 1: unknown event type \"began\"; expected invoke, ok, fail or info"),
         (write.replace("write", "cas"), "line 1: a cas value must be [expected, new], not 3"),
