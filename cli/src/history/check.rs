@@ -5,7 +5,7 @@ use super::model::Consistency;
 use super::operation::History;
 use super::value::Value;
 use super::witness::Witness;
-use super::{eventual, groups, intervals, queue, search, views};
+use super::{eventual, groups, intervals, lock, queue, search, views};
 use synod::consistency::models::Model;
 
 /// The search states per operation for an attempt whose failure decides nothing.
@@ -86,7 +86,7 @@ fn linearizable<'a>(index: &'a Index<'a>, max_states: u64) -> Result<Verdict<'a>
     }
     let mut undecided = Vec::new();
     for group in groups::connected(history) {
-        let found = queue::check(history, &group, true);
+        let found = queue::check(history, &group, true).or_else(|| lock::check(history, &group));
         match found.or_else(|| intervals::counter(history, &group, &group).filter(|found| *found != Found::Order)) {
             Some(Found::Order) => {}
             Some(found) => return Ok(found.into()),

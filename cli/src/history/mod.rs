@@ -10,6 +10,7 @@ mod graph;
 mod groups;
 mod input;
 mod intervals;
+mod lock;
 mod model;
 mod operation;
 mod picture;

@@ -88,7 +88,7 @@ fn one<'a>(
 }
 
 /// Returns the last of many conflicting operations, if they conflict whichever value the earlier ones left. Where
-/// values repeat, as with a mutex, each operation depends on the one before, so no other part can be left out.
+/// values repeat, as with `cas`, each operation depends on the one before, so no other part can be left out.
 fn last_few(records: &[Record<(), &Value>], until: usize, concerned: &[usize]) -> Option<Vec<usize>> {
     let (start, end) = (records.last()?, records[until].answered.as_ref()?.0);
     let values = BTreeSet::from_iter(records.iter().filter_map(|record| match record.access {

@@ -45,6 +45,8 @@ pub enum Anomaly {
     Duplicate,
     IncompatibleOrder,
     OutOfBounds,
+    DoubleAcquire,
+    ExcessRelease,
 }
 
 impl Anomaly {
@@ -63,6 +65,8 @@ impl Anomaly {
             Anomaly::Duplicate => ("duplicate-elements", "an element was added once and returned twice"),
             Anomaly::IncompatibleOrder => ("incompatible-order", "no order of the updates gives these reads"),
             Anomaly::OutOfBounds => ("out-of-bounds", "no subset of the concurrent updates gives a count this far off"),
+            Anomaly::DoubleAcquire => ("double-acquire", "two more acquires completed than releases were invoked"),
+            Anomaly::ExcessRelease => ("excess-release", "more releases completed than acquires were invoked"),
         }
     }
 }

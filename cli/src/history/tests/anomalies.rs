@@ -4,7 +4,11 @@ use super::super::check::better_initial;
 use super::super::input::{Options, read};
 use super::super::report::Explanation;
 use super::super::value::Value;
+use super::super::witness::Anomaly;
+use super::definitions::is_satisfied;
 use super::{MAX_STATES, consecutive, history, model, violation};
+use std::collections::BTreeSet;
+use synod::random::Random;
 
 const LEVELS: [&str; 6] =
     ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable", "sequential", "strict-serializable"];
@@ -115,6 +119,42 @@ fn a_lock_with_two_holders_is_explained_without_its_past() {
     let operations = "0 ok acquire nil; 0 ok release nil; ".repeat(30) + "1 ok acquire nil; 2 ok acquire nil";
     let witness = violation(&history(&consecutive(&operations)), model("linearizable")).expect("a verdict");
     assert_eq!(witness.map(|witness| witness.concerned), Some(vec![60, 61]));
+}
+
+/// Returns events that are separated by commas. Each is "PROCESS TYPE FUNCTION".
+fn events(events: &str) -> String {
+    String::from_iter(events.split(',').map(|event| event.trim().replace(' ', " :") + " nil\n"))
+}
+
+#[test]
+fn a_lock_with_two_holders_is_explained_although_a_client_always_waits() {
+    let turn = |holder, next| {
+        format!("{next} invoke acquire, {holder} ok acquire, {holder} invoke release, {holder} ok release, ")
+    };
+    let turns = (turn(0, 1) + &turn(1, 0)).repeat(15);
+    let history = history(&events(&format!("0 invoke acquire, {turns} 1 invoke acquire, 1 ok acquire, 0 ok acquire")));
+    let witness = violation(&history, model("linearizable")).expect("a verdict").expect("two holders");
+    assert_eq!((witness.anomaly, witness.concerned), (Some(Anomaly::DoubleAcquire), vec![59, 61]));
+}
+
+#[test]
+fn a_lock_is_checked_as_the_definition_says() {
+    let mut found = BTreeSet::new();
+    for seed in 0..500 {
+        let (mut random, mut open, mut text) = (Random::new(seed), [None; 3], Vec::new());
+        for _ in 0..12 {
+            let client = random.below(3);
+            text.push(match open[client].take() {
+                Some(f) => format!("{client} {} {f}", ["ok", "ok", "ok", "ok", "info", "fail"][random.below(6)]),
+                None => format!("{client} invoke {}", open[client].insert(["acquire", "release"][random.below(2)])),
+            });
+        }
+        let (history, model) = (history(&events(&text.join(","))), model("linearizable"));
+        let witness = violation(&history, model).expect("a verdict");
+        assert_eq!(Some(witness.is_none()), is_satisfied(&history, model), "{text:?}");
+        found.insert(witness.and_then(|witness| witness.name()));
+    }
+    assert!(found.is_superset(&[None, Some("double-acquire".into()), Some("excess-release".into())].into()));
 }
 
 #[test]
