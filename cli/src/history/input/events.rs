@@ -1,7 +1,7 @@
 //! Splits a file into events: the maps of EDN or JSON, or the rows of `history.txt` or `jepsen.log`.
 
 use super::super::value::Value;
-use super::encoding::decoded;
+use super::encoding::{decoded, with_line_feeds};
 use super::syntax::{END, MAX_EVENT_BYTES, Reader, parse, too_large};
 use std::io::{BufRead, BufReader, Cursor, Read};
 
@@ -52,6 +52,7 @@ pub fn for_each(
     let mut input = decoded(input).map_err(|error| error.to_string())?;
     let mut sample = Vec::new();
     input.by_ref().take(SAMPLE).read_to_end(&mut sample).map_err(|error| error.to_string())?;
+    let input = with_line_feeds(&mut sample, input);
     let format = format.unwrap_or_else(|| detect(&sample));
     let input = BufReader::with_capacity(SAMPLE as usize, Cursor::new(sample).chain(input));
     let mut line = 0;

@@ -47,7 +47,7 @@ fn a_history_is_the_same_in_every_format() {
     let logged = |prefix: &str| String::from_iter(TABLE.lines().map(|row| format!("{prefix}{row}\n"))).into_bytes();
     let extras = r#"{:n 12N, :d 1.5M, :r 1/2, :x 0x1F, :c [\a \newline \) \;], :i ##-Inf, :s #{a/b}, #_ :gone #_ #_ 1 2
         :t #inst "2020", :o #object[java.lang.Object 0x5 "o"], :m #:a{:b 1}, :p #"\d", :v #'jepsen.util/f, :process"#;
-    let files: [Vec<u8>; 16] = [
+    let files: [Vec<u8>; 18] = [
         EDN.into(),
         format!("\u{feff}{EDN}").into(),
         wide(u16::to_le_bytes),
@@ -60,6 +60,8 @@ fn a_history_is_the_same_in_every_format() {
         format!("({})", EDN.replace('\n', " ; a comment }\n")).into(),
         JSON.into(),
         TABLE.into(),
+        TABLE.replace('\n', "\r").into(),
+        EDN.replace('\n', &format!(" ;{}\r", " long".repeat(5_000))).into(),
         logged("INFO  jepsen.util - "),
         logged("[2025-02-03 09:15:01,000] INFO [worker 0] jepsen.print: "),
         logged("2025-02-03 09:15:01,000{GMT}\tINFO\t[jepsen worker 0] jepsen.util: "),
