@@ -101,8 +101,14 @@ const CELL: (usize, usize) = (8, 36);
 const BOX: &str = r##"height="26" rx="4" fill="#e3f0fb" stroke="#1565c0""##;
 const LINE: &str = r##"fill="none" stroke="#c62828" stroke-width="2""##;
 
-/// Draws the bars as an SVG document. Too many for one row per client get a row each, with the label beside the bar.
-pub fn svg(bars: &[Bar]) -> String {
+/// Draws the bars as an SVG document, with a `note` below them. Too many for one row per client get a row each, with
+/// the label beside the bar.
+pub fn svg(bars: &[Bar], note: Option<&str>) -> String {
+    let finish = |columns: usize, rows: usize, svg: String| {
+        let svg = svg + &note.map_or(String::new(), |note| caption(1, rows, note));
+        let columns = columns.max(note.map_or(0, str::len));
+        document("operations of clients", columns, rows + usize::from(note.is_some()), &svg)
+    };
     let margin = margin(bars) + 2;
     let short = fitted(bars, WIDTH - margin);
     let Layout { rows, width } = layout(&short);
@@ -116,7 +122,7 @@ pub fn svg(bars: &[Bar]) -> String {
                     + &caption(margin + start + 1, row, &bar.label));
             }
         }
-        return document("operations of clients", margin + width, height, &svg);
+        return finish(margin + width, height, svg);
     }
     let mut times = Vec::from_iter(bars.iter().flat_map(|bar| bar.to.into_iter().chain([bar.from])));
     times.sort_unstable();
@@ -127,7 +133,7 @@ pub fn svg(bars: &[Bar]) -> String {
         svg += &frame(margin + start, end - start, row, bar.to.is_none());
         svg += &caption(margin + end + 1, row, &shortened(&bar.label, WIDTH.saturating_sub(margin + end + 1).max(10)));
     }
-    document("operations of clients", WIDTH, bars.len(), &svg)
+    finish(WIDTH, bars.len(), svg)
 }
 
 /// Draws a cycle from top to bottom. Each step is an operation, and the dependency that leads to the next.
@@ -194,8 +200,9 @@ client  2              | read: nothing |
 client 10    | write 2 ------------------…
 ";
         assert_eq!(text(&bars).as_deref(), Some(picture));
-        assert_eq!(svg(&bars).matches("<rect").count(), 1 + bars.len());
-        assert!(svg(&[bar(1, 0, None, "a < b")]).contains("a &lt; b"));
+        assert_eq!(svg(&bars, None).matches("<rect").count(), 1 + bars.len());
+        assert!(svg(&[bar(1, 0, None, "a < b")], None).contains("a &lt; b"));
+        assert!(svg(&bars, Some("2 omitted")).contains(">2 omitted<"));
     }
 
     #[test]
@@ -204,7 +211,7 @@ client 10    | write 2 ------------------…
         let bars = |count| Vec::from_iter((0..count).map(|turn| bar(turn, 2 * turn, Some(2 * turn + 1), &label)));
         assert!(text(&bars(4)).expect("four fit").lines().all(|line| line.chars().count() <= WIDTH));
         assert_eq!(text(&bars(20)), None);
-        for svg in [svg(&bars(4)), svg(&bars(20)), cycle("G0", &[(label.clone(), label.clone())])] {
+        for svg in [svg(&bars(4), None), svg(&bars(20), None), cycle("G0", &[(label.clone(), label.clone())])] {
             let width = svg.split("width=\"").nth(1).and_then(|rest| rest.split('"').next()?.parse::<usize>().ok());
             assert!(width.is_some_and(|width| width <= 1000), "{width:?}");
         }

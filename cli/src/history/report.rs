@@ -239,7 +239,7 @@ impl Explanation {
 
     pub fn svg(&self) -> String {
         if self.is_timeline {
-            return picture::svg(&self.bars());
+            return picture::svg(&self.bars(), omission(self.concerned.len()).as_deref());
         }
         let step = |link: &Link| (self.concerned[link.from].text(), format!("{}: {}", link.kind, link.meaning));
         picture::cycle(&self.summary, &Vec::from_iter(self.cycle.iter().map(step)))
@@ -247,9 +247,14 @@ impl Explanation {
 }
 
 fn list(operations: &[&Blamed]) -> String {
-    let omitted = operations.len().saturating_sub(LISTED);
-    let note = (omitted > 0).then(|| format!("{} omitted; --json lists all\n", counted(omitted as u64, "operation")));
-    note.into_iter().chain(operations[omitted..].iter().map(|blamed| blamed.text() + "\n")).collect()
+    let listed = operations[operations.len().saturating_sub(LISTED)..].iter().map(|blamed| blamed.text());
+    omission(operations.len()).into_iter().chain(listed).map(|line| line + "\n").collect()
+}
+
+/// Returns a note if `operations` are too many to show.
+fn omission(operations: usize) -> Option<String> {
+    let omitted = operations.saturating_sub(LISTED) as u64;
+    (omitted > 0).then(|| format!("{} omitted; --json lists all", counted(omitted, "operation")))
 }
 
 impl Blamed {
