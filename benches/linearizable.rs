@@ -20,6 +20,7 @@ const REGISTERS: Clients = Clients {
     operations: 100_000,
     values: None,
     lost: 10,
+    delay: 8,
     deletes: false,
     compares: false,
     versions: false,

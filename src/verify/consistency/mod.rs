@@ -40,6 +40,7 @@ mod register;
 mod regular;
 pub mod release;
 mod safe;
+mod search;
 #[cfg(test)]
 mod tests;
 

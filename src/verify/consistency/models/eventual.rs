@@ -1,8 +1,8 @@
 //! Eventual consistency of a history that ends after the replicas have settled.
 
-use super::search::Found;
 use super::{Finding, Known, Model, Recorded, Unjudged, Violation, explain, reject_early_answers};
 use crate::consistency::Object;
+use crate::consistency::search::Found;
 use std::collections::BTreeMap;
 
 /// The search states per operation for an attempt that only looks for a likely order.

@@ -15,7 +15,8 @@
 //! | [`Model::Safe`] | one per read that overlaps no write | real-time order |
 //!
 //! A client's order must produce only that client's responses. For a [`Register`](super::Register) these are the usual
-//! definitions. [`recorded`](super::recorded) is faster for single-key operations on a key-value store.
+//! definitions. [`recorded`](super::recorded) runs the same search with more pruning, for single-key operations on a
+//! key-value store.
 //!
 //! Eventual consistency constrains only the end of a history, so it is not a [`Model`]: use [`check_eventual`].
 //!
@@ -62,9 +63,7 @@
 //! Lamport, *On Interprocess Communication* (1986).
 
 mod eventual;
-mod precedence;
-mod rest;
-mod search;
+mod objects;
 #[cfg(test)]
 mod tests;
 mod views;
@@ -75,7 +74,8 @@ pub use eventual::{check_eventual, final_reads};
 pub use violation::Violation;
 
 use super::Object;
-use search::{Found, search};
+use super::search::Found;
+use objects::find_order;
 use std::fmt;
 use views::views;
 
@@ -307,7 +307,7 @@ impl<'a, O: Object> Known<'a, O> {
 /// Searches for an order for each view.
 fn explain<O: Object>(first: &O, history: &[Known<O>], model: Model, allowance: &mut u64) -> Result<Found, Unjudged> {
     for view in views(history, model)? {
-        match search(first, history, &view, allowance) {
+        match find_order(first, history, &view, allowance) {
             Found::Order => {}
             Found::None => return Ok(Found::None),
             // The remaining views would each be prepared only to exceed the limit too.

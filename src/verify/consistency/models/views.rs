@@ -1,8 +1,8 @@
 //! The orders that a model requires, and the responses that each must produce.
 
-use super::precedence::Precedence;
 use super::{Known, Model, Unjudged};
 use crate::consistency::Object;
+use crate::consistency::search::Precedence;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -10,10 +10,8 @@ use std::rc::Rc;
 #[derive(Debug)]
 pub(super) struct View {
     counts: Counts,
-    pub(super) precedence: Rc<Precedence>,
-    /// Whether all answers count, and precedence is that in time. Then of equal operations the one that was answered
-    /// first may come first.
-    pub(super) is_in_time: bool,
+    /// `None` for a linearization.
+    pub(super) precedence: Option<Rc<Precedence>>,
 }
 
 /// The answers that have to be explained. Of the other operations only the effects count.
@@ -43,28 +41,26 @@ pub(super) fn views<O: Object>(history: &[Known<O>], model: Model) -> Result<Vec
     all.iter().for_each(|place| clients.entry(history[*place].client).or_default().push(*place));
     let mut precedence = Precedence::none(history.len());
     match model {
-        Model::Linearizable | Model::StrictlySerializable | Model::Regular | Model::Safe => {
-            precedence.add_in_time(history, &all, |_| true);
-        }
+        Model::Regular | Model::Safe => add_in_time(&mut precedence, history, &all, |_| true),
         Model::Sequential | Model::Fifo | Model::Causal => {
-            clients.values().for_each(|own| precedence.add_in_time(history, own, |_| true));
+            clients.values().for_each(|own| add_in_time(&mut precedence, history, own, |_| true));
         }
-        Model::Serializable | Model::ReadYourWrites => {}
+        Model::Linearizable | Model::StrictlySerializable | Model::Serializable | Model::ReadYourWrites => {}
     }
     if model == Model::Causal {
         causes(history)?.into_iter().for_each(|(cause, effect)| precedence.add(cause, effect));
     }
     let precedence = Rc::new(precedence);
-    let view = |counts| View { counts, precedence: precedence.clone(), is_in_time: false };
+    let view = |counts| View { counts, precedence: Some(precedence.clone()) };
     Ok(match model {
-        Model::Linearizable | Model::StrictlySerializable => vec![View { is_in_time: true, ..view(Counts::All) }],
+        Model::Linearizable | Model::StrictlySerializable => vec![View { counts: Counts::All, precedence: None }],
         Model::Sequential | Model::Serializable => vec![view(Counts::All)],
         Model::Fifo | Model::Causal => clients.keys().map(|client| view(Counts::Client(*client))).collect(),
         Model::ReadYourWrites => {
             let own = |(client, own): (&u64, &Vec<usize>)| {
                 let mut precedence = Precedence::none(history.len());
-                precedence.add_in_time(history, own, |known| !known.changes_nothing());
-                View { precedence: Rc::new(precedence), ..view(Counts::Client(*client)) }
+                add_in_time(&mut precedence, history, own, |known| !known.changes_nothing());
+                View { counts: Counts::Client(*client), precedence: Some(Rc::new(precedence)) }
             };
             clients.iter().map(own).collect()
         }
@@ -108,4 +104,31 @@ fn causes<O: Object>(history: &[Known<O>]) -> Result<Vec<(usize, usize)>, Unjudg
         }
     }
     Ok(causes)
+}
+
+/// Has each of some operations that `counts` come before those among them that were called after its answer. They
+/// are given in the order of their calls.
+fn add_in_time<O: Object>(
+    precedence: &mut Precedence,
+    history: &[Known<O>],
+    among: &[usize],
+    counts: impl Fn(&Known<O>) -> bool,
+) {
+    let end = |place: usize| history[place].answered.as_ref().map(|(at, _)| *at);
+    let mut ended: Vec<(u64, usize)> = among
+        .iter()
+        .filter(|place| counts(&history[**place]))
+        .filter_map(|place| Some((end(*place)?, *place)))
+        .collect();
+    ended.sort_unstable();
+    let (mut ended, mut last): (_, Vec<(u64, usize)>) = (ended.into_iter().peekable(), Vec::new());
+    for place in among {
+        let called = history[*place].called;
+        while let Some(next) = ended.next_if(|(end, _)| *end < called) {
+            // What came before this one comes before all that follow it.
+            last.retain(|(end, _)| *end >= history[next.1].called);
+            last.push(next);
+        }
+        last.iter().for_each(|(_, first)| precedence.add(*first, *place));
+    }
 }

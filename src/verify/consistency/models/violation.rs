@@ -1,9 +1,9 @@
 //! Minimizes a violation to its shortest prefix and a few conflicting operations.
 
-use super::search::Found;
 use super::views::overlap;
 use super::{Known, Model, Recorded, explain};
 use crate::consistency::Object;
+use crate::consistency::search::Found;
 use std::fmt::Debug;
 
 /// A violation of a consistency model. Operations are identified by their indices in the history.

@@ -3,7 +3,7 @@
 
 use super::numbered::Numbered;
 use super::problem::Problem;
-use super::search::{Result, search};
+use super::registers::{Result, linearize};
 use super::{Access, Expected, Outcome};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +29,7 @@ pub(super) fn explain(records: &[Numbered], place: u64, allowance: &mut u64) -> 
     // The violation most often shows right there or soon after.
     while low < high {
         let middle = low + ((high - low) / 2).min(step);
-        match search(&Problem::new(&prefix(records, ends[middle].0)), allowance) {
+        match linearize(&Problem::new(&prefix(records, ends[middle].0)), allowance) {
             Result::Unexplained(_) => high = middle,
             Result::Explained => low = middle + 1,
             Result::Exceeded => (low, is_shortest) = (middle + 1, false),
@@ -66,7 +66,7 @@ fn shrink(records: Vec<Numbered>, allowance: &mut u64) -> Vec<Numbered> {
     }
     // Often a compare-and-set can be taken for a write, which can be explained wherever the compare-and-set can.
     let relaxed: Vec<Numbered> = records.iter().cloned().map(relax).collect();
-    let is_enough = matches!(search(&Problem::new(&relaxed), allowance), Result::Unexplained(_));
+    let is_enough = matches!(linearize(&Problem::new(&relaxed), allowance), Result::Unexplained(_));
     let records = if is_enough { relaxed } else { records };
     match parts(&records) {
         Some(parts) => shrink_parts(parts, &[], allowance),
@@ -92,7 +92,7 @@ fn shrink_parts(mut parts: Vec<Vec<Numbered>>, others: &[Numbered], allowance: &
             let rest = parts[..start].iter().chain(&parts[end..]).flatten();
             let mut rest: Vec<Numbered> = rest.chain(others).cloned().collect();
             rest.sort_unstable_by_key(|record| record.called);
-            match search(&Problem::new(&rest), allowance) {
+            match linearize(&Problem::new(&rest), allowance) {
                 Result::Unexplained(_) => drop(parts.drain(start..end)),
                 _ => start = end,
             }

@@ -29,12 +29,11 @@
 //! assert_eq!(violation.concerned, [0, 1, 2]);
 //! ```
 
-mod configuration;
 mod explain;
 mod numbered;
 mod problem;
 mod record;
-mod search;
+mod registers;
 #[cfg(test)]
 mod tests;
 mod transactions;
@@ -45,13 +44,12 @@ pub use transactions::{Inexplicable, Told, Transaction, strictly_serializable};
 use explain::explain;
 use numbered::numbered;
 use problem::Problem;
-use search::{Result as Found, search};
+use registers::{Result as Found, linearize};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::Hash;
 
-/// The number of configurations that [`linearizable`] visits, or compares with one another, for each key before it
-/// gives up.
+/// The number of search states that [`linearizable`] visits for each key before it gives up.
 pub const CONFIGURATIONS: u64 = 10_000_000;
 
 /// The result of checking a recorded history.
@@ -66,7 +64,7 @@ pub enum Judgement<K> {
     Undecided {
         /// The smallest key that reached the limit.
         key: K,
-        /// The limit on configurations visited or compared.
+        /// The limit on search states.
         configurations: u64,
     },
 }
@@ -137,7 +135,7 @@ pub fn linearizable_within<K: Clone + Ord, V: Eq + Hash, T: Eq + Hash>(
     for (key, records) in by_key(records)? {
         let records = numbered(&records);
         let mut left = configurations;
-        match search(&Problem::new(&records), &mut left) {
+        match linearize(&Problem::new(&records), &mut left) {
             Found::Explained => {}
             Found::Unexplained(place) => {
                 let mut allowance = configurations.max(40 * (configurations - left));
@@ -166,7 +164,7 @@ pub fn is_linearizable<K: Ord, V: Eq + Hash, T: Eq + Hash>(
 ) -> Result<Option<bool>, BadRecord> {
     let mut verdict = Some(true);
     for records in by_key(records)?.into_values() {
-        match search(&Problem::new(&numbered(&records)), &mut { configurations }) {
+        match linearize(&Problem::new(&numbered(&records)), &mut { configurations }) {
             Found::Explained => {}
             Found::Unexplained(_) => return Ok(Some(false)),
             Found::Exceeded => verdict = None,

@@ -6,6 +6,7 @@
 
 use super::numbered::Numbered;
 use super::{Access, Expected, Outcome};
+use crate::consistency::search::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// A condition that an operation may put on a state.
@@ -20,14 +21,6 @@ enum Pattern {
 /// The state for which no operation asks.
 pub(super) const UNSEEN: u32 = 0;
 
-/// An operation that was answered.
-#[derive(Debug)]
-pub(super) struct Operation {
-    pub(super) class: u32,
-    /// The place of the answer in the order of events.
-    pub(super) answered: u64,
-}
-
 /// The common properties of some operations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Class {
@@ -37,6 +30,8 @@ pub(super) struct Class {
     pub(super) refutes: Option<u32>,
     /// The effects among which an operation has one; none if it changes nothing.
     pub(super) effects: Vec<Effect>,
+    /// The patterns that its effects may leave behind, each once.
+    pub(super) leaves: Vec<u32>,
 }
 
 /// An effect of an operation.
@@ -47,22 +42,12 @@ pub(super) struct Effect {
     pub(super) takes: Option<u32>,
 }
 
-/// An event. Events are in order.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Event {
-    /// An operation is called that will be answered.
-    Call(u32),
-    /// The operation is answered.
-    Answer(u32),
-    /// An operation of this class is called that is never answered.
-    Pending(u32),
-}
-
 /// The problem of explaining the records of one key.
 #[derive(Debug, Default)]
 pub(super) struct Problem {
-    pub(super) operations: Vec<Operation>,
-    pub(super) events: Vec<Event>,
+    /// The operations that matter, in invocation order, and the class of each.
+    pub(super) entries: Vec<Entry>,
+    pub(super) operations: Vec<u32>,
     pub(super) classes: Vec<Class>,
     /// The patterns that each state matches.
     pub(super) states: Vec<Vec<u32>>,
@@ -70,6 +55,8 @@ pub(super) struct Problem {
     pub(super) first: u32,
     /// The number of patterns.
     pub(super) patterns: usize,
+    /// The patterns that name each version; none if its writer is known.
+    pub(super) unclaimed: Vec<Vec<u32>>,
 }
 
 impl Problem {
@@ -80,20 +67,23 @@ impl Problem {
         let first = names.state(&[Pattern::Absent]);
         let classes: Vec<_> = records.iter().map(|record| names.class(record)).collect();
         let futile = names.futile(records, &classes);
-        let mut events = Vec::new();
         for (record, class) in records.iter().zip(classes) {
-            match &record.answered {
-                Some((answered, _)) => {
-                    let operation = problem.operations.len() as u32;
-                    problem.operations.push(Operation { class, answered: *answered });
-                    events.extend([(record.called, Event::Call(operation)), (*answered, Event::Answer(operation))]);
-                }
-                None if futile.contains(&class) => {}
-                None => events.push((record.called, Event::Pending(class))),
+            let answered = record.answered.as_ref().map(|(answered, _)| *answered);
+            if answered.is_some() || !futile.contains(&class) {
+                let (is_required, is_read_only) =
+                    (answered.is_some(), names.classes[class as usize].effects.is_empty());
+                problem.entries.push(Entry { called: record.called, answered, is_required, is_read_only });
+                problem.operations.push(class);
             }
         }
-        events.sort_unstable_by_key(|(moment, _)| *moment);
-        problem.events = events.into_iter().map(|(_, event)| event).collect();
+        for (pattern, number) in &names.patterns {
+            if let Pattern::Version(version) | Pattern::Both(_, version) = pattern
+                && !names.claims.contains_key(version)
+            {
+                problem.unclaimed.resize(problem.unclaimed.len().max(*version as usize + 1), Vec::new());
+                problem.unclaimed[*version as usize].push(*number);
+            }
+        }
         Problem { first, classes: names.classes, states: names.states, patterns: names.patterns.len(), ..problem }
     }
 }
@@ -162,7 +152,11 @@ impl Names {
     fn class(&mut self, record: &Numbered) -> u32 {
         let (needs, refutes) = asks(record);
         let [needs, refutes] = [needs, refutes].map(|pattern| pattern.map(|pattern| self.patterns[&pattern]));
-        let class = Class { needs, refutes, effects: self.effects(record) };
+        let effects = self.effects(record);
+        let mut leaves = Vec::from_iter(effects.iter().flat_map(|effect| &self.states[effect.state as usize]).copied());
+        leaves.sort_unstable();
+        leaves.dedup();
+        let class = Class { needs, refutes, effects, leaves };
         let next = self.classes.len() as u32;
         let number = *self.class_numbers.entry(class.clone()).or_insert(next);
         if number == next {

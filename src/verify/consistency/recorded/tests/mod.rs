@@ -4,8 +4,6 @@
 mod definition;
 mod simulator;
 
-use super::configuration::{Configuration, Frontier};
-use super::search::search_in;
 use super::*;
 use crate::random::Random;
 use definition::is_linearizable;
@@ -22,6 +20,7 @@ const FEW: Clients = Clients {
     operations: 7,
     values: Some(3),
     lost: 200,
+    delay: 8,
     deletes: false,
     compares: false,
     versions: false,
@@ -34,6 +33,7 @@ const MANY: Clients = Clients {
     operations: 20_000,
     values: None,
     lost: 10,
+    delay: 8,
     deletes: false,
     compares: false,
     versions: false,
@@ -180,32 +180,36 @@ fn the_judge_says_what_the_definition_says_of_what_was_made_up() {
     assert!(counts.iter().all(|count| *count > 2_000), "{counts:?}");
 }
 
-/// Configurations that were left out at first are found later.
 #[test]
-fn how_many_configurations_are_kept_at_first_makes_no_difference() {
-    let widths = |records: &Records, widths: &[usize]| {
-        let records = numbered(&records.iter().enumerate().collect::<Vec<_>>());
-        let found = search_in(widths, &Problem::new(&records), &mut { u64::MAX });
-        assert_ne!(found, Found::Exceeded);
-        found == Found::Explained
-    };
-    let mut too_narrow = 0;
-    for seed in 0..5_000 {
-        let mut records = simulate(Clients { clients: 6, operations: 14, deletes: true, compares: true, ..FEW }, seed);
+fn repeating_pending_operations_refutes_only_violations() {
+    let mut refuted = 0;
+    for seed in 0..2_000 {
+        let clients = Clients { operations: 14, deletes: true, compares: true, versions: seed % 2 == 0, ..FEW };
+        let mut records = simulate(clients, seed);
         swap_answers(&mut records, &mut Random::new(seed));
-        let is_explained = widths(&records, &[usize::MAX]);
-        assert_eq!(widths(&records, &[1, 2, usize::MAX]), is_explained, "{records:#?}");
-        too_narrow += u64::from(is_explained && !widths(&records, &[1]));
+        let problem = Problem::new(&numbered(&Vec::from_iter(records.iter().enumerate())));
+        if registers::is_refuted(&problem, &mut { u64::MAX }) {
+            assert_ne!(judge(&records), Judgement::Linearizable, "{records:#?}");
+            refuted += 1;
+        }
     }
-    assert!(too_narrow > 0);
+    assert!(refuted > 200, "{refuted}");
+}
+
+/// Backtracking alone spends them before they are needed, and then exceeds the limit.
+#[test]
+fn pending_writes_that_take_effect_much_later_are_saved_for_their_reads() {
+    let clients = Clients { clients: 3, keys: 1, operations: 8_000, values: Some(30), lost: 20, delay: 400, ..MANY };
+    assert_eq!(linearizable_within(&simulate(clients, 1), 300_000), Ok(Judgement::Linearizable));
 }
 
 #[test]
-fn a_configuration_that_has_used_less_stands_for_one_that_has_used_more() {
-    let using = |count| Configuration { state: 1, done: vec![1], used: vec![(7, count)] };
-    let mut frontier = Frontier::new(usize::MAX);
-    assert!(frontier.insert(&using(2)) && !frontier.insert(&using(3)) && frontier.insert(&using(1)));
-    assert_eq!(frontier.into_members(), [using(1)]);
+fn a_violation_is_found_among_many_pending_writes_of_few_values() {
+    let mut records =
+        simulate(Clients { clients: 5, keys: 1, operations: 1_000, values: Some(5), lost: 50, ..MANY }, 1);
+    let answered = Some((u64::MAX, Outcome::Found { value: 9, version: None }));
+    records.push(Record { client: 0, key: 0, access: Access::Read, called: u64::MAX, answered });
+    assert_eq!(super::is_linearizable(&records, 300_000), Ok(Some(false)));
 }
 
 /// The mismatch can be explained only by the pending write. It is not what is wrong here, so the explanation has to

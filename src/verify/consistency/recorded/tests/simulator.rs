@@ -15,6 +15,8 @@ pub struct Clients {
     pub values: Option<u8>,
     /// The number of operations in a thousand that end in a time-out.
     pub lost: usize,
+    /// The average number of steps after which a lost operation arrives.
+    pub delay: usize,
     /// Whether there are deletions.
     pub deletes: bool,
     /// Whether there are compare-and-sets.
@@ -53,7 +55,7 @@ pub fn simulate(clients: Clients, seed: u64) -> Vec<Record<u64, u64>> {
             }
             Some(operation) => simulator.go_on(operation),
         };
-        if !simulator.adrift.is_empty() && simulator.random.below(8) == 0 {
+        if !simulator.adrift.is_empty() && simulator.random.below(clients.delay) == 0 {
             let place = simulator.random.below(simulator.adrift.len());
             let (key, access) = simulator.adrift.swap_remove(place);
             simulator.apply(key, &access);
