@@ -4,8 +4,9 @@ use super::{Checks, Workload, value};
 use crate::clients::Clients;
 use crate::cluster::NODES;
 use std::collections::{BTreeMap, HashMap, HashSet};
+use synod::consistency::models::{Model, POSITIONS, Recorded, satisfies};
 use synod::consistency::recorded::{self, Judgement, Outcome, Recorder};
-use synod::consistency::{self, Call, Judge, Linearizable, Object, Operation, Regular, Safe, linearizable};
+use synod::consistency::{self, Call, Judge, Object, Operation, Regular, Safe, linearizable};
 use synod::register;
 use synod::runtime::replay::Observed::{Indication, Request, Stop};
 use synod::stack::Keyed;
@@ -72,22 +73,28 @@ impl Object for Memory {
     fn changes_nothing(write: &Self::Operation) -> bool {
         write.is_none()
     }
+
+    fn could_answer<'a>(
+        &self,
+        _: &Self::Operation,
+        found: &Self::Answer,
+        others: impl Iterator<Item = &'a Self::Operation>,
+    ) -> bool {
+        let writes = Vec::from_iter(others.flatten().map(|(cell, value)| (*cell, Some(*value))));
+        found
+            .iter()
+            .enumerate()
+            .all(|(cell, value)| self.0.get(cell) == Some(value) || writes.contains(&(cell, *value)))
+    }
 }
 
 /// If `mixes`, a read may return a value that was never written.
 fn check(consistency: Consistency, mixes: bool, history: &[Entry<Access, Answer>]) -> Result<(), String> {
-    let operation = |write: Option<(usize, u64)>| write.map_or(Operation::Read, |(_, value)| Operation::Write(value));
-    let answer = |found: Vec<Option<u64>>| {
-        found.first().map_or(consistency::Answer::Written, |value| consistency::Answer::Value(*value))
-    };
     match consistency {
-        Consistency::Safe => judged("safety", |_| Safe::default(), operation, answer, mixes, history),
-        Consistency::Regular => judged("regularity", |_| Regular::default(), operation, answer, mixes, history),
-        Consistency::Atomic if !history.iter().any(is_scanned) => check_registers(history),
-        Consistency::Atomic => {
-            let judge = |cells| Linearizable::new(Memory(vec![None; cells]));
-            judged("atomicity", judge, |write| write, |found| found, mixes, history)
-        }
+        Consistency::Safe => judged::<Safe<u64>>("safety", mixes, history),
+        Consistency::Regular => judged::<Regular<u64>>("regularity", mixes, history),
+        Consistency::Atomic if history.iter().any(is_scanned) => check_scans(history),
+        Consistency::Atomic => check_registers(history),
     }
 }
 
@@ -124,24 +131,73 @@ fn check_registers(history: &[Entry<Access, Answer>]) -> Result<(), String> {
     }
 }
 
-fn judged<J: Judge>(
-    property: &str,
-    judge: impl Fn(usize) -> J,
-    operation: impl Fn(Option<(usize, u64)>) -> J::Operation,
-    answer: impl Fn(Vec<Option<u64>>) -> J::Answer,
-    mixes: bool,
-    history: &[Entry<Access, Answer>],
-) -> Result<(), String> {
-    let (mut judges, mut keys, mut written) = (BTreeMap::new(), HashMap::new(), HashSet::new());
+fn check_scans(history: &[Entry<Access, Answer>]) -> Result<(), String> {
+    if are_scans_atomic(history)? {
+        return Ok(());
+    }
+    let ends = Vec::from_iter(0..history.len());
+    let first = ends.partition_point(|end| are_scans_atomic(&history[..=*end]) != Ok(false));
+    Err(super::violated("atomicity", &history[first]))
+}
+
+fn are_scans_atomic(history: &[Entry<Access, Answer>]) -> Result<bool, String> {
+    let (mut open, mut written, mut observed) = (BTreeMap::new(), HashSet::new(), HashSet::new());
+    let mut objects: BTreeMap<_, Vec<Recorded<Memory>>> = BTreeMap::new();
+    for (now, entry) in (0..).zip(history) {
+        match &entry.event {
+            Request(Access { number, key, cells, write }) => {
+                written.extend(write.iter().map(|(_, value)| value));
+                let operation = write.as_ref().map(|(cell, value)| (*cell, value.number()));
+                open.insert(
+                    *number,
+                    ((key, *cells), Recorded { client: *number, operation, called: now, answered: None }),
+                );
+            }
+            Indication(Answer(number, outcome)) => {
+                let Some((object, record)) = open.remove(number) else {
+                    return Err(super::violated("no answer without a request", entry));
+                };
+                let Some(found) = outcome else { continue };
+                require!(found.iter().flatten().all(|value| written.contains(value)), entry, "no creation");
+                observed.extend(found.iter().filter_map(number_of));
+                let answered = Some((now, found.iter().map(number_of).collect()));
+                objects.entry(object).or_default().push(Recorded { answered, ..record });
+            }
+            _ => {}
+        }
+    }
+    // A pending write that no scan has observed explains nothing.
+    for (object, record) in open.into_values() {
+        if record.operation.is_some_and(|(_, value)| observed.contains(&value)) {
+            objects.entry(object).or_default().push(record);
+        }
+    }
+    for ((_, cells), records) in objects {
+        match satisfies(&Memory(vec![None; cells]), &records, Model::Linearizable, POSITIONS) {
+            Ok(Some(true)) => {}
+            Ok(Some(false)) => return Ok(false),
+            other => return Err(format!("atomicity is undecided: {other:?}")),
+        }
+    }
+    Ok(true)
+}
+
+fn judged<J>(property: &str, mixes: bool, history: &[Entry<Access, Answer>]) -> Result<(), String>
+where
+    J: Judge<Operation = Operation<u64>, Answer = consistency::Answer<u64>> + Default,
+{
+    let answer = |found: &[Option<Payload>]| {
+        found.first().map_or(consistency::Answer::Written, |value| consistency::Answer::Value(number_of(value)))
+    };
+    let (mut judges, mut keys, mut written) = (BTreeMap::<_, J>::new(), HashMap::new(), HashSet::new());
     for entry @ Entry { node, event, .. } in history {
         let process = (*node).into();
         match event {
-            Request(Access { number, key, cells, write }) => {
+            Request(Access { number, key, write, .. }) => {
                 keys.insert(*number, key);
                 written.extend(write.iter().map(|(_, value)| value));
-                let write = write.as_ref().map(|(cell, value)| (*cell, value.number()));
-                let judge = judges.entry(key).or_insert_with(|| judge(*cells));
-                judge.call(Call { process, number: *number }, operation(write));
+                let operation = write.as_ref().map_or(Operation::Read, |(_, value)| Operation::Write(value.number()));
+                judges.entry(key).or_default().call(Call { process, number: *number }, operation);
             }
             Indication(Answer(number, outcome)) => {
                 let is_written = outcome.iter().flatten().flatten().all(|value| written.contains(value));
@@ -151,7 +207,7 @@ fn judged<J: Judge>(
                 };
                 let call = Call { process, number: *number };
                 match outcome {
-                    Some(found) => judge.answer(call, answer(found.iter().map(number_of).collect())),
+                    Some(found) => judge.answer(call, answer(found)),
                     None => judge.refuse(call),
                 }
                 if !judge.is_satisfied() {
