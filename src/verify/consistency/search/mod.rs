@@ -202,7 +202,7 @@ impl<S: Specification> Search<'_, '_, S> {
         Some((state, is_optional))
     }
 
-    /// Forgets the visited positions, and goes back to the last fork at which `operation` was not ready yet. Returns its
+    /// Forgets the visited positions, and goes back to the last fork before the invocation of `operation`. Returns its
     /// state, or `None` after going back to the beginning.
     fn retreat(&mut self, operation: Option<u32>) -> Option<S::State> {
         self.visited.clear();
