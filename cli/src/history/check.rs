@@ -5,7 +5,7 @@ use super::model::Consistency;
 use super::operation::History;
 use super::value::Value;
 use super::witness::Witness;
-use super::{eventual, groups, intervals, queue, search, views};
+use super::{eventual, groups, intervals, lock, queue, search, views};
 use synod::consistency::models::Model;
 
 /// The search states per operation for an attempt whose failure decides nothing.
@@ -86,7 +86,7 @@ fn linearizable<'a>(index: &'a Index<'a>, max_states: u64) -> Result<Verdict<'a>
     }
     let mut undecided = Vec::new();
     for group in groups::connected(history) {
-        let found = queue::check(history, &group, true);
+        let found = queue::check(history, &group, true).or_else(|| lock::check(history, &group));
         match found.or_else(|| intervals::counter(history, &group, &group).filter(|found| *found != Found::Order)) {
             Some(Found::Order) => {}
             Some(found) => return Ok(found.into()),
@@ -170,6 +170,21 @@ fn most_basic(index: &Index, model: Consistency, max_states: u64) -> Option<Witn
     })
 }
 
+/// Returns whether the history is not linearizable only because of reads that Knossos ignores.
+pub fn rests_on_nil_reads(history: &History, witness: &Witness, model: Consistency, max_states: u64) -> bool {
+    let is_blamed = |read: &usize| witness.concerned.binary_search(read).is_ok();
+    if model != Consistency::Ordered(Model::Linearizable) || !history.nil_reads().iter().any(is_blamed) {
+        return false;
+    }
+    let mut history = history.clone();
+    history.ignore_nil_reads();
+    is_soon_satisfied(&history, model, max_states)
+}
+
+fn is_soon_satisfied(history: &History, model: Consistency, max_states: u64) -> bool {
+    matches!(check(&Index::new(history), model, attempt(history, max_states)), Ok(Verdict::Satisfied))
+}
+
 /// Returns an initial value with which the history would satisfy the model, if the witness suggests one.
 pub fn better_initial(history: &History, witness: &Witness, model: Consistency, max_states: u64) -> Option<Value> {
     let observations = witness.concerned.iter().flat_map(|index| {
@@ -185,7 +200,5 @@ pub fn better_initial(history: &History, witness: &Witness, model: Consistency, 
         !is_written && **value != history.initial && value.elements().is_none() && !history.has_locks
     });
     let history = History { initial: candidates.next()?.2.clone(), ..history.clone() };
-    let index = Index::new(&history);
-    let is_satisfied = matches!(check(&index, model, attempt(&history, max_states)), Ok(Verdict::Satisfied));
-    is_satisfied.then(|| history.initial.clone())
+    is_soon_satisfied(&history, model, max_states).then_some(history.initial)
 }

@@ -2,6 +2,7 @@
 
 use super::super::input::{Format, Options, parse, read};
 use super::super::value::Value;
+use super::consecutive;
 use std::io::{self, Read};
 
 const EDN: &str = "\
@@ -46,7 +47,7 @@ fn a_history_is_the_same_in_every_format() {
     let logged = |prefix: &str| String::from_iter(TABLE.lines().map(|row| format!("{prefix}{row}\n"))).into_bytes();
     let extras = r#"{:n 12N, :d 1.5M, :r 1/2, :x 0x1F, :c [\a \newline \) \;], :i ##-Inf, :s #{a/b}, #_ :gone #_ #_ 1 2
         :t #inst "2020", :o #object[java.lang.Object 0x5 "o"], :m #:a{:b 1}, :p #"\d", :v #'jepsen.util/f, :process"#;
-    let files: [Vec<u8>; 16] = [
+    let files: [Vec<u8>; 18] = [
         EDN.into(),
         format!("\u{feff}{EDN}").into(),
         wide(u16::to_le_bytes),
@@ -59,6 +60,8 @@ fn a_history_is_the_same_in_every_format() {
         format!("({})", EDN.replace('\n', " ; a comment }\n")).into(),
         JSON.into(),
         TABLE.into(),
+        TABLE.replace('\n', "\r").into(),
+        EDN.replace('\n', &format!(" ;{}\r", " long".repeat(5_000))).into(),
         logged("INFO  jepsen.util - "),
         logged("[2025-02-03 09:15:01,000] INFO [worker 0] jepsen.print: "),
         logged("2025-02-03 09:15:01,000{GMT}\tINFO\t[jepsen worker 0] jepsen.util: "),
@@ -116,7 +119,12 @@ fn an_error_names_its_line_and_cause() {
         (format!("{keyed}{{:process 0, :type :info, :f :read, :value [2 nil]}}"), other),
         (format!("{txn}[[:append 2 2]]}}"), other),
         (format!("{txn}[[:append 1 3]]}}"), "line 2: the completion has another value than its invocation on line 1"),
-        (format!("{keyed}{}", write.replace('0', "1")), "line 2: the value must be [key value]"),
+        (format!("{keyed}{}", write.replace('0', "1")), "line 2: the value must be [key value], as on line 1, not 3"),
+        (
+            format!("{keyed}{{:process 0, :type :ok, :f :read, :value [1 2 3]}}"),
+            "line 2: the value must be [key value], as on line 1, not [1 2 3]",
+        ),
+        (consecutive("0 ok read {0 10, 1 10}"), "line 2: unknown object: a read returns a map"),
         (write.replace("write", "transfer"), "line 1: unknown f \"transfer\"; expected read, write,"),
         (write.replace("invoke", "began"), "line 1: unknown event type \"began\"; expected invoke, ok, fail or info"),
         (write.replace("write", "cas"), "line 1: a cas value must be [expected, new], not 3"),
