@@ -262,7 +262,8 @@ fn namespace() -> Gfs {
 fn across_chunks() -> Gfs {
     let system = Setup { replicas: 1, ..Setup::new(2).degraded() }.system(&[&[write(0), write(1)][..]; 2]);
     system.finally("writes have one order across chunks").processes(|all| {
-        let writer = |handle| current(&all, handle).first().and_then(|replica| replica.cells[0]).map(|cell| cell.0);
+        let writer =
+            |handle| current(&all, handle).first().and_then(|replica| *replica.cells.first()?).map(|cell| cell.0);
         writer(1) == writer(2)
     })
 }

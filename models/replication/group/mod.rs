@@ -216,7 +216,8 @@ fn hostile<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
 }
 
 fn answered(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {
-    system.finally("the ping is answered").history(|history| history.pongs > 0)
+    let is_answered = |history: &properties::History| history.pongs > 0;
+    system.finally("the ping is answered").history(is_answered).sometimes("a pong arrives").history(is_answered)
 }
 
 fn answered_once(system: Probed<Ideal<Probe>>) -> Probed<Ideal<Probe>> {

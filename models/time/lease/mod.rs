@@ -140,6 +140,7 @@ fn served(process: usize, system: Lease) -> Lease {
 }
 
 fn uninterrupted(system: Lease) -> Lease {
+    let system = system.sometimes("a process holds the lease").history(|history| !history.holding.is_empty());
     system.always("the holder keeps the lease and its token while its clock runs").everything(|view| {
         let is_running = view.processes.get(Id::from(1)).timers.iter().next().is_some();
         view.history
