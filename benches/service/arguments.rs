@@ -18,7 +18,7 @@ Examples:
                                                  how long anybody waits while 300 MB are held
   service-bench --engine abd                     our store without a leader
 
-etcd has to be installed: Debian has it as etcd-server. Without it, only Synod is measured.")]
+etcd must be installed: Debian has it as etcd-server. Without it, only Synod is measured.")]
 pub struct Arguments {
     /// Measures each row for so long in each round
     #[arg(long, value_name = "S", default_value = "4")]
