@@ -32,7 +32,6 @@ fn no_acknowledged_record_is_lost() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn no_acknowledged_record_is_lost_in_many_runs() {
     simulate(2..30);
 }

@@ -97,7 +97,7 @@ pub trait Backend: Send + Sync + 'static {
     /// What the node runs.
     type Actor: Runnable<Storage: Patch>;
 
-    /// The actor of a cluster that so many nodes have founded, which retains `history` bytes of changes.
+    /// Returns the actor for a cluster with `founders` initial members. It retains `history` bytes of changes.
     fn actor(founders: usize, history: u64) -> Self::Actor;
 
     /// Returns the registers in this state, if the backend has registers.

@@ -305,7 +305,6 @@ fn the_bank_is_strictly_serializable_under_all_faults() {
 }
 
 #[test]
-#[ignore = "a long run"]
 fn the_bank_is_strictly_serializable_in_long_runs() {
     simulate(20, 1_000);
 }
