@@ -93,6 +93,35 @@ pub enum Message<K: Ord, V> {
     },
 }
 
+/// A message without its payload. A message and its retransmissions have the same subject.
+pub(super) type Subject<K> = (Address, Name, Kind<K>);
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) enum Kind<K> {
+    Read(K),
+    Prepare,
+    Vote,
+    Abort,
+    Decision,
+    Ack,
+}
+
+impl<K: Ord + Clone, V> Message<K, V> {
+    /// Returns the subject of a message that goes through a shard's log.
+    pub(super) fn subject(&self, from: Address) -> Option<Subject<K>> {
+        let (name, kind) = match self {
+            Message::Read(name, key) => (name, Kind::Read(key.clone())),
+            Message::Prepare(name, _) => (name, Kind::Prepare),
+            Message::Vote(name, _) => (name, Kind::Vote),
+            Message::Abort(name) => (name, Kind::Abort),
+            Message::Decision(name, _) => (name, Kind::Decision),
+            Message::Ack(name) => (name, Kind::Ack),
+            Message::Value(..) | Message::ReadAt { .. } | Message::Snapshot { .. } => return None,
+        };
+        Some((from, *name, kind))
+    }
+}
+
 /// The presumed leader of each shard. A message for a shard without one goes to all of its replicas.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Leaders(BTreeMap<usize, Id>);

@@ -36,7 +36,7 @@ where
 
     fn output(indication: Self::Indication) -> Option<Output<K, V>> {
         match indication {
-            group::Indication::Refused { request, .. } => Some(Output { holder: request.holder, messages: Vec::new() }),
+            group::Indication::Refused { request, .. } => Some(request.empty_output()),
             indication => indication.into_inner(),
         }
     }

@@ -7,7 +7,7 @@ mod storage;
 pub use log::Log;
 pub use storage::Storage;
 
-use super::message::Leaders;
+use super::message::{Leaders, Subject};
 use super::shard::{self, Body, Holder, Input, Output, Shard};
 use super::{Address, Config, ConfigError, Error, Message};
 use crate::event::{Data, Emit, Event};
@@ -19,6 +19,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::marker::PhantomData;
 use std::time::Duration;
 
@@ -53,6 +54,8 @@ pub struct State<K, S> {
     promised: Duration,
     /// The number of inputs of `holder` that are not applied yet.
     in_flight: u64,
+    /// The messages among those inputs.
+    submitted: BTreeSet<Subject<K>>,
     reads: Reads<K>,
     leaders: Leaders,
 }
@@ -119,6 +122,7 @@ impl<K: Data, V: Data, L: Log<K, V>> Actor for Server<K, V, L> {
             is_leader: false,
             promised: Duration::ZERO,
             in_flight: 0,
+            submitted: BTreeSet::new(),
             reads: Reads::new(),
             leaders: Leaders::default(),
         };
@@ -199,7 +203,8 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
 
     fn on_reading(&mut self, now: Reading) {
         let horizon = self.shard().horizon;
-        self.state.reads.unblock_if(|name| name.begun < horizon);
+        // A transaction that stays prepared must not keep reads forever.
+        self.state.reads.unblock_while(|name| name.begun < horizon);
         // Retransmissions must reach a new leader.
         self.state.leaders = Leaders::default();
         if L::is_leader(&self.state.log) && now.earliest <= now.latest {
@@ -223,7 +228,11 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
             }
             message if self.state.is_leader => {
                 self.state.leaders.learn(config, from);
-                self.submit(Body::Message(config.address(from), message));
+                let from = config.address(from);
+                // Retransmissions would otherwise fill a slow log, and delay the responses that end them.
+                if message.subject(from).is_some_and(|subject| self.state.submitted.insert(subject)) {
+                    self.submit(Body::Message(from, message));
+                }
             }
             _ => {}
         }
@@ -254,17 +263,24 @@ impl<K: Data, V: Data, L: Log<K, V>> Step<'_, K, V, L> {
     }
 
     fn on_output(&mut self, output: Option<Output<K, V>>) {
-        match output {
-            Some(Output { holder, messages }) if holder == self.state.holder => {
-                self.state.in_flight -= 1;
-                messages.into_iter().for_each(|(to, message)| self.send(to, message));
+        let Some(Output { holder, subject, messages, ended }) = output else { return self.on_missed_outputs() };
+        ended.iter().for_each(|name| self.state.reads.unblock(name));
+        if holder == self.state.holder {
+            self.state.in_flight -= 1;
+            if let Some(subject) = subject {
+                self.state.submitted.remove(&subject);
             }
-            // The count of inputs in flight would never reach zero again.
-            None if self.state.in_flight > 0 => {
-                self.state.holder.epoch += 1;
-                self.state.in_flight = 0;
-            }
-            _ => {}
+            messages.into_iter().for_each(|(to, message)| self.send(to, message));
+        }
+    }
+
+    fn on_missed_outputs(&mut self) {
+        self.state.reads.unblock_while(|_| true);
+        // The count of inputs in flight would never reach zero again.
+        if self.state.in_flight > 0 {
+            self.state.holder.epoch += 1;
+            self.state.in_flight = 0;
+            self.state.submitted.clear();
         }
     }
 

@@ -36,19 +36,20 @@ impl<K: Data> Reads<K> {
         }
     }
 
-    /// Has the blocked reads examined again. A transaction that is prepared for long must not keep reads forever.
-    pub(super) fn unblock_if(&mut self, condition: impl Fn(&Name) -> bool) {
-        self.blocked.retain(|name, reads| {
-            if condition(name) {
-                self.early.extend(std::mem::take(reads));
-            }
-            !reads.is_empty()
-        });
+    /// Schedules the reads that wait for `writer` to be examined again.
+    pub(super) fn unblock(&mut self, writer: &Name) {
+        self.early.extend(self.blocked.remove(writer).into_iter().flatten());
+    }
+
+    /// Unblocks the reads of the oldest writers, as long as these satisfy `condition`.
+    pub(super) fn unblock_while(&mut self, condition: impl Fn(&Name) -> bool) {
+        while let Some(oldest) = self.blocked.keys().next().copied().filter(&condition) {
+            self.unblock(&oldest);
+        }
     }
 
     /// Returns the responses to the reads that need not wait. No transaction will prepare at or before `safe`.
     pub(super) fn serve<V: Data>(&mut self, shard: &State<K, V>, safe: Duration) -> Vec<(Read, Response<K, V>)> {
-        self.unblock_if(|name| shard.prepared(name).is_none());
         let mut responses = Vec::new();
         while let Some(&read @ (timestamp, ..)) = self.early.first().filter(|(timestamp, ..)| *timestamp <= safe) {
             self.early.remove(&read);

@@ -54,6 +54,7 @@ impl<K: Data, V: Data> Step<'_, K, V> {
         let Some(active) = self.state.active.remove(&name) else { return };
         self.state.abortable.remove(&name);
         self.state.outcomes.insert(name, outcome);
+        self.ended.push(name);
         self.release(name, &active);
         if let (Ok(timestamp), Some(part)) = (outcome, active.part) {
             self.state.closed = self.state.closed.max(timestamp);

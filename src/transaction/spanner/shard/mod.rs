@@ -5,6 +5,7 @@ mod locking;
 mod locks;
 mod upkeep;
 
+use super::message::Subject;
 use super::{Address, Config, Error, Message, Name, Outcome, Part};
 use crate::event::{Data, Emit, Event};
 use crate::shared_map::SharedMap;
@@ -44,11 +45,25 @@ pub(super) enum Body<K: Ord, V> {
     Message(Address, Message<K, V>),
 }
 
+impl<K: Ord + Clone, V> Input<K, V> {
+    /// Returns the result of an input that has no effect.
+    pub(super) fn empty_output(&self) -> Output<K, V> {
+        let subject = match &self.body {
+            Body::Tick(..) => None,
+            Body::Message(from, message) => message.subject(*from),
+        };
+        Output { holder: self.holder, subject, messages: Vec::new(), ended: Vec::new() }
+    }
+}
+
 /// The result of an [`Input`]: the messages that its server must send.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Output<K: Ord, V> {
     pub(super) holder: Holder,
+    pub(super) subject: Option<Subject<K>>,
     pub(super) messages: Vec<(Address, Message<K, V>)>,
+    /// The transactions that the input has committed or aborted.
+    pub(super) ended: Vec<Name>,
 }
 
 /// An undecided transaction at one shard.
@@ -154,13 +169,13 @@ impl<K: Data, V: Data> Shard<K, V> {
 
     /// Applies the next entry of the log.
     pub fn apply(&self, state: &mut State<K, V>, input: Input<K, V>) -> Output<K, V> {
-        let Input { holder, promised, body } = input;
+        let (output, Input { holder, promised, body }) = (input.empty_output(), input);
         if matches!(body, Body::Tick(_, former) if former == state.holder) && state.holder != Some(holder) {
             // The former holder may have served reads anywhere in its lease.
             state.closed = state.closed.max(state.lease.expires());
             state.holder = Some(holder);
         }
-        let mut step = Step { shard: self, state, messages: Vec::new(), woken: BTreeSet::new() };
+        let mut step = Step { shard: self, state, messages: Vec::new(), ended: Vec::new(), woken: BTreeSet::new() };
         // Without this: mutant accepts_a_former_leader.
         if step.state.holder == Some(holder) {
             step.state.closed = step.state.closed.max(promised);
@@ -170,7 +185,7 @@ impl<K: Data, V: Data> Shard<K, V> {
             }
             step.resume_woken();
         }
-        Output { holder, messages: step.messages }
+        Output { messages: step.messages, ended: step.ended, ..output }
     }
 }
 
@@ -201,6 +216,7 @@ struct Step<'a, K: Data, V: Data> {
     shard: &'a Shard<K, V>,
     state: &'a mut State<K, V>,
     messages: Vec<(Address, Message<K, V>)>,
+    ended: Vec<Name>,
     /// The waiting transactions whose locks may have become available.
     woken: BTreeSet<Rank>,
 }

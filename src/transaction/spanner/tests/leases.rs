@@ -1,7 +1,7 @@
 //! A server on a log whose progress the test controls.
 
-use super::super::Message;
 use super::super::server::Leading;
+use super::super::{Message, Name, Part};
 use super::*;
 use crate::by_hand::Process;
 use crate::step::{Change, Input as Step};
@@ -107,4 +107,51 @@ fn a_read_does_not_wait_beyond_the_retention() {
     (0..2).for_each(|_| database.0.request(0, Either::First(reading(60_021, 60_021))));
     database.0.settle_but(|_, to| to == 1);
     assert_eq!(database.settle(), failed(20, Error::TooOld { oldest: ms(21) }));
+}
+
+fn name(number: u64) -> Name {
+    Name { number, client: CLIENT.into(), ..Name::least() }
+}
+
+fn prepare(number: u64) -> Message<u32, String> {
+    Message::Prepare(name(number), Part { writes: [(X, None)].into(), coordinator: 1, participants: 2 })
+}
+
+#[test]
+fn a_retransmission_enters_the_log_only_after_the_original_has_left_it() {
+    let messages = [
+        (CLIENT, Message::Read(name(1), X)),
+        (CLIENT, Message::Read(name(1), X + 1)),
+        (CLIENT, Message::Read(name(2), X)),
+        (CLIENT, prepare(1)),
+        (CLIENT, Message::Abort(name(1))),
+        (1, Message::Abort(name(1))),
+        (1, Message::Vote(name(1), ms(1))),
+        (1, Message::Decision(name(1), Ok(ms(1)))),
+        (1, Message::Ack(name(1))),
+    ];
+    let mut server = leader();
+    for are_outputs_reported in [true, false, true] {
+        for (from, message) in messages.iter().cycle().take(3 * messages.len()) {
+            server.receive(*from, Either::First(message.clone()));
+        }
+        assert_eq!(server.state.log().1.len(), messages.len());
+        server.step(Step::Random(are_outputs_reported));
+        server.request(reading(0, 0));
+        server.step(Step::Random(true));
+    }
+}
+
+#[test]
+fn a_blocked_read_is_served_when_its_writer_ends_even_if_the_output_is_missed() {
+    for is_output_reported in [true, false] {
+        let mut server = leader();
+        server.receive(CLIENT, Either::First(prepare(1)));
+        server.request(reading(10, 10));
+        server.step(Step::Random(true));
+        assert_eq!(read(&mut server, 2, 5), 0);
+        server.receive(1, Either::First(Message::Decision(name(1), Err(Error::Conflict))));
+        let sent = server.step(Step::Random(is_output_reported)).sent;
+        assert!(matches!(sent[..], [(_, Either::First(Message::Snapshot { number: 2, .. }))]), "{sent:?}");
+    }
 }

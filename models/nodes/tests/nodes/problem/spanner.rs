@@ -1,7 +1,7 @@
 //! Interactive transactions. Each is checked as the one-shot transaction that expects what it has read.
 //!
-//! All nodes read one exact clock. It jumps over commit waits, and it is slow under a crowd, whose transactions would
-//! otherwise expire on a slow machine.
+//! All nodes read one exact clock. It jumps over commit waits, and it slows down while many transactions are open,
+//! which would otherwise expire on a slow machine.
 
 use super::{Workload, transaction, value};
 use crate::clients::Clients;
@@ -83,7 +83,7 @@ impl Workload for Sessions {
 
     fn on_tick(&mut self, clients: &mut Clients) {
         self.ticks += 1;
-        self.now += Duration::from_millis(50) / clients.in_flight.max(5) as u32;
+        self.now += Duration::from_millis(50) / clients.open.len().max(5) as u32;
         if self.ticks.is_multiple_of(TICKS_PER_READING) {
             let servers = clients.up().into_iter().filter(|node| *node < self.servers);
             servers.for_each(|server| clients.request(server, Request::First(self.reading())));
