@@ -1,7 +1,8 @@
 //! Interactive transactions. Each is checked as the one-shot transaction that expects what it has read.
 //!
 //! All nodes read one exact clock. It jumps over commit waits, and it slows down while many transactions are open,
-//! which would otherwise expire on a slow machine.
+//! which would otherwise expire on a slow machine. If none completes, it runs at full speed: a lost abort leaves locks
+//! that only expiry releases.
 
 use super::{Workload, transaction, value};
 use crate::clients::Clients;
@@ -23,18 +24,21 @@ type Request = Either<Reading, Operation>;
 type Indication = Either<Leading, Response>;
 
 const TICKS_PER_READING: u64 = 5;
+const TICKS_UNTIL_STALLED: u64 = 200;
 
 pub struct Sessions {
     servers: usize,
     now: Duration,
     ticks: u64,
+    /// The tick of the last completion.
+    progressed: u64,
     /// The remaining operations of each transaction, the next one last.
     plans: HashMap<u64, Vec<Operation>>,
 }
 
 impl Sessions {
     pub fn new(servers: usize) -> Self {
-        Sessions { servers, now: Duration::ZERO, ticks: 0, plans: HashMap::new() }
+        Sessions { servers, now: Duration::ZERO, ticks: 0, progressed: 0, plans: HashMap::new() }
     }
 
     fn reading(&self) -> Reading {
@@ -76,14 +80,18 @@ impl Workload for Sessions {
                 let next = self.plans.get_mut(&number).and_then(Vec::pop).expect("a plan ends with the commit");
                 clients.request(node, Request::Second(next));
             }
-            Response::Committed(number, _) | Response::Snapshot(number, ..) => clients.reach(number, node),
+            Response::Committed(number, _) | Response::Snapshot(number, ..) => {
+                self.progressed = self.ticks;
+                clients.reach(number, node);
+            }
             _ => clients.refuse(response.number().expect("it is a response")),
         }
     }
 
     fn on_tick(&mut self, clients: &mut Clients) {
         self.ticks += 1;
-        self.now += Duration::from_millis(50) / clients.open.len().max(5) as u32;
+        let crowd = if self.ticks - self.progressed < TICKS_UNTIL_STALLED { clients.open.len() } else { 0 };
+        self.now += Duration::from_millis(50) / crowd.max(5) as u32;
         if self.ticks.is_multiple_of(TICKS_PER_READING) {
             let servers = clients.up().into_iter().filter(|node| *node < self.servers);
             servers.for_each(|server| clients.request(server, Request::First(self.reading())));
