@@ -1,6 +1,6 @@
 //! Log matching: how a follower brings its log in line with the leader's.
 
-use super::{Entry, Log, Position, Run};
+use super::{Log, Position, Run};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 
@@ -31,27 +31,62 @@ pub struct Merged {
     pub changed_from: Option<u64>,
 }
 
+/// All that log matching reads of a log. The Kani harness implements it for an array.
+#[doc(hidden)]
+pub trait Terms {
+    /// Returns the index of the base and the last index.
+    fn bounds(&self) -> (u64, u64);
+
+    /// Returns the term at an index within the bounds.
+    fn term(&self, index: u64) -> Option<u64>;
+
+    /// Returns the result of [`Log::merge`] for entries with these terms, and changes nothing.
+    fn plan_merge(&self, previous: Position, terms: impl ExactSizeIterator<Item = u64>) -> Result<Merged, Conflict> {
+        if let Some(conflict) = conflict(self, previous) {
+            return Err(conflict);
+        }
+        let ((base, _), matched) = (self.bounds(), previous.index + terms.len() as u64);
+        let is_known = |index, term| index <= base || self.term(index) == Some(term);
+        let first_new = (previous.index + 1..).zip(terms).find(|(index, term)| !is_known(*index, *term));
+        Ok(Merged { matched, changed_from: first_new.map(|(index, _)| index) })
+    }
+}
+
+impl<T> Terms for Log<T> {
+    fn bounds(&self) -> (u64, u64) {
+        (self.base().index, self.last().index)
+    }
+
+    fn term(&self, index: u64) -> Option<u64> {
+        self.term_at(index)
+    }
+}
+
+fn conflict(log: &(impl Terms + ?Sized), previous: Position) -> Option<Conflict> {
+    let (_, last) = log.bounds();
+    match log.term(previous.index) {
+        None if previous.index > last => Some(Conflict::Missing { last }),
+        // Forgotten entries are committed, and no leader's log differs there.
+        None => None,
+        Some(term) if term == previous.term => None,
+        Some(term) => Some(Conflict::Other { term, first: first_of(log, term, previous.index) }),
+    }
+}
+
+/// Returns the first index with an entry of this term, which the entry at `index` has. Terms never decrease.
+fn first_of(log: &(impl Terms + ?Sized), term: u64, index: u64) -> u64 {
+    let (mut below, mut first) = (log.bounds().0, index);
+    while below + 1 < first {
+        let middle = below + (first - below) / 2;
+        if log.term(middle) == Some(term) { first = middle } else { below = middle }
+    }
+    first
+}
+
 impl<T> Log<T> {
     /// Runs the consistency check: returns the conflict that prevents appending after `previous`, if there is one.
     pub fn conflict(&self, previous: Position) -> Option<Conflict> {
-        let last = self.last().index;
-        match self.term_at(previous.index) {
-            None if previous.index > last => Some(Conflict::Missing { last }),
-            // Forgotten entries are committed, and no leader's log differs there.
-            None => None,
-            Some(term) if term == previous.term => None,
-            Some(term) => Some(Conflict::Other { term, first: self.first_of(term, previous.index) }),
-        }
-    }
-
-    /// Returns the first index with an entry of this term, which the entry at `index` has. Terms never decrease.
-    fn first_of(&self, term: u64, index: u64) -> u64 {
-        let (mut below, mut first) = (self.base().index, index);
-        while below + 1 < first {
-            let middle = below + (first - below) / 2;
-            if self.term_at(middle) == Some(term) { first = middle } else { below = middle }
-        }
-        first
+        conflict(self, previous)
     }
 
     /// Returns the last index up to `index` whose term is at most this one; that of the base, if there is none after
@@ -94,19 +129,12 @@ impl<T: Clone> Log<T> {
     ///
     /// Returns a [`Conflict`] if the log does not have the entry at `previous`. The log is then unchanged.
     pub fn merge(&mut self, previous: Position, entries: Run<T>) -> Result<Merged, Conflict> {
-        if let Some(conflict) = self.conflict(previous) {
-            return Err(conflict);
-        }
-        let matched = previous.index + entries.len() as u64;
-        let known = |(index, entry): &(u64, &Entry<T>)| {
-            *index <= self.last().index && (*index <= self.base().index || self.term_at(*index) == Some(entry.term))
-        };
-        let same = (previous.index + 1..).zip(entries.iter()).take_while(known).count();
-        let changed_from = (same < entries.len()).then_some(previous.index + 1 + same as u64);
-        if let Some(first) = changed_from {
+        let merged = self.plan_merge(previous, entries.iter().map(|entry| entry.term))?;
+        if let Some(first) = merged.changed_from {
+            let same = (first - previous.index - 1) as usize;
             self.truncate(first - 1);
             self.append(if same == 0 { entries } else { entries[same..].into() });
         }
-        Ok(Merged { matched, changed_from })
+        Ok(merged)
     }
 }

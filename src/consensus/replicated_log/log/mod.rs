@@ -13,6 +13,8 @@ mod tests;
 
 pub use super::entry::{Entry, Position};
 pub use chunk::Entries;
+#[doc(hidden)]
+pub use matching::Terms;
 pub use matching::{Conflict, Merged};
 
 use crate::rename::{Rename, Renaming};
