@@ -44,20 +44,20 @@ fn any_splice(letter: char) -> Splice {
     if kani::any() { Splice::insert(index, letter) } else { Splice::delete(index, 1) }
 }
 
-#[kani::proof]
-#[kani::unwind(6)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn maps_of_the_last_writer_merge() {
     merge_is_a_join(LastWriter::default(), any_put, merged);
 }
 
-#[kani::proof]
-#[kani::unwind(6)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn maps_of_several_values_merge() {
     merge_is_a_join(MultiValue::default(), any_put, merged);
 }
 
-#[kani::proof]
-#[kani::unwind(7)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn texts_merge() {
     merge_is_a_join(Text::from("BC"), any_splice, merged);
 }
@@ -91,8 +91,8 @@ fn there_is_room(between: fn(Option<&Position>, Option<&Position>, Dot, u64, u64
     assert!((1..BASE).contains(&new.last.digit), "it leaves no room for others");
 }
 
-#[kani::proof]
-#[kani::unwind(6)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn there_is_room_between_any_two_positions() {
     there_is_room(between);
 }
@@ -113,7 +113,7 @@ fn both_orders_agree(transform: fn(Operation, Operation) -> Operation) {
 }
 
 #[kani::proof]
-#[kani::unwind(7)]
+#[kani::unwind(25)]
 fn two_operations_agree_in_both_orders() {
     both_orders_agree(transform);
 }

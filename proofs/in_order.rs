@@ -73,14 +73,14 @@ fn what_is_passed_over_is_not_waited_for<S: Default>(insert: Change<S>, skip_to:
     assert_eq!(next - first, to_take, "a value waits for one that was passed over");
 }
 
-#[kani::proof]
-#[kani::unwind(7)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn each_value_once_and_no_gap() {
     each_is_taken_once_and_none_is_left_out(insert);
 }
 
-#[kani::proof]
-#[kani::unwind(7)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn nobody_waits_for_what_is_passed_over() {
     what_is_passed_over_is_not_waited_for(insert, skip_to);
 }

@@ -15,11 +15,16 @@
 //! cargo test -p synod-proofs -- --show-output          each harness with its runs and bounds
 //! cargo rustc -p synod-proofs --lib -- --cfg kani --cfg stand_in
 //!                                                      the harnesses type-checked as Kani would see them
-//! cargo kani -p synod-proofs                           with Kani, where it is installed
+//! proofs/bounds/check                                  each unwind bound, against the loops that actually run
+//! cargo kani -p synod-proofs                           every `#[kani::proof]`, where Kani is installed
 //! ```
 //!
-//! The second sets `cfg(kani)` for this package alone: in `RUSTFLAGS` it would reach the dependencies, and some of them
-//! (`zerocopy`) then ask for Kani's crate themselves.
+//! A harness marked `#[kani::enumerate]` is for the substitute only, and does not exist under Kani. It uses B-trees,
+//! persistent maps or `Arc`, on which Kani is unlikely to finish. The others use integers, arrays and short vectors,
+//! and include quorum intersection and Raft's log matching.
+//!
+//! The second command sets `cfg(kani)` for this package alone: in `RUSTFLAGS` it would reach the dependencies, and some
+//! of them (`zerocopy`) then ask for Kani's crate themselves.
 //!
 //! The bounds are: quorums as sets for up to 7 processes (masking quorums and grids for up to 9); quorum sizes for up
 //! to 64 processes, the capacity of a `ProcessSet`; vector and Lamport clocks for 3 processes with up to 2 events or
@@ -37,9 +42,13 @@
 //!    wrong.
 //! 2. Apply it to the real function in a harness:
 //!    `#[kani::proof] #[kani::unwind(N)] fn two_majorities_of_one_system_meet() { two_majorities_meet(majority) }`.
-//!    `N` is one more than the longest loop's iteration count. Prefer arrays and integers to heap allocation.
+//!    `N` is one more than the longest loop's iteration count, and `==` on slices of integers is a loop over their
+//!    bytes. `proofs/bounds/check NAME` measures it. Prefer arrays and integers to heap allocation.
 //! 3. Apply it to at least one mutant in `NAME/mutants.rs`, with `kani::stand_in::assert_refuted`: a law
 //!    that rejects no mutant proves nothing.
+
+// The laws of the harnesses that only the substitute runs.
+#![cfg_attr(kani, allow(dead_code, unused_imports))]
 
 pub mod choices;
 

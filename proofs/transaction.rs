@@ -28,8 +28,8 @@ fn both_orders_are_serial_alike(conflict: fn(&Small, &Small) -> bool) {
     );
 }
 
-#[kani::proof]
-#[kani::unwind(4)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn transactions_without_a_conflict_commute() {
     both_orders_are_serial_alike(Small::conflicts_with);
 }

@@ -19,8 +19,8 @@ fn a_reader_sees_the_last_write(forget: fn(&mut Versions<usize, usize>, usize)) 
     );
 }
 
-#[kani::proof]
-#[kani::unwind(6)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn forgetting_changes_no_later_read() {
     a_reader_sees_the_last_write(Versions::forget_before);
 }

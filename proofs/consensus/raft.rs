@@ -4,7 +4,7 @@
 //! Each law takes the function under test as a parameter, so that `raft/mutants.rs` can apply it to mutants.
 
 use crate::choices::{any_set, any_such, any_within};
-use synod::consensus::raft::log::{Conflict, Merged};
+use synod::consensus::raft::log::{Conflict, Merged, Terms};
 use synod::consensus::raft::{Configuration, Entry, Log, Position, Run, Tally, committed, vote};
 use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
@@ -120,12 +120,51 @@ struct Matching {
     leader: Log<u8>,
 }
 
+/// The terms of a log without compaction.
+struct ArrayLog {
+    terms: [u64; ENTRIES],
+    length: usize,
+}
+
+impl Terms for ArrayLog {
+    fn bounds(&self) -> (u64, u64) {
+        (0, self.length as u64)
+    }
+
+    fn term(&self, index: u64) -> Option<u64> {
+        if index == 0 { Some(0) } else { self.terms[..self.length].get(index as usize - 1).copied() }
+    }
+}
+
+/// Returns a follower's and a leader's log that match, and the length of their common prefix.
+fn any_matching_terms() -> (ArrayLog, ArrayLog, usize) {
+    let any = |name| ArrayLog { terms: any_terms(name), length: any_within("length", 0..=ENTRIES) };
+    let (follower, leader) = (any("the follower's term"), any("the leader's term"));
+    let is_equal = |place: usize| follower.terms[place] == leader.terms[place];
+    let common = (0..follower.length.min(leader.length)).rfind(|place| is_equal(*place)).map_or(0, |place| place + 1);
+    kani::assume((0..common).all(is_equal));
+    (follower, leader, common)
+}
+
+/// Log matching for the decision that [`Log::merge`] carries out: a follower accepts entries exactly if they extend the
+/// common prefix, and replaces exactly what follows that prefix. Its log stays, or becomes a prefix of the leader's.
+fn a_merge_changes_only_what_follows_the_common_prefix(plan: fn(&ArrayLog, Position, &[u64]) -> Option<Merged>) {
+    let (follower, leader, common) = any_matching_terms();
+    let (from, end) = (any_within("previous", 0..=ENTRIES), any_within("last entry", 0..=ENTRIES));
+    kani::assume(from <= end && end <= leader.length);
+    let previous = Position { term: leader.term(from as u64).expect("it is in the leader's log"), index: from as u64 };
+    let merged = plan(&follower, previous, &leader.terms[from..end]);
+    assert_eq!(merged.is_some(), from <= common, "the consistency check is wrong");
+    let expected = Merged { matched: end as u64, changed_from: (end > common).then_some(common as u64 + 1) };
+    assert!(merged.is_none_or(|merged| merged == expected), "the wrong entries are replaced");
+}
+
+fn real_plan(log: &ArrayLog, previous: Position, terms: &[u64]) -> Option<Merged> {
+    log.plan_merge(previous, terms.iter().copied()).ok()
+}
+
 fn any_matching() -> Matching {
-    let (ours, theirs) = (any_terms("the follower's term"), any_terms("the leader's term"));
-    let lengths = (any_within("length", 0..=ENTRIES), any_within("length", 0..=ENTRIES));
-    let both = lengths.0.min(lengths.1);
-    let alike = (0..both).rev().find(|place| ours[*place] == theirs[*place]).map_or(0, |place| place + 1);
-    kani::assume(ours[..alike] == theirs[..alike]);
+    let (follower, leader, alike) = any_matching_terms();
     let log = |terms: &[u64], own: u8| {
         let payload = |place: usize| if place < alike { 0 } else { own };
         let mut log = Log::default();
@@ -133,7 +172,7 @@ fn any_matching() -> Matching {
         log.append(terms.iter().enumerate().map(entry).collect());
         log
     };
-    Matching { follower: log(&ours[..lengths.0], 1), leader: log(&theirs[..lengths.1], 2) }
+    Matching { follower: log(&follower.terms[..follower.length], 1), leader: log(&leader.terms[..leader.length], 2) }
 }
 
 type Merge = fn(&mut Log<u8>, Position, Run<u8>) -> Result<Merged, Conflict>;
@@ -178,25 +217,25 @@ fn real_victory(configuration: Configuration, votes: [usize; 3]) -> bool {
 }
 
 #[kani::proof]
-#[kani::unwind(66)]
+#[kani::unwind(6)]
 fn quorums_of_old_and_new_voters_meet() {
     old_and_new_quorums_meet(Configuration::is_quorum);
 }
 
 #[kani::proof]
-#[kani::unwind(66)]
+#[kani::unwind(6)]
 fn what_a_quorum_has_reached() {
     what_is_reached_is_on_a_quorum(real_reached);
 }
 
-#[kani::proof]
-#[kani::unwind(66)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn what_a_leader_commits() {
     an_entry_of_the_own_term_is_committed(real_committed);
 }
 
 #[kani::proof]
-#[kani::unwind(66)]
+#[kani::unwind(6)]
 fn votes_are_counted_once() {
     a_vote_counts_once(real_victory);
 }
@@ -207,8 +246,14 @@ fn the_relation_up_to_date_is_a_total_preorder() {
     up_to_date_is_a_total_preorder(vote::is_up_to_date);
 }
 
-#[kani::proof]
-#[kani::unwind(10)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn logs_that_match_still_match_after_a_merge() {
     a_merge_keeps_logs_matching(Log::merge);
+}
+
+#[kani::proof]
+#[kani::unwind(5)]
+fn log_matching() {
+    a_merge_changes_only_what_follows_the_common_prefix(real_plan);
 }

@@ -9,7 +9,7 @@
 //! - the attributes [`#[kani::proof]`](macro@proof), which makes a harness a test, and
 //!   [`#[kani::unwind(N)]`](macro@unwind).
 //!
-//! Extensions that Kani lacks are in [`stand_in`].
+//! Extensions that Kani lacks are [`#[kani::enumerate]`](macro@enumerate) and [`stand_in`].
 //!
 //! A harness passes if at least one run was accepted and its assertions held in every run. It fails
 //!
@@ -45,6 +45,9 @@ mod search;
 pub mod stand_in;
 
 pub use arbitrary::Arbitrary;
+/// Marks a harness that only this crate runs, because it uses data structures on which Kani is unlikely to finish. Kani
+/// has no such attribute, so `#[cfg(not(kani))]` must precede it.
+pub use kani_macros::enumerate;
 /// Marks a function as a harness, which `cargo test` runs with every sequence of choices. The function must have no
 /// parameters and no return value, and [`#[kani::unwind(N)]`](macro@unwind) must follow this attribute.
 ///

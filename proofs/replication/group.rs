@@ -29,8 +29,8 @@ fn nodes_are_partitioned(process_of: fn(&Layout, Id) -> Option<Id>) {
     }
 }
 
-#[kani::proof]
-#[kani::unwind(16)]
+#[cfg(not(kani))]
+#[kani::enumerate]
 fn every_node_belongs_to_one_process() {
     nodes_are_partitioned(Layout::process_of);
 }

@@ -33,7 +33,7 @@ fn is_valid(command: &str, algorithms: &[Algorithm]) -> bool {
     };
     let has_tests = |root: &str, module: &str| {
         let source = source(project().join(root).join(module.replace("::", "/")));
-        source.contains("#[test]") || source.contains("#[kani::proof]")
+        source.contains("#[test]") || source.contains("#[kani::")
     };
     match Vec::from_iter(command.split(' '))[..] {
         ["synod", "check", name] => algorithm(name).is_some() || system(name).is_some(),

@@ -93,3 +93,21 @@ fn a_late_message_takes_nothing_away() {
         });
     });
 }
+
+#[test]
+fn the_previous_term_must_be_compared() {
+    assert_refuted("the consistency check is wrong", || {
+        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, terms| {
+            real_plan(log, Position { term: log.term(previous.index)?, ..previous }, terms)
+        });
+    });
+}
+
+#[test]
+fn matching_entries_must_not_be_replaced() {
+    assert_refuted("the wrong entries are replaced", || {
+        a_merge_changes_only_what_follows_the_common_prefix(|log, previous, terms| {
+            Some(Merged { changed_from: Some(previous.index + 1), ..real_plan(log, previous, terms)? })
+        });
+    });
+}

@@ -1,5 +1,5 @@
-//! The attributes `#[kani::proof]` and `#[kani::unwind(N)]` of the crate that stands in for Kani, which exports and
-//! documents them.
+//! The attributes `#[kani::proof]`, `#[kani::unwind(N)]` and `#[kani::enumerate]` of the crate that stands in for Kani,
+//! which exports and documents them.
 //!
 //! They parse only the signature of a function without parameters, so they need no Rust parser.
 
@@ -14,10 +14,23 @@ pub fn proof(arguments: TokenStream, item: TokenStream) -> TokenStream {
     if !arguments.is_empty() {
         return refuse("#[kani::proof] takes no arguments here");
     }
-    match Harness::parse(item) {
-        Ok(harness) => harness.into_test(),
-        Err(why) => refuse(why),
+    let harness = match Harness::parse(item) {
+        Ok(harness) => harness,
+        Err(why) => return refuse(why),
+    };
+    match harness.before.iter().find_map(unwind_bound) {
+        Some(bound) => harness.into_test(&format!("unwind {bound}")),
+        None => refuse("a harness bounds its loops for Kani: put #[kani::unwind(N)] below #[kani::proof]"),
     }
+}
+
+/// Like [`macro@proof`], for a harness that Kani does not run.
+#[proc_macro_attribute]
+pub fn enumerate(arguments: TokenStream, item: TokenStream) -> TokenStream {
+    if !arguments.is_empty() {
+        return refuse("#[kani::enumerate] takes no arguments");
+    }
+    Harness::parse(item).map_or_else(refuse, |harness| harness.into_test("not for Kani"))
 }
 
 /// Sets how many times Kani may unwind each loop of the harness. The substitute runs loops to completion and needs no
@@ -49,9 +62,6 @@ impl Harness {
                 other => before.push(other),
             }
         }
-        if !before.iter().any(is_unwind) {
-            return Err("a harness bounds its loops for Kani: put #[kani::unwind(N)] below #[kani::proof]");
-        }
         match (tokens.next(), tokens.next(), tokens.next(), tokens.next()) {
             (Some(TokenTree::Ident(name)), Some(TokenTree::Group(parameters)), Some(TokenTree::Group(body)), None)
                 if parameters.stream().is_empty() && body.delimiter() == Delimiter::Brace =>
@@ -64,11 +74,11 @@ impl Harness {
 
     /// The same function, with its body handed to the stand-in. It is a test where tests are built; elsewhere nobody
     /// calls it, but it is still type-checked with all that it uses.
-    fn into_test(self) -> TokenStream {
+    fn into_test(self, remark: &str) -> TokenStream {
         let Self { before, name, body } = self;
         let before = TokenStream::from_iter(before);
         let call = tokens(&format!(
-            "::kani::stand_in::prove(::core::concat!(::core::module_path!(), \"::\", \"{name}\"), || {{}});"
+            "::kani::stand_in::prove(::core::concat!(::core::module_path!(), \"::{name} ({remark})\"), || {{}});"
         ));
         let mut function = tokens("#[cfg_attr(test, test)] #[cfg_attr(not(test), allow(dead_code))]");
         function.extend(before);
@@ -91,16 +101,13 @@ fn with_body(call: TokenStream, body: &Group) -> TokenStream {
         .collect()
 }
 
-/// Whether the token is the bracketed part of `#[kani::unwind(…)]`.
-fn is_unwind(token: &TokenTree) -> bool {
-    let TokenTree::Group(attribute) = token else {
-        return false;
-    };
-    attribute.delimiter() == Delimiter::Bracket
-        && attribute
-            .stream()
-            .into_iter()
-            .any(|part| matches!(part, TokenTree::Ident(word) if word.to_string() == "unwind"))
+/// Returns `N` if the token is the bracketed part of `#[kani::unwind(N)]`.
+fn unwind_bound(token: &TokenTree) -> Option<TokenStream> {
+    let TokenTree::Group(attribute) = token else { return None };
+    match &Vec::from_iter(attribute.stream())[..] {
+        [.., TokenTree::Ident(word), TokenTree::Group(bound)] if word.to_string() == "unwind" => Some(bound.stream()),
+        _ => None,
+    }
 }
 
 /// An error at compile time.
