@@ -5,39 +5,29 @@
 //! each algorithm's mutants added.
 
 #[macro_use]
-mod systems;
+extern crate synod_testkit;
 
-mod algorithm;
 pub mod batch;
 pub mod broadcast;
-mod case;
 pub mod commit;
-pub mod conformance;
 pub mod consensus;
 pub mod crdt;
 pub mod detector;
 pub mod election;
-mod explorable;
 pub mod generals;
 pub mod link;
-pub mod live;
-mod mutant;
 pub mod mutex;
-mod names;
 pub mod register;
 pub mod replication;
 pub mod service;
-pub mod share;
 pub mod shared_memory;
 pub mod snapshot;
 pub mod time;
+mod topics;
 pub mod transaction;
 
-pub use algorithm::Algorithm;
-pub use case::{Case, Expectation};
-pub use explorable::{Explorable, Fallen, Simulated, StaterightChecker};
-pub use mutant::{Mutant, Wrong};
-pub use names::{TOPICS, topic};
+pub use synod_testkit::*;
+pub use topics::{TOPICS, topic};
 
 /// Returns every algorithm, grouped by family, in the order of the library's documentation.
 pub fn algorithms() -> Vec<Algorithm> {

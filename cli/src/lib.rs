@@ -1,70 +1,52 @@
 //! The command-line tool `synod`: checks, explains and explores the systems of every algorithm, and runs a key-value
 //! store.
 //!
-//! Results go to standard output, progress and remarks to standard error. [`exit::Exit`] lists the exit codes.
+//! It is a [`Tool`] for the algorithms of `synod-models`, with additional commands. Results go to standard output,
+//! progress and remarks to standard error. [`Exit`] lists the exit codes.
 
-mod amount;
-mod args;
-mod check;
-mod complete;
-mod explore;
-mod former;
-mod generated;
+mod help;
 mod history;
-mod interrupt;
-mod join;
-mod judge;
-mod list;
-mod mutants;
-mod nearest;
-mod panics;
-mod progress;
 mod replay;
-mod search;
-mod select;
-mod shard;
-mod simulate;
-mod svg_file;
-mod text;
-mod trace;
-mod walks;
 
-#[cfg(test)]
-mod samples;
-
-use args::{Args, Command};
-use clap::Parser;
-use exit::{Exit, Refusal};
-use interrupt::Interrupt;
-use output::Output;
+use clap::Subcommand;
 use std::process::ExitCode;
-use synod_kv::{exit, output, usage};
+use synod_kv::{exit, output};
+use synod_tool::{Algorithms, Exit, Output, Refusal, Tool, amount, nearest, select, svg_file, text};
+
+/// Each mutant after its algorithm, whether or not it is compiled in.
+#[cfg_attr(feature = "mutants", allow(dead_code))]
+const MUTANTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/variants.rs"));
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    #[command(flatten)]
+    Store(synod_kv::Command),
+    /// Check node recordings against the actor and the TLA+ specification
+    Replay(replay::Replay),
+    /// Check a client history against a consistency model
+    #[command(name = "check-history", visible_alias = "judge")]
+    Judge(history::Judge),
+}
 
 /// Runs the command of the command line, and returns the exit code.
 pub fn main() -> ExitCode {
-    usage::execute(Args::try_parse(), |args, out| run(&args.command, out))
+    tool().run()
 }
 
-fn run(command: &Command, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    // Built on demand, because it takes time and memory that the commands of the store do not need.
+fn tool() -> Tool {
     #[cfg(feature = "mutants")]
-    let algorithms = || panics::build(synod_mutants::algorithms);
+    let tool = Tool::new(synod_mutants::algorithms);
     #[cfg(not(feature = "mutants"))]
-    let algorithms = || panics::build(synod_models::algorithms);
+    let tool =
+        Tool::new(synod_models::algorithms).external_mutants(MUTANTS, || synod_tool::complete::run_with("mutants"));
+    let tool = tool.name("synod").version(env!("CARGO_PKG_VERSION")).about(help::ABOUT).after_help(help::AFTER);
+    tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).commands(run)
+}
+
+fn run(command: Command, algorithms: Algorithms, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     match command {
-        Command::Mutants(args) if args.generated => generated::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Mutants(_) | Command::Trace(args::Trace { mutant: Some(_), .. }) if !cfg!(feature = "mutants") => {
-            complete::run_with("mutants")
-        }
-        Command::List(args) => list::run(args, &algorithms()?, out),
-        Command::Check(args) => check::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Mutants(args) => mutants::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Trace(args) => trace::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Simulate(args) => simulate::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Replay(args) => replay::run(args, &algorithms()?, out),
-        Command::Join(args) => join::run(args, out),
-        Command::Judge(args) => history::run(args, out),
-        Command::Explore(args) => explore::run(args, &algorithms()?, out),
         Command::Store(command) => command.run(out),
+        Command::Replay(args) => replay::run(&args, &algorithms.build()?, out),
+        Command::Judge(args) => history::run(&args, out),
     }
 }

@@ -1,15 +1,47 @@
 //! `synod replay`: replays node recordings, and checks them against the specification.
 
-use crate::args;
+use crate::amount;
 use crate::exit::{Exit, Refusal};
 use crate::nearest::{plain, unknown};
 use crate::output::Output;
 use crate::select::spellings;
 use crate::text::{counted, grouped, steps};
 use serde::Serialize;
+use std::path::PathBuf;
 use synod::runtime::replay::{Records, Replayed};
 use synod_models::Algorithm;
 use synod_replay::{Judge, Judgement, Verdict};
+
+/// `synod replay`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod replay paxos /var/log/orders                every recording in a directory
+  synod replay paxos node-0.life-1.part-0.ndjson    the recording of one node
+  synod replay paxos node-*.ndjson --json           one line of JSON per node, and one for the spec
+
+Given a node's recorded inputs, its actor must produce the recorded outputs. The first difference is
+reported, with exit code 1. If all nodes' recordings are given from their first start, they are also
+merged and checked against the TLA+ specification; otherwise that check is skipped, which is not a
+failure. The exit code is 3 if the start of a recording was removed or the run exceeds --max-steps.
+
+A recording does not contain the actor's settings, so it is replayed with the actor from
+models/nodes/table.rs. An actor with other quorums, keys, shards or layers may differ for that
+reason alone: check it with your own program (synod_replay::Actor). No source checkout is needed.")]
+pub struct Replay {
+    /// Algorithm that the nodes ran
+    pub name: String,
+    /// Recording files, or directories that contain them
+    #[arg(value_name = "FILE", required = true)]
+    pub files: Vec<PathBuf>,
+    /// Maximum steps to check against the spec, over all nodes
+    #[arg(value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, default_value = "300")]
+    #[arg(long = "max-steps", alias = "steps")]
+    pub steps: usize,
+    /// Print one line of JSON per node, and one for the specification
+    #[arg(long)]
+    pub json: bool,
+}
 
 /// The result for the record of a node, as `--json` prints it.
 #[derive(Serialize)]
@@ -33,7 +65,7 @@ struct Spec {
 }
 
 /// Replays and checks the recordings.
-pub fn run(args: &args::Replay, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
+pub fn run(args: &Replay, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let judges = synod_replay::judges();
     let judge = chosen(&judges, algorithms, &args.name)?;
     let records = Records::open(&args.files).map_err(|error| Refusal(error.to_string()))?;

@@ -6,11 +6,16 @@ use std::io::{self, ErrorKind, Write};
 use std::sync::OnceLock;
 
 /// The program's name, unless it is `synod`.
-pub(crate) static PROGRAM: OnceLock<&str> = OnceLock::new();
+static PROGRAM: OnceLock<String> = OnceLock::new();
+
+/// Sets the name of the running program. Only the first call has an effect.
+pub fn set_program(name: &str) {
+    PROGRAM.get_or_init(|| name.to_string());
+}
 
 /// Returns the name of the running program, for messages that suggest a command.
-pub(crate) fn program() -> &'static str {
-    PROGRAM.get().unwrap_or(&"synod")
+pub fn program() -> &'static str {
+    PROGRAM.get().map_or("synod", String::as_str)
 }
 
 /// The destinations of results and remarks.

@@ -3,13 +3,8 @@
 //! This crate is the whole of the `synod-kv` program ([`main`]). The `synod` tool offers the same commands by
 //! embedding [`Command`]. To embed the store itself in an application, use [`synod::service`].
 
-// Shared with the `synod` tool; not a stable interface.
 #[doc(hidden)]
-pub mod exit;
-#[doc(hidden)]
-pub mod output;
-#[doc(hidden)]
-pub mod usage;
+pub use synod_console::{exit, output, usage};
 
 mod args;
 mod ask;
@@ -86,7 +81,7 @@ impl Command {
 
 /// Runs `synod-kv` with the process's arguments, and returns its exit code.
 pub fn main() -> ExitCode {
-    output::PROGRAM.get_or_init(|| "synod-kv");
+    output::set_program("synod-kv");
     // The examples in the help are written for `synod`.
     let command = Args::command().mut_subcommands(|command| {
         let examples = command.get_after_help().map(|help| help.to_string().replace("\n  synod ", "\n  synod-kv "));

@@ -1,50 +1,15 @@
 //! The commands and options of the command line, with their help.
+//!
+//! In the help, `synod` stands for the name of the running program.
 
 use crate::amount;
 use crate::former;
-use crate::history::Judge;
 use crate::shard::Sharding;
-use clap::{Parser, Subcommand};
+use clap::Subcommand;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::time::Duration;
 use synod::check::Walks;
-
-/// Model-check, explore, simulate and run distributed algorithms
-#[derive(Debug, Parser)]
-#[command(name = "synod", version, long_about = ABOUT, after_help = AFTER)]
-pub struct Args {
-    /// What to do.
-    #[command(subcommand)]
-    pub command: Command,
-}
-
-const ABOUT: &str = "\
-Model-check, explore, simulate and run distributed algorithms.
-
-Each algorithm is checked in several systems. A system is a few processes, a network, a fault model
-and a workload, small enough to visit every reachable state. NAME selects all systems of an
-algorithm (\"paxos\"); NAME/SYSTEM selects one (\"paxos/two_ballots\"). Usual names such as rpc, 2pc and
-total-order work too. Case is ignored, and a hyphen may stand for an underscore.";
-
-const AFTER: &str = "\
-Examples:
-  synod list                        list the algorithms
-  synod check                       model-check every system that is not slow
-  synod check 2pc                   model-check two-phase commit
-  synod check paxos/two_ballots     model-check one system
-  synod check paxos --walks 100     run random walks instead of an exhaustive search
-  synod mutants paxos               check that every mutant is caught
-  synod trace paxos/leader_stops    print a shortest counterexample
-  synod explore paxos               step through the states in a browser
-  synod simulate paxos --seed 7     simulate in virtual time, with random faults
-  synod cluster                     run a replicated key-value store on this machine
-  synod replay paxos FILE…          replay node recordings
-  synod check-history history.edn   check a client history for linearizability
-
-Results go to standard output; progress and diagnostics go to standard error.
-Exit codes: 0 as expected, 1 unexpected result, 2 invalid usage or input, 3 incomplete with no
-unexpected result, 130 interrupted.";
 
 /// What can be done.
 #[derive(Debug, Subcommand)]
@@ -53,7 +18,7 @@ pub enum Command {
     List(List),
     /// Model-check systems and compare each result with the expected one
     Check(Check),
-    /// Run mutation tests (needs a source checkout)
+    /// Run mutation tests
     Mutants(Mutants),
     /// Explore the algorithms and their states in a browser
     Explore(Explore),
@@ -63,24 +28,15 @@ pub enum Command {
     Simulate(Simulate),
     /// Merge the results of sharded runs
     Join(Join),
-    /// The commands of the key-value store.
-    #[command(flatten)]
-    Store(synod_kv::Command),
-    /// Check node recordings against the actor and the TLA+ specification
-    Replay(Replay),
-    /// Check a client history against a consistency model
-    #[command(name = "check-history", visible_alias = "judge")]
-    Judge(Judge),
 }
 
 /// `synod list`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod list                           families and algorithms, with their usual names
-  synod list raft                      the systems of one algorithm
-  synod list --all                     every system
-  synod list --json | jq -r .system
+  synod list         the algorithms
+  synod list NAME    the systems of one algorithm
+  synod list --all   every system
 
 State counts are pinned: 'synod check' fails if it finds a different number.")]
 pub struct List {
@@ -100,19 +56,16 @@ pub struct List {
 #[command(after_help = "\
 Examples:
   synod check                                   every system that is not slow
-  synod check --slow                            slow systems too
-  synod check paxos/two_ballots                 one system, with its assumptions and properties
-  synod check paxos/lossy paxos/grid            two systems
-  synod check paxos --max-memory 2GiB --json    with a memory limit, as JSON
-  synod check paxos/lossy --walks 50 --seed 7   reproducible random walks
-  synod check paxos/lossy --walks 50 --shard 1/2 --json   the first half of the walks
+  synod check NAME/SYSTEM                       one system, with its properties
+  synod check NAME --max-memory 2GiB --json     with a memory limit, as JSON
+  synod check NAME/SYSTEM --walks 50 --seed 7   reproducible random walks
 
 A system is as expected if it has its pinned number of states, and either all its properties hold or
 the violation it declares is found first, at the declared number of steps.
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
 are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
-    /// Algorithms, systems or topics such as cap [default: all]
+    /// Algorithms, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Include slow systems, which are otherwise checked only when named
@@ -133,20 +86,12 @@ pub struct Check {
 #[derive(Debug, Default, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod mutants                            every mutant of every algorithm
-  synod mutants paxos                      the mutants of one algorithm
-  synod mutants paxos/promise_not_saved    one mutant
-  synod mutants --json
-  synod mutants --generated uniform        generated mutants of one algorithm
-  synod mutants --generated --shard 3/64   one shard of all generated mutants
-  synod mutants --generated raft --max-states 50000   only systems of up to 50,000 states
-
-This command needs cargo and a source checkout, unless synod was built with --features mutants;
---generated always needs both. It looks in the current directory and its parents, then where synod
-was built.
+  synod mutants                    every mutant of every algorithm
+  synod mutants NAME/MUTANT        one mutant
+  synod mutants --generated NAME   generated mutants of one algorithm
 
 A mutant is caught if its property is violated first, at the expected number of steps and with the
-expected last step. To see the run: synod trace paxos/two_ballots --mutant promise_not_saved
+expected last step. To see the run: synod trace NAME/SYSTEM --mutant MUTANT
 
 --generated mutates the source automatically: it makes a condition always true or false, shifts a
 comparison by one, deletes a statement or swaps two arguments. It then checks the algorithm's
@@ -182,10 +127,9 @@ pub struct Mutants {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod explore                                  all algorithms
-  synod explore paxos/two_ballots                start at this system
-  synod explore paxos/two_ballots --stateright   this system in stateright's own Explorer
-  synod explore --addr 127.0.0.1:8080            another port; port 0 picks a free one
+  synod explore                         all algorithms
+  synod explore NAME/SYSTEM             start at this system
+  synod explore --addr 127.0.0.1:8080   another port; port 0 picks a free one
 
 Prints the URL once the server is ready; press Ctrl-C to stop. There is no authentication, so keep
 the address on 127.0.0.1 unless others should have access.")]
@@ -205,24 +149,20 @@ pub struct Explore {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod trace paxos/leader_stops                              a counterexample
-  synod trace paxos/two_ballots --property \"a recovery\"       a run that reaches this property
-  synod trace paxos/two_ballots --mutant promise_not_saved    a mutant's counterexample
-  synod trace paxos/lossy --svg lossy.svg                     with a sequence diagram
+  synod trace NAME/SYSTEM                 a counterexample
+  synod trace NAME/SYSTEM --property P    a run that violates or reaches this property
+  synod trace NAME/SYSTEM --svg run.svg   with a sequence diagram
 
 The default is the first violated property, or else the first 'sometimes' property. The run is a
-shortest one.
-
---mutant needs cargo and a source checkout, unless synod was built with --features mutants. It looks
-in the current directory and its parents, then where synod was built.")]
+shortest one.")]
 pub struct Trace {
-    /// System to trace, or a topic such as flp
+    /// System to trace, or a topic
     #[arg(value_name = "NAME/SYSTEM", value_parser = former::renamed)]
     pub name: String,
     /// Property to violate or, for a 'sometimes' property, to reach
     #[arg(long, value_name = "P", value_parser = former::renamed, conflicts_with = "mutant")]
     pub property: Option<String>,
-    /// Trace this mutant's counterexample (needs a source checkout)
+    /// Trace this mutant's counterexample
     #[arg(long, value_name = "M")]
     pub mutant: Option<String>,
     /// Also write a sequence diagram to this SVG file
@@ -240,17 +180,16 @@ pub struct Trace {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod simulate paxos                                        all its systems
-  synod simulate abd/inversion --seed 7 --events 1000000      one system, for longer
-  synod simulate paxos/two_ballots --json
-  synod simulate paxos --runs 1000 --shard 3/8 --json         the third of eight shards
+  synod simulate NAME                                    all its systems
+  synod simulate NAME/SYSTEM --seed 7 --events 1000000   one system, for longer
+  synod simulate NAME --runs 1000 --shard 3/8 --json     the third of eight shards
 
 Runs the model-checked actors in virtual time, on one thread. The seed determines delays, losses,
 duplicates, mid-step crashes and slow disks, within the system's fault model. A run that violates a
 property is shrunk and printed, and its seed reproduces it. Simulation can find violations, but it
 cannot prove their absence.")]
 pub struct Simulate {
-    /// Algorithms, systems or topics such as cap [default: all]
+    /// Algorithms, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Random seed; the same seed gives the same runs
@@ -287,37 +226,6 @@ pub struct Join {
     /// Output of every shard, in any order [default: standard input]
     #[arg(value_name = "FILE")]
     pub files: Vec<PathBuf>,
-}
-
-/// `synod replay`.
-#[derive(Debug, clap::Args)]
-#[command(after_help = "\
-Examples:
-  synod replay paxos /var/log/orders                every recording in a directory
-  synod replay paxos node-0.life-1.part-0.ndjson    the recording of one node
-  synod replay paxos node-*.ndjson --json           one line of JSON per node, and one for the spec
-
-Given a node's recorded inputs, its actor must produce the recorded outputs. The first difference is
-reported, with exit code 1. If all nodes' recordings are given from their first start, they are also
-merged and checked against the TLA+ specification; otherwise that check is skipped, which is not a
-failure. The exit code is 3 if the start of a recording was removed or the run exceeds --max-steps.
-
-A recording does not contain the actor's settings, so it is replayed with the actor from
-models/nodes/table.rs. An actor with other quorums, keys, shards or layers may differ for that
-reason alone: check it with your own program (synod_replay::Actor). No source checkout is needed.")]
-pub struct Replay {
-    /// Algorithm that the nodes ran
-    pub name: String,
-    /// Recording files, or directories that contain them
-    #[arg(value_name = "FILE", required = true)]
-    pub files: Vec<PathBuf>,
-    /// Maximum steps to check against the spec, over all nodes
-    #[arg(value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, default_value = "300")]
-    #[arg(long = "max-steps", alias = "steps")]
-    pub steps: usize,
-    /// Print one line of JSON per node, and one for the specification
-    #[arg(long)]
-    pub json: bool,
 }
 
 /// Random walks instead of a search.
@@ -386,6 +294,3 @@ pub struct Effort {
     #[arg(long, value_name = "TIME", value_parser = amount::time, allow_hyphen_values = true)]
     pub max_time: Option<Duration>,
 }
-
-#[cfg(test)]
-mod tests;

@@ -14,7 +14,7 @@ use crate::select::{self, Chosen};
 pub use json::Row;
 use std::num::NonZeroUsize;
 use synod::check::{Report, Walks};
-use synod_models::Algorithm;
+use synod_testkit::Algorithm;
 
 /// A system that was checked.
 struct Checked<'a> {

@@ -33,7 +33,7 @@ pub fn project() -> Option<PathBuf> {
 }
 
 fn checkout_around(directory: &Path) -> Option<PathBuf> {
-    let name = concat!("name = \"", env!("CARGO_PKG_NAME"), "\"");
+    let name = "name = \"synod-cli\"";
     let is_root = |root: &&Path| fs::read_to_string(root.join("cli/Cargo.toml")).is_ok_and(|text| text.contains(name));
     directory.ancestors().find(is_root)?.canonicalize().ok()
 }

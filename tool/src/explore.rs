@@ -22,7 +22,7 @@ use site::Site;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
-use synod_models::Algorithm;
+use synod_testkit::Algorithm;
 use tokio::runtime::Builder;
 
 /// Serves the Explorer until Ctrl-C. A system that is named is the first page.

@@ -4,7 +4,7 @@ use crate::exit::Exit;
 use crate::text;
 use synod::check::{Limit, PropertyReport, Report, Undecided, Verdict};
 use synod::system::Kind;
-use synod_models::{Case, Expectation};
+use synod_testkit::{Case, Expectation};
 
 /// The verdict on a system, compared with the expected one.
 #[derive(Debug, PartialEq, Eq)]

@@ -1,12 +1,13 @@
 //! `synod list`: lists the algorithms, their systems and their mutants.
 
 use crate::args;
+use crate::catalog;
 use crate::exit::{Exit, Refusal};
 use crate::output::Output;
 use crate::select::{self, full_name};
 use crate::text;
 use serde::Serialize;
-use synod_models::{Algorithm, Case, Expectation};
+use synod_testkit::{Algorithm, Case, Expectation};
 
 /// A system, as `--json` prints it.
 #[derive(Serialize)]
@@ -80,8 +81,7 @@ fn row<'a>(algorithm: &'a Algorithm, case: &'a Case) -> Row<'a> {
 
 /// Returns the names of an algorithm's mutants, whether this program contains them or not.
 pub fn mutants(algorithm: &Algorithm) -> Vec<&'static str> {
-    const VARIANTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/variants.rs"));
-    let variants = VARIANTS.iter().filter(|(of, _)| *of == algorithm.name).map(|(_, name)| *name);
+    let variants = catalog::get().mutants.iter().filter(|(of, _)| *of == algorithm.name).map(|(_, name)| *name);
     let mut names: Vec<_> = algorithm.mutants.iter().map(|mutant| mutant.name).chain(variants).collect();
     names.sort_unstable();
     names.dedup();

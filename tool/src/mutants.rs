@@ -10,7 +10,7 @@ use crate::select::{self, ChosenMutant, full_name};
 use crate::text;
 use serde::Serialize;
 use synod::check::{Report, Verdict};
-use synod_models::{Algorithm, Explorable, Mutant};
+use synod_testkit::{Algorithm, Explorable, Mutant};
 
 /// A mutant, as `--json` prints it.
 #[derive(Serialize)]

@@ -44,7 +44,7 @@ mod tests {
             return;
         }
         let refusal = build(|| panic!("a timer of {} ticks\nand more", 7)).map(|()| "built").expect_err("it panicked");
-        assert!(refusal.0.starts_with("cannot build a system: panic at cli/src/panics.rs:"), "{refusal:?}");
+        assert!(refusal.0.starts_with("cannot build a system: panic at tool/src/panics.rs:"), "{refusal:?}");
         assert!(refusal.0.ends_with(": a timer of 7 ticks"), "{refusal:?}");
     }
 }

@@ -9,7 +9,7 @@ use synod::broadcast::best_effort::BestEffort;
 use synod::event::Event;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Observation, Script, System};
-use synod_models::{Algorithm, Case, Mutant};
+use synod_testkit::{Algorithm, Case, Mutant};
 
 /// Returns the algorithm. Its first system is as expected.
 pub fn algorithms() -> Vec<Algorithm> {

@@ -3,9 +3,10 @@
 //! An algorithm may be named by an alias (`2pc`), and systems by a textbook topic (`cap`). Case is ignored, and a
 //! hyphen may stand for an underscore.
 
+use crate::catalog::{self, topic};
 use crate::exit::Refusal;
 use crate::nearest::{plain, unknown};
-use synod_models::{Algorithm, Case, Mutant, TOPICS, topic};
+use synod_testkit::{Algorithm, Case, Mutant};
 
 /// A system, and the algorithm that it belongs to.
 #[derive(Clone, Copy)]
@@ -131,7 +132,8 @@ fn resolve(
             },
             (None, _) => {
                 let names = algorithms.iter().flat_map(spellings).map(str::to_string);
-                let topics = TOPICS.iter().filter(|_| what == "system").map(|(topic, _)| topic.to_string());
+                let topics =
+                    catalog::get().topics.iter().filter(|_| what == "system").map(|(topic, _)| topic.to_string());
                 names.chain(algorithms.iter().flat_map(full_names)).chain(topics).collect()
             }
         };
@@ -169,7 +171,7 @@ mod tests {
 
     #[test]
     fn usual_names_select_in_any_spelling() {
-        let all = synod_models::algorithms();
+        let all = catalog::of_synod();
         let first = |name| first_system(&all, name).map(|chosen| (chosen.algorithm.name, chosen.by_name));
         for (name, algorithm) in [("rpc", "call"), ("2PL", "locking"), ("total-order", "agreed"), ("Raft", "raft")] {
             assert_eq!(first(name), Ok((algorithm, false)));
@@ -182,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_topic_selects_its_systems() {
-        let all = synod_models::algorithms();
+        let all = catalog::of_synod();
         let named = |name: &str| Vec::from_iter(systems(&all, &[name.to_string()]).unwrap().iter().map(Chosen::name));
         assert_eq!(named("CAP"), ["abd/cap_consistent", "abd/cap_unavailable", "read_one/cap_stale"]);
         assert_eq!(named("two-generals"), named("coordinated-attack"));

@@ -4,7 +4,7 @@ use crate::exit::Exit;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::ops::Range;
-use synod_models::share::Share;
+use synod_testkit::share::Share;
 
 /// The requested share.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]

@@ -11,7 +11,7 @@ use crate::select::{self, Chosen};
 use crate::text::{counted, grouped};
 pub use row::Row;
 use synod::system::Kind;
-use synod_models::{Algorithm, Case, Expectation, Explorable, Fallen, Simulated};
+use synod_testkit::{Algorithm, Case, Expectation, Explorable, Fallen, Simulated};
 
 /// Simulates the chosen systems.
 pub fn run(

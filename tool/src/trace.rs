@@ -13,7 +13,7 @@ use crate::text;
 use serde::Serialize;
 use synod::check::{Limit, Options, PropertyReport, Report, Verdict};
 use synod::system::{AnySystem, Kind, NO_PANIC, Trace, TraceStep, svg};
-use synod_models::{Algorithm, Explorable};
+use synod_testkit::{Algorithm, Explorable};
 
 /// A run, as `--json` prints it.
 #[derive(Serialize)]

@@ -4,7 +4,7 @@ use crate::exit::Exit;
 use crate::judge::{Judgement, cut, found_as_expected, violation};
 use crate::text::{counted, grouped, steps};
 use synod::check::{Limit, PropertyReport, Report, Walked};
-use synod_models::{Case, Expectation};
+use synod_testkit::{Case, Expectation};
 
 /// Judges a system by the report on random walks.
 pub fn judge(case: &Case, report: &Report, walked: &Walked) -> Judgement {

@@ -9,7 +9,7 @@
 //! use std::collections::BTreeSet;
 //! use synod::broadcast::{Broadcast, best_effort::BestEffort};
 //! use synod::system::{Limit, Network, Observation, Script, System};
-//! use synod_models::conformance::{Conformance, value::*};
+//! use synod_testkit::conformance::{Conformance, value::*};
 //!
 //! // The constants of the run MCBestEffortDelivers: of three processes the first broadcasts "a", and none crashes.
 //! let system = System::new(vec![BestEffort::<()>::new(3); 3])

@@ -4,7 +4,7 @@ use super::Checked;
 use crate::shard::Origin;
 use serde::{Deserialize, Serialize};
 use synod::check::{PropertyReport, Walked};
-use synod_models::Expectation;
+use synod_testkit::Expectation;
 
 /// What was found of a system.
 #[derive(Debug, Serialize, Deserialize)]

@@ -6,7 +6,7 @@ use super::standing::{self, Standing};
 use crate::select::full_name;
 use crate::text;
 use maud::{Markup, html};
-use synod_models::{Algorithm, Case, Expectation};
+use synod_testkit::{Algorithm, Case, Expectation};
 
 /// The algorithms by family, each with its guarantee and its systems.
 pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {

@@ -12,7 +12,7 @@ use maud::{Markup, PreEscaped, html};
 use synod::check::Verdict;
 use synod::stateright::{Expectation, Model};
 use synod::system::{Kind, Mark, Trace, svg};
-use synod_models::Case;
+use synod_testkit::Case;
 
 /// A state in a run of a system, and what is known of the system.
 pub struct Scene<'a> {

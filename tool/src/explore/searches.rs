@@ -13,7 +13,7 @@ use std::thread;
 use std::time::Duration;
 use synod::check::{Limit, Options, Progress, PropertyReport, Report, available_memory};
 use synod::system::{AnySystem, Kind, NO_PANIC};
-use synod_models::Case;
+use synod_testkit::Case;
 
 /// Returns a system's properties in the order of reports: the declared ones, then "no panic".
 pub fn properties(system: &AnySystem) -> Vec<(&'static str, Kind)> {
@@ -201,7 +201,7 @@ mod tests {
     use super::super::walk::Walk;
     use super::*;
     use crate::samples;
-    use synod_models::Expectation;
+    use synod_testkit::Expectation;
 
     const LONG: Duration = Duration::from_secs(60);
 

@@ -25,7 +25,7 @@ use serde::Serialize;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
-use synod_models::{Algorithm, Case};
+use synod_testkit::{Algorithm, Case};
 use tokio::net::TcpListener;
 use tokio::task::spawn_blocking;
 

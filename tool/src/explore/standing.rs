@@ -7,7 +7,7 @@ use super::searches::{Known, properties};
 use crate::{judge, text};
 use synod::check::{PropertyReport, Report, Verdict};
 use synod::system::Kind;
-use synod_models::{Case, Expectation};
+use synod_testkit::{Case, Expectation};
 
 /// The verdict on a system or a property.
 #[derive(Clone, Debug, PartialEq, Eq)]

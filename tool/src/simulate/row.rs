@@ -2,7 +2,7 @@
 
 use crate::shard::{Origin, Shared};
 use serde::{Deserialize, Serialize};
-use synod_models::{Fallen, Simulated};
+use synod_testkit::{Fallen, Simulated};
 
 /// What was seen of a system.
 #[derive(Debug, Serialize, Deserialize)]

@@ -4,7 +4,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use synod::runtime::simulation::{End, RUN_EVENTS, Unsimulated};
 use synod::system::AnySystem;
-use synod_models::{Fallen, Simulated};
+use synod_testkit::{Fallen, Simulated};
 
 /// Makes a run from each seed, of [`RUN_EVENTS`] at most, until `interrupt` is set; ends with the first violation.
 pub fn make(

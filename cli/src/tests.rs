@@ -3,7 +3,7 @@
 use super::*;
 use crate::{list, select};
 use clap::CommandFactory;
-use synod_models::{Algorithm, algorithms};
+use synod_testkit::{Algorithm, algorithms};
 
 #[test]
 fn the_command_line_is_well_formed() {

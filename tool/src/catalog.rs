@@ -1,0 +1,35 @@
+//! The names that the running program knows besides those of its algorithms.
+
+use crate::nearest::plain;
+use std::sync::OnceLock;
+
+#[derive(Clone, Copy, Default)]
+pub struct Catalog {
+    /// Each topic with its systems.
+    pub topics: &'static [(&'static str, &'static [&'static str])],
+    /// The mutants that are not compiled in, each after its algorithm.
+    pub mutants: &'static [(&'static str, &'static str)],
+}
+
+static CATALOG: OnceLock<Catalog> = OnceLock::new();
+
+/// Sets the catalog of this process. Only the first call has an effect.
+pub fn set(catalog: Catalog) {
+    CATALOG.get_or_init(|| catalog);
+}
+
+pub fn get() -> Catalog {
+    CATALOG.get().copied().unwrap_or_default()
+}
+
+/// Returns the systems of the topic with this name.
+pub fn topic(name: &str) -> Option<&'static [&'static str]> {
+    get().topics.iter().find(|(topic, _)| plain(topic) == plain(name)).map(|(_, systems)| *systems)
+}
+
+/// Returns Synod's own algorithms, and makes their topics known.
+#[cfg(test)]
+pub fn of_synod() -> Vec<synod_testkit::Algorithm> {
+    set(Catalog { topics: synod_models::TOPICS, mutants: &[] });
+    synod_models::algorithms()
+}

@@ -1,0 +1,205 @@
+//! Assembles a program from algorithms, the built-in commands and the program's own commands.
+
+use crate::args::{Command, Trace};
+use crate::catalog::{self, Catalog};
+use crate::{Algorithm, Exit, Output, Refusal, panics};
+use clap::{ArgMatches, FromArgMatches, Subcommand};
+use std::env;
+use std::path::Path;
+use std::process::ExitCode;
+use synod_console::{output, usage};
+
+const ABOUT: &str = "\
+Model-check, explore and simulate distributed algorithms.
+
+Each algorithm is checked in several systems. A system is a few processes, a network, a fault model
+and a workload. NAME selects all systems of an algorithm, and NAME/SYSTEM selects one. Case is
+ignored, and a hyphen may stand for an underscore.";
+
+const AFTER: &str = "\
+Examples:
+  synod list --all          list the systems
+  synod check               model-check every system that is not slow
+  synod trace NAME/SYSTEM   print a shortest counterexample
+  synod explore             step through the states in a browser
+  synod simulate            simulate in virtual time, with random faults
+
+Results go to standard output; progress and diagnostics go to standard error.
+Exit codes: 0 as expected, 1 unexpected result, 2 invalid usage or input, 3 incomplete with no
+unexpected result, 130 interrupted.";
+
+/// Runs the command line for `algorithms` with the process's arguments, and returns the exit code.
+///
+/// To change the help or to add commands, use [`Tool`].
+pub fn main(algorithms: impl IntoIterator<Item = Algorithm>) -> ExitCode {
+    let algorithms = Vec::from_iter(algorithms);
+    Tool::new(|| algorithms).run()
+}
+
+/// The algorithms of a [`Tool`], which are built only for the commands that need them.
+pub struct Algorithms(Box<dyn FnOnce() -> Vec<Algorithm>>);
+
+impl Algorithms {
+    /// Builds the algorithms. Call this before starting threads: it replaces the panic hook while it runs.
+    ///
+    /// # Errors
+    ///
+    /// Fails if building a system panics.
+    pub fn build(self) -> Result<Vec<Algorithm>, Refusal> {
+        panics::build(self.0)
+    }
+}
+
+type Outcome = Result<Exit, Refusal>;
+
+/// Commands that the program adds to the built-in ones.
+struct Extension {
+    declare: fn(clap::Command) -> clap::Command,
+    has: fn(&str) -> bool,
+    run: Box<dyn FnOnce(&ArgMatches, Algorithms, &mut Output<'_>) -> Outcome>,
+}
+
+/// A command line for a list of algorithms.
+#[must_use = "a tool does nothing until it is run"]
+pub struct Tool {
+    name: String,
+    version: Option<&'static str>,
+    about: &'static str,
+    after_help: &'static str,
+    examples: &'static [(&'static str, &'static str)],
+    algorithms: Algorithms,
+    catalog: Catalog,
+    run_mutants: Option<fn() -> Outcome>,
+    extensions: Vec<Extension>,
+}
+
+impl Tool {
+    /// Creates a tool. `algorithms` is called at most once, and a panic in it is reported as a one-line error.
+    pub fn new<I: IntoIterator<Item = Algorithm>>(algorithms: impl FnOnce() -> I + 'static) -> Self {
+        let path = env::args_os().next().unwrap_or_default();
+        Tool {
+            name: Path::new(&path).file_stem().map_or("tool".into(), |name| name.to_string_lossy().into_owned()),
+            version: None,
+            about: ABOUT,
+            after_help: AFTER,
+            examples: &[],
+            algorithms: Algorithms(Box::new(|| algorithms().into_iter().collect())),
+            catalog: Catalog::default(),
+            run_mutants: None,
+            extensions: Vec::new(),
+        }
+    }
+
+    /// Sets the program's name in help and messages. The default is the name of the executable.
+    pub fn name(self, name: &str) -> Self {
+        Tool { name: name.to_string(), ..self }
+    }
+
+    /// Adds the option `--version`, which prints `version`.
+    pub fn version(self, version: &'static str) -> Self {
+        Tool { version: Some(version), ..self }
+    }
+
+    /// Replaces the text at the top of `--help`. `-h` shows only its first line.
+    pub fn about(self, about: &'static str) -> Self {
+        Tool { about, ..self }
+    }
+
+    /// Replaces the text at the end of `--help`.
+    pub fn after_help(self, after_help: &'static str) -> Self {
+        Tool { after_help, ..self }
+    }
+
+    /// Replaces the examples in the help of commands. Each pair is the name of a command and its new text.
+    pub fn examples(self, examples: &'static [(&'static str, &'static str)]) -> Self {
+        Tool { examples, ..self }
+    }
+
+    /// Sets the topics: names that each select several systems, given as `NAME/SYSTEM`. `trace` and `explore` use a
+    /// topic's first system.
+    pub fn topics(mut self, topics: &'static [(&'static str, &'static [&'static str])]) -> Self {
+        self.catalog.topics = topics;
+        self
+    }
+
+    /// Declares mutants that are not compiled into this program, each as the names of its algorithm and of itself.
+    /// Commands that need them call `run` instead, which should pass the arguments to a program that has them.
+    pub fn external_mutants(mut self, names: &'static [(&'static str, &'static str)], run: fn() -> Outcome) -> Self {
+        self.catalog.mutants = names;
+        Tool { run_mutants: Some(run), ..self }
+    }
+
+    /// Adds the commands of `C`, which derives [`clap::Subcommand`]. `run` is called if the user chooses one of them.
+    /// Their names must differ from those of all other commands.
+    pub fn commands<C: Subcommand>(
+        mut self,
+        run: impl FnOnce(C, Algorithms, &mut Output<'_>) -> Outcome + 'static,
+    ) -> Self {
+        let run = move |matches: &ArgMatches, algorithms, out: &mut Output<'_>| run(parse(matches)?, algorithms, out);
+        self.extensions.push(Extension { declare: C::augment_subcommands, has: C::has_subcommand, run: Box::new(run) });
+        self
+    }
+
+    /// Returns the definition of the command line, for example to test it or to generate shell completions.
+    pub fn definition(&self) -> clap::Command {
+        let mut command = Command::augment_subcommands(clap::Command::new(self.name.clone()));
+        for extension in &self.extensions {
+            command = (extension.declare)(command);
+        }
+        let command = command.mut_subcommands(|command| match command.get_after_help().map(ToString::to_string) {
+            Some(help) => {
+                let help = self.with_examples(command.get_name(), help);
+                command.after_help(self.with_name(&help))
+            }
+            None => command,
+        });
+        command
+            .version(self.version)
+            .about(self.about.lines().next().unwrap_or_default().trim_end_matches('.'))
+            .long_about(self.about)
+            .after_help(self.with_name(self.after_help))
+            .subcommand_required(true)
+            .arg_required_else_help(true)
+    }
+
+    /// Replaces the first paragraph of a command's help, if the program has its own examples.
+    fn with_examples(&self, command: &str, help: String) -> String {
+        let Some((_, examples)) = self.examples.iter().find(|(name, _)| *name == command) else { return help };
+        format!("{examples}{}", help.find("\n\n").map_or("", |end| &help[end..]))
+    }
+
+    fn with_name(&self, help: &str) -> String {
+        help.replace(" synod ", &format!(" {} ", self.name)).replace("'synod ", &format!("'{} ", self.name))
+    }
+
+    /// Runs the command in the process's arguments, and returns the exit code.
+    pub fn run(self) -> ExitCode {
+        output::set_program(&self.name);
+        catalog::set(self.catalog);
+        usage::execute(self.definition().try_get_matches(), |matches, out| self.dispatch(&matches, out))
+    }
+
+    fn dispatch(self, matches: &ArgMatches, out: &mut Output<'_>) -> Outcome {
+        let name = matches.subcommand_name().unwrap_or_default();
+        if let Some(extension) = self.extensions.into_iter().find(|extension| (extension.has)(name)) {
+            return (extension.run)(matches, self.algorithms, out);
+        }
+        let command = parse(matches)?;
+        match self.run_mutants {
+            Some(run) if needs_mutants(&command) => run(),
+            _ => crate::run(&command, self.algorithms, out),
+        }
+    }
+}
+
+fn parse<C: FromArgMatches>(matches: &ArgMatches) -> Result<C, Refusal> {
+    C::from_arg_matches(matches).map_err(|error| Refusal(usage::one_line(&error.to_string())))
+}
+
+fn needs_mutants(command: &Command) -> bool {
+    match command {
+        Command::Mutants(args) => !args.generated,
+        Command::Trace(Trace { mutant, .. }) => mutant.is_some(),
+        _ => false,
+    }
+}
