@@ -19,6 +19,7 @@ Examples:
   synod trace paxos/leader_stops    print a shortest counterexample
   synod explore paxos               step through the states in a browser
   synod simulate paxos --seed 7     simulate in virtual time, with random faults
+  synod conform paxos               check the actors against their TLA+ specification
   synod cluster                     run a replicated key-value store on this machine
   synod replay paxos FILE…          replay node recordings
   synod check-history history.edn   check a client history for linearizability
@@ -95,5 +96,12 @@ Examples:
   synod simulate abd/inversion --seed 7 --events 1000000      one system, for longer
   synod simulate paxos/two_ballots --json
   synod simulate paxos --runs 1000 --shard 3/8 --json         the third of eight shards",
+    ),
+    (
+        "conform",
+        "\
+Examples:
+  synod conform                  every algorithm; this takes minutes
+  synod conform paxos --seed 7   one algorithm, with other random walks",
     ),
 ];

@@ -7,6 +7,8 @@
 mod help;
 mod history;
 mod replay;
+#[cfg(test)]
+mod tests;
 
 use clap::Subcommand;
 use std::process::ExitCode;
@@ -16,6 +18,9 @@ use synod_tool::{Algorithms, Exit, Output, Refusal, Tool, amount, nearest, selec
 /// Each mutant after its algorithm, whether or not it is compiled in.
 #[cfg_attr(feature = "mutants", allow(dead_code))]
 const MUTANTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/variants.rs"));
+
+/// The names of liveness properties had "some day" where they have "eventually" now.
+const RENAMED: &[(&str, &str)] = &[("some_day", "eventually"), ("some day", "eventually")];
 
 #[derive(Debug, Subcommand)]
 enum Command {
@@ -40,7 +45,7 @@ fn tool() -> Tool {
     let tool =
         Tool::new(synod_models::algorithms).external_mutants(MUTANTS, || synod_tool::complete::run_with("mutants"));
     let tool = tool.name("synod").version(env!("CARGO_PKG_VERSION")).about(help::ABOUT).after_help(help::AFTER);
-    tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).commands(run)
+    tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).renamed(RENAMED).commands(run)
 }
 
 fn run(command: Command, algorithms: Algorithms, out: &mut Output<'_>) -> Result<Exit, Refusal> {

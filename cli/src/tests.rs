@@ -1,17 +1,17 @@
 //! Checks the command line and its help against the implementation.
 
 use super::*;
-use crate::{list, select};
-use clap::CommandFactory;
-use synod_testkit::{Algorithm, algorithms};
+use clap::ArgMatches;
+use synod_kv::usage;
+use synod_models::{Algorithm, algorithms};
 
 #[test]
 fn the_command_line_is_well_formed() {
-    Args::command().debug_assert();
+    tool().definition().debug_assert();
 }
 
 fn helps() -> Vec<String> {
-    let mut command = Args::command();
+    let mut command = tool().definition();
     let own = command.render_long_help().to_string();
     let of_commands = command.get_subcommands_mut().map(|command| command.render_long_help().to_string());
     of_commands.chain([own]).collect()
@@ -30,45 +30,47 @@ fn words(line: &str) -> Vec<String> {
 }
 
 fn has_mutant(algorithm: &Algorithm, name: &str) -> bool {
-    list::mutants(algorithm).contains(&name)
+    MUTANTS.contains(&(algorithm.name, name))
 }
 
-fn is_good(command: &Command) -> bool {
-    let algorithms = algorithms();
+/// Returns whether the algorithms, systems, mutants and properties that a command names exist.
+fn is_good(algorithms: &[Algorithm], command: &str, args: &ArgMatches) -> bool {
+    let all = |id| Vec::from_iter(args.try_get_many::<String>(id).ok().flatten().into_iter().flatten().cloned());
     match command {
-        Command::List(_) | Command::Join(_) | Command::Judge(_) => true,
-        Command::Store(_) => true,
-        Command::Check(args) => select::systems(&algorithms, &args.names).is_ok(),
-        Command::Simulate(args) => select::systems(&algorithms, &args.names).is_ok(),
-        Command::Mutants(args) => args.names.iter().all(|name| {
+        "check" | "simulate" => select::systems(algorithms, &all("names")).is_ok(),
+        "list" | "conform" => select::algorithms(algorithms, &all("names")).is_ok(),
+        "mutants" => all("names").iter().all(|name| {
             let (algorithm, mutant) =
                 name.split_once('/').map_or((name.as_str(), None), |(one, other)| (one, Some(other)));
             let known = algorithms.iter().find(|known| known.name == algorithm);
             known.is_some_and(|known| mutant.is_none_or(|mutant| has_mutant(known, mutant)))
         }),
-        Command::Replay(args) => {
-            algorithms.iter().any(|algorithm| algorithm.name == args.name) || args.name.ends_with("key_value")
+        "replay" => {
+            all("name").iter().all(|name| Algorithm::find(algorithms, name).is_some() || name.ends_with("key_value"))
         }
-        Command::Explore(args) => args.name.iter().all(|name| select::first_system(&algorithms, name).is_ok()),
-        Command::Trace(args) => select::first_system(&algorithms, &args.name).is_ok_and(|chosen| {
-            let properties = chosen.case.system.properties();
-            args.property.as_ref().is_none_or(|name| properties.iter().any(|(known, _)| known == name))
-                && args.mutant.as_ref().is_none_or(|mutant| has_mutant(chosen.algorithm, mutant))
+        "explore" | "trace" => all("name").iter().all(|name| {
+            select::first_system(algorithms, name).is_ok_and(|chosen| {
+                let properties = chosen.case.system.properties();
+                all("property").iter().all(|name| properties.iter().any(|(known, _)| known == name))
+                    && all("mutant").iter().all(|mutant| has_mutant(chosen.algorithm, mutant))
+            })
         }),
+        _ => true,
     }
 }
 
 #[test]
 fn the_examples_of_the_help_do_what_they_say() {
-    let helps = helps();
+    let (helps, algorithms) = (helps(), algorithms());
     let lines: Vec<&str> = helps.iter().flat_map(|help| help.lines()).collect();
     let examples: Vec<&str> = lines.iter().filter_map(|line| line.strip_prefix("  synod ")).collect();
     assert!(examples.len() > 15, "{examples:?}");
     for example in examples {
         // Behind the command stand what it is for, or where its output goes.
         let command = example.split("   ").next().and_then(|command| command.split(" | ").next()).unwrap_or(example);
-        let args = Args::try_parse_from(words(&format!("synod {command}"))).expect(command);
-        assert!(is_good(&args.command), "{command}");
+        let args = tool().definition().try_get_matches_from(words(&format!("synod {command}"))).expect(command);
+        let (name, args) = args.subcommand().expect(command);
+        assert!(is_good(&algorithms, name, args), "{command}");
     }
 }
 
@@ -82,8 +84,8 @@ fn the_help_fits_into_a_hundred_columns() {
 }
 
 fn refusal(line: &str) -> String {
-    let error = Args::try_parse_from(line.split(' ')).expect_err(line);
-    crate::usage::one_line(&error.render().to_string())
+    let error = tool().definition().try_get_matches_from(line.split(' ')).expect_err(line);
+    usage::one_line(&error.render().to_string())
 }
 
 #[test]
@@ -106,4 +108,11 @@ fn refusals_are_one_line_that_says_what_is_wrong() {
         "error: the argument '--property <P>' cannot be used with '--mutant <M>'"
     );
     assert!(!refusal("synod check --threads 1\u{1b}[31m\n2").contains(['\n', '\u{1b}']));
+}
+
+#[test]
+fn former_names_select_the_systems_of_today() {
+    let (exit, text, _) = Output::of(|out| tool().run_with(["check", "raft/two_some_day", "--max-states", "1"], out));
+    assert_eq!(exit, Exit::Incomplete);
+    assert!(text.contains("raft/two_eventually"), "{text}");
 }

@@ -16,7 +16,8 @@ pub struct Case {
     /// Whether the system is too large to explore completely, and so is checked only when named.
     pub endless: bool,
     /// The expected number of unique states. For an expected violation, this counts the states up to the end of the
-    /// breadth-first level that contains it. For an endless system, it is `u64::MAX`.
+    /// breadth-first level that contains it. It is `u64::MAX` if the number is not pinned, as for an endless
+    /// system.
     pub unique: u64,
     /// The number of states without symmetry reduction, if the system uses it. `unique` then counts equivalence
     /// classes.
@@ -43,12 +44,16 @@ pub enum Expectation {
 }
 
 impl Case {
+    /// Creates a case whose properties must all hold, with any number of states.
+    pub fn new(name: &'static str, system: impl Into<AnySystem>) -> Self {
+        let (expects, system) = (Expectation::Verified, system.into());
+        Case { name, about: "", slow: false, endless: false, unique: u64::MAX, orbits: None, expects, system }
+    }
+
     /// Creates a case that must be verified with `unique` states. Also checks that every fault the system allows occurs
     /// in some run.
     pub fn verified<A: Module, H: Data>(name: &'static str, unique: u64, system: System<A, H>) -> Self {
-        let system = system.sometimes_each_fault();
-        let (expects, system) = (Expectation::Verified, system.into());
-        Case { name, about: "", slow: false, endless: false, unique, orbits: None, expects, system }
+        Case::new(name, system.sometimes_each_fault()).pinned(unique)
     }
 
     /// Creates a case that is too large to verify. Its search is expected to stop at a limit without a violation.
@@ -64,8 +69,17 @@ impl Case {
         steps: usize,
         system: impl Into<AnySystem>,
     ) -> Self {
-        let expects = Expectation::Violated { property, steps };
-        Case { name, about: "", slow: false, endless: false, unique, orbits: None, expects, system: system.into() }
+        Case::new(name, system).pinned(unique).violates(property, steps)
+    }
+
+    /// Expects `property` to be violated first, by a shortest counterexample of `steps` steps.
+    pub fn violates(self, property: &'static str, steps: usize) -> Self {
+        Case { expects: Expectation::Violated { property, steps }, ..self }
+    }
+
+    /// Pins the number of unique states, so that any change in the system's behavior is noticed.
+    pub fn pinned(self, unique: u64) -> Self {
+        Case { unique, ..self }
     }
 
     /// Sets the one-line description.
@@ -83,9 +97,9 @@ impl Case {
         Case { slow: true, ..self }
     }
 
-    /// Returns the expected number of states, or `None` for an endless system.
+    /// Returns the expected number of states, or `None` if it is not pinned or the system is endless.
     pub fn states(&self) -> Option<u64> {
-        (!self.endless).then_some(self.unique)
+        (!self.endless && self.unique != u64::MAX).then_some(self.unique)
     }
 
     /// Returns `true` if a violation found by simulation is consistent with the expectation. In a system that expects a
@@ -144,7 +158,9 @@ impl Case {
         self.states().is_none_or(|states| report.unique == states)
             && match self.expects {
                 Expectation::Verified => {
-                    report.verdict == check::Verdict::Verified && report.orbits == self.orbits.map(u128::from)
+                    let is_unpinned = self.states().is_none() && self.orbits.is_none();
+                    report.verdict == check::Verdict::Verified
+                        && (is_unpinned || report.orbits == self.orbits.map(u128::from))
                 }
                 Expectation::Violated { property, steps } => report.violates(property, steps),
             }

@@ -1,6 +1,6 @@
 //! Mutants: deliberately broken variants of algorithms, and their expected counterexamples.
 
-use synod::check::{Options, Report};
+use synod::check::{Options, Report, Verdict};
 use synod::event::{Data, Module};
 use synod::system::{AnySystem, System};
 
@@ -14,7 +14,7 @@ pub struct Mutant {
     pub alters: &'static str,
     /// The property that must be violated first.
     pub property: &'static str,
-    /// The length of the shortest counterexample, in steps.
+    /// The length of the shortest counterexample, in steps, or `usize::MAX` if neither it nor `last` is pinned.
     pub steps: usize,
     /// The kind of the counterexample's last step ("deliver"), and the process that takes it.
     pub last: (&'static str, Option<usize>),
@@ -37,6 +37,27 @@ impl<A: Module, H: Data> From<System<A, H>> for Wrong {
 }
 
 impl Mutant {
+    /// Creates a mutant: `system` is the algorithm's system `alters` with a bug, and must violate `property`.
+    pub fn new(name: &'static str, alters: &'static str, property: &'static str, system: impl Into<AnySystem>) -> Self {
+        let system = Wrong::System(system.into());
+        Mutant { name, about: "", alters, property, steps: usize::MAX, last: ("", None), system }
+    }
+
+    /// Sets the one-line description of the bug.
+    pub fn about(self, about: &'static str) -> Self {
+        Mutant { about, ..self }
+    }
+
+    /// Pins the length of the shortest counterexample, and the kind and process of its last step.
+    pub fn pinned(self, steps: usize, last: (&'static str, Option<usize>)) -> Self {
+        Mutant { steps, last, ..self }
+    }
+
+    /// Returns the expected length of the shortest counterexample, if it is pinned.
+    pub fn pinned_steps(&self) -> Option<usize> {
+        (self.steps != usize::MAX).then_some(self.steps)
+    }
+
     /// Returns the mutated system.
     ///
     /// # Errors
@@ -55,9 +76,13 @@ impl Mutant {
     }
 
     /// Returns `true` if `report` shows that the mutant was caught as expected: its property is violated first, by a
-    /// shortest counterexample with the expected length and last step.
+    /// shortest counterexample with the expected length and last step. If those are not pinned, any violation of the
+    /// property counts.
     pub fn is_caught_by(&self, report: &Report) -> bool {
         let property = report.properties.iter().find(|property| property.name == self.property);
+        if self.pinned_steps().is_none() {
+            return property.is_some_and(|property| property.verdict == Verdict::Violated);
+        }
         let last = property.and_then(|property| property.trace.as_ref());
         let last = last.and_then(|trace| trace.steps.last()).map(|step| (step.kind, step.process));
         report.violates(self.property, self.steps) && last == Some(self.last)

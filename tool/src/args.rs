@@ -26,6 +26,10 @@ pub enum Command {
     Trace(Trace),
     /// Simulate systems with random faults, checking every step
     Simulate(Simulate),
+    /// Check that the actors conform to their TLA+ specification
+    Conform(crate::conform::Args),
+    /// Model-check TLA+ specifications with TLC
+    Tlc(crate::tlc::Args),
     /// Merge the results of sharded runs
     Join(Join),
 }
@@ -38,7 +42,7 @@ Examples:
   synod list NAME    the systems of one algorithm
   synod list --all   every system
 
-State counts are pinned: 'synod check' fails if it finds a different number.")]
+A state count is shown if it is pinned: 'synod check' fails if it finds a different number.")]
 pub struct List {
     /// Algorithms or families whose systems to list
     #[arg(value_name = "NAME")]
@@ -60,8 +64,8 @@ Examples:
   synod check NAME --max-memory 2GiB --json     with a memory limit, as JSON
   synod check NAME/SYSTEM --walks 50 --seed 7   reproducible random walks
 
-A system is as expected if it has its pinned number of states, and either all its properties hold or
-the violation it declares is found first, at the declared number of steps.
+A system is as expected if all its properties hold, or if the violation it declares is found first,
+at the declared number of steps. If its number of states is pinned, that must match too.
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
 are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
@@ -90,8 +94,8 @@ Examples:
   synod mutants NAME/MUTANT        one mutant
   synod mutants --generated NAME   generated mutants of one algorithm
 
-A mutant is caught if its property is violated first, at the expected number of steps and with the
-expected last step. To see the run: synod trace NAME/SYSTEM --mutant MUTANT
+A mutant is caught if its property is violated first, with the pinned number of steps and last step
+if it has them. To see the run: synod trace NAME/SYSTEM --mutant MUTANT
 
 --generated mutates the source automatically: it makes a condition always true or false, shifts a
 comparison by one, deletes a statement or swaps two arguments. It then checks the algorithm's

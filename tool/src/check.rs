@@ -50,6 +50,9 @@ pub fn run(
     let chosen = chosen.into_iter().filter(|chosen| !chosen.case.endless || chosen.by_name);
     let (wanted, skipped): (Vec<_>, Vec<_>) =
         chosen.partition(|chosen| !chosen.case.slow || chosen.by_name || args.slow);
+    if wanted.is_empty() && skipped.is_empty() {
+        return Err(Refusal("no system to check; an endless system is checked only when named".to_string()));
+    }
     let walks = args.walking.walks();
     let search = Search::new(&effort(args), interrupt, out)?;
     let table = (!args.json).then(|| table::Table::begin(&wanted, out));

@@ -110,7 +110,8 @@ fn refuse_stranger(part: &Part<'_>, first: &Part<'_>) -> Result<(), Refusal> {
         return differs(format!("synod {}", one.version), format!("synod {}", other.version));
     }
     if one.command != other.command {
-        return differs(format!("\"synod {}\"", one.command), format!("\"synod {}\"", other.command));
+        let quoted = |command| format!("\"{} {command}\"", crate::output::program());
+        return differs(quoted(&one.command), quoted(&other.command));
     }
     if one.share.of() != other.share.of() {
         return differs(format!("shard {}", one.share), format!("shard {}", other.share));

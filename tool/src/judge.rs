@@ -32,7 +32,7 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
             let words = format!("{}; the state count is incomplete: {}", found_as_expected(case.expects), cut(limit));
             judgement(Exit::Incomplete, words)
         }
-        _ if verdict_is_expected && report.unique == case.unique => {
+        _ if verdict_is_expected && case.states().is_none_or(|states| report.unique == states) => {
             let states = |orbits: Option<u128>| orbits.unwrap_or(report.unique.into());
             let (found_in, pinned) = (states(report.orbits), states(case.orbits.map(u128::from)));
             judgement(

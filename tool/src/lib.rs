@@ -1,8 +1,40 @@
-//! A command line and an Explorer for your own protocol.
+//! A command line and an Explorer for your own protocol: model checking, counterexamples, simulation, mutants, and
+//! conformance to a TLA+ specification.
+//!
+//! Name your [systems](synod::system::System) in an [`Algorithm`], and pass it to [`main`] or, in a test, to [`test()`]:
+//!
+//! ```
+//! use std::process::ExitCode;
+//! use synod::broadcast::{Broadcast, best_effort::BestEffort};
+//! use synod::system::{Script, System};
+//! use synod_tool::Algorithm;
+//!
+//! fn flood() -> Algorithm {
+//!     let system = System::new(vec![BestEffort::<u8>::new(2); 2])
+//!         .script(0, Script::at_any_time([Broadcast(7)]))
+//!         .always("at most one broadcast")
+//!         .processes(|processes| processes.iter().all(|(_, process)| process.asked <= 1));
+//!     Algorithm::new("flood").system("two", system)
+//! }
+//!
+//! /// The body of `main`. Try `cargo run -- check`, or `cargo run -- explore`.
+//! fn run() -> ExitCode {
+//!     synod_tool::main([flood()])
+//! }
+//!
+//! // The body of a test. It panics unless every system is as expected.
+//! let output = synod_tool::test([flood()], ["check"]);
+//! assert!(output.contains("flood/two"));
+//! ```
+//!
+//! A [`Case`] is a system with an expected violation or a pinned number of states. [`conformance`] compares a system
+//! with a TLA+ specification. [`Tool`] changes the help and adds commands. This crate re-exports all of
+//! [`synod_testkit`], which is enough for a library that only declares systems.
 
 mod args;
 mod catalog;
 mod check;
+mod conform;
 mod explore;
 mod former;
 mod generated;
@@ -17,7 +49,9 @@ mod progress;
 mod search;
 mod shard;
 mod simulate;
+mod tlc;
 mod trace;
+mod validate;
 mod walks;
 
 // Shared with the `synod` program; not a stable interface.
@@ -38,7 +72,7 @@ pub mod text;
 mod samples;
 
 pub use clap;
-pub use program::{Algorithms, Tool, main};
+pub use program::{Algorithms, Tool, main, test};
 pub use synod_console::exit::{Exit, Refusal};
 pub use synod_console::output::Output;
 pub use synod_testkit::*;
@@ -56,6 +90,8 @@ fn run(command: &Command, algorithms: Algorithms, out: &mut Output<'_>) -> Resul
         Command::Mutants(args) => mutants::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::Trace(args) => trace::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::Simulate(args) => simulate::run(args, &algorithms()?, &Interrupt::listen()?, out),
+        Command::Conform(args) => conform::run(args, &algorithms()?, out),
+        Command::Tlc(args) => tlc::run(args, &Interrupt::listen()?, out),
         Command::Join(args) => join::run(args, out),
         Command::Explore(args) => explore::run(args, &algorithms()?, out),
     }

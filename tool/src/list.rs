@@ -3,7 +3,7 @@
 use crate::args;
 use crate::catalog;
 use crate::exit::{Exit, Refusal};
-use crate::output::Output;
+use crate::output::{Output, program};
 use crate::select::{self, full_name};
 use crate::text;
 use serde::Serialize;
@@ -47,22 +47,30 @@ pub fn run(args: &args::List, algorithms: &[Algorithm], out: &mut Output<'_>) ->
 
 /// Prints each family with its algorithms and their usual names, as many to a line as fit.
 fn overview(algorithms: &[Algorithm], out: &mut Output<'_>) {
-    let margin = algorithms.iter().map(|algorithm| algorithm.family.len()).max().unwrap_or(0);
+    let margin = algorithms.iter().map(|algorithm| around("", algorithm.family, "  ").len()).max().unwrap_or(0);
     for family in algorithms.chunk_by(|one, other| one.family == other.family) {
         let mut lines: Vec<String> = Vec::new();
         for algorithm in family {
-            let entry = format!("{}: {}", algorithm.name, algorithm.usual_name());
+            let about =
+                if algorithm.usual_name() == algorithm.name { algorithm.summary } else { algorithm.usual_name() };
+            let entry = format!("{}{}", algorithm.name, around(": ", about, ""));
             let heading = if lines.is_empty() { algorithm.family } else { "" };
             match lines.last_mut().filter(|line| line.len() + 3 + entry.len() <= WIDTH) {
                 Some(line) => *line += &format!(" | {entry}"),
-                None => lines.push(format!("{heading:<margin$}  {entry}")),
+                None => lines.push(format!("{heading:<margin$}{entry}")),
             }
         }
         out.line(lines.join("\n"));
     }
     let systems = text::counted(algorithms.iter().map(|algorithm| algorithm.systems.len() as u64).sum(), "system");
     let algorithms = text::counted(algorithms.len() as u64, "algorithm");
-    out.line(format_args!("\n{algorithms}, {systems}. See 'synod list NAME' or 'synod list --all' for the systems."));
+    let list = format!("{} list", program());
+    out.line(format_args!("\n{algorithms}, {systems}. See '{list} NAME' or '{list} --all' for the systems."));
+}
+
+/// Returns `text` between `before` and `after`, or nothing if it is empty.
+fn around(before: &str, text: &str, after: &str) -> String {
+    if text.is_empty() { String::new() } else { format!("{before}{text}{after}") }
 }
 
 fn row<'a>(algorithm: &'a Algorithm, case: &'a Case) -> Row<'a> {
@@ -91,16 +99,19 @@ pub fn mutants(algorithm: &Algorithm) -> Vec<&'static str> {
 fn describe(algorithm: &Algorithm, out: &mut Output<'_>) {
     let Algorithm { name, family, summary, spec, .. } = algorithm;
     let mutants = text::counted(mutants(algorithm).len() as u64, "mutant");
-    out.line(format_args!("{name} ({family}): {summary}"));
+    out.line(format_args!("{name}{}{}", around(" (", family, ")"), around(": ", summary, "")));
     let aliases = Some(algorithm.aliases()).filter(|aliases| !aliases.is_empty());
     let aliases = aliases.map_or(String::new(), |aliases| format!("; aliases: {}", aliases.join(", ")));
-    out.line(format_args!("  usual name: {}{aliases}", algorithm.usual_name()));
-    out.line(format_args!("  specified in {spec}, {mutants}"));
+    if algorithm.usual_name() != *name {
+        out.line(format_args!("  usual name: {}{aliases}", algorithm.usual_name()));
+    }
+    out.line(format_args!("  {}{mutants}", around("specified in ", spec, ", ")));
     let names: Vec<String> = algorithm.systems.iter().map(|case| full_name(algorithm, case.name)).collect();
     let width = names.iter().map(String::len).max().unwrap_or(0);
     for (case, name) in algorithm.systems.iter().zip(&names) {
         let properties = text::counted(case.system.properties().len() as u64, "property");
-        let unique = case.states().map_or("too many states".to_string(), |states| text::counted(states, "state"));
+        let unknown = if case.endless { "too many states" } else { "not pinned" };
+        let unique = case.states().map_or(unknown.to_string(), |states| text::counted(states, "state"));
         out.line(format_args!("  {name:<width$}  {unique:>18}  {properties:>13}{}", remarks(case)));
     }
 }
@@ -150,7 +161,7 @@ mod tests {
         let slow = "  flood/slow                     3 states   3 properties, slow";
         let fails = "  flood/fails                    3 states     1 property, \
                      expects \"delivered at most once\" to be violated";
-        assert_eq!(text.lines().skip(4).take(2).collect::<Vec<_>>(), [slow, fails]);
+        assert_eq!(text.lines().skip(3).take(2).collect::<Vec<_>>(), [slow, fails]);
         let endless = "  flood/endless           too many states   3 properties, checked only when named";
         assert_eq!(text.lines().last(), Some(endless));
     }

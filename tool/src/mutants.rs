@@ -3,7 +3,7 @@
 use crate::args;
 use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
-use crate::judge::finding;
+use crate::judge::{finding, violation};
 use crate::output::Output;
 use crate::search::Search;
 use crate::select::{self, ChosenMutant, full_name};
@@ -21,7 +21,7 @@ struct Row<'a> {
     property: &'a str,
     caught: bool,
     steps: Option<usize>,
-    expected_steps: usize,
+    expected_steps: Option<usize>,
 }
 
 /// A mutant that was checked.
@@ -44,7 +44,11 @@ pub fn run(
     interrupt: &Interrupt,
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
-    let wanted = select::mutants(algorithms, &args.names)?.into_iter().enumerate();
+    let wanted = select::mutants(algorithms, &args.names)?;
+    if wanted.is_empty() {
+        return Err(Refusal("no mutant to check; add one with Algorithm::mutant, or use --generated".to_string()));
+    }
+    let wanted = wanted.into_iter().enumerate();
     let wanted: Vec<_> = wanted.filter(|(place, _)| args.sharding.has(*place)).map(|(_, chosen)| chosen).collect();
     let search = Search::new(&args.effort, interrupt, out)?;
     let (mut done, mut refused) = (Vec::new(), Exit::Fine);
@@ -99,7 +103,7 @@ fn row<'a>(checked: &Checked<'a>) -> Row<'a> {
         property: mutant.property,
         caught: checked.exit == Exit::Fine,
         steps: violated_in(mutant, &checked.report),
-        expected_steps: mutant.steps,
+        expected_steps: mutant.pinned_steps(),
     }
 }
 
@@ -113,7 +117,9 @@ fn violated_in(mutant: &Mutant, report: &Report) -> Option<usize> {
 fn describe(checked: &Checked<'_>, out: &mut Output<'_>) {
     let mutant = checked.chosen.mutant;
     out.line(format_args!("{}: {}", checked.name(), outcome(checked)));
-    out.line(format_args!("    {}", mutant.about));
+    if !mutant.about.is_empty() {
+        out.line(format_args!("    {}", mutant.about));
+    }
     if checked.exit != Exit::Fine {
         out.line(checked.report.to_string().trim_end());
     }
@@ -122,9 +128,14 @@ fn describe(checked: &Checked<'_>, out: &mut Output<'_>) {
 fn outcome(checked: &Checked<'_>) -> String {
     let mutant = checked.chosen.mutant;
     let expected = format!("{} in {}", mutant.property, text::steps(mutant.steps));
+    let is_pinned = mutant.pinned_steps().is_some();
     match checked.exit {
-        Exit::Fine => format!("caught in {}: {expected}", checked.chosen.system()),
+        Exit::Fine if is_pinned => format!("caught in {}: {expected}", checked.chosen.system()),
+        Exit::Fine => {
+            format!("caught in {}: {}", checked.chosen.system(), violation(checked.report.property(mutant.property)))
+        }
         Exit::Incomplete => finding(&checked.report),
+        _ if !is_pinned => format!("NOT CAUGHT: expected a violation of {}; {}", mutant.property, found(checked)),
         _ => format!("NOT CAUGHT: expected {expected}, ending with {}; {}", last(mutant.last), found(checked)),
     }
 }

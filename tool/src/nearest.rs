@@ -19,7 +19,7 @@ pub fn unknown<'a>(what: &str, wanted: &str, names: impl IntoIterator<Item = &'a
     let hint = match (near.as_slice(), names.as_slice()) {
         ([], []) => "none exist".to_string(),
         ([], few) if few.len() <= LISTED_MAX => format!("expected {}", alternatives(few)),
-        ([], _) => "see 'synod list'".to_string(),
+        ([], _) => format!("see '{} list'", crate::output::program()),
         (near, _) => format!("did you mean {}?", alternatives(near)),
     };
     format!("unknown {what} \"{wanted}\"; {hint}")

@@ -1,25 +1,39 @@
-//! Builds systems, and reports an inconsistent one as a one-line error instead of a panic.
+//! Reports a panic in the program's own code, such as an inconsistent system, as a one-line error.
 
 use crate::exit::Refusal;
+use std::cell::{Cell, RefCell};
 use std::panic::{self, AssertUnwindSafe};
-use std::sync::{Arc, OnceLock};
+use std::sync::Once;
 
-/// Builds systems, while the program has only one thread: panics of other threads would not be printed.
+thread_local! {
+    static IS_CATCHING: Cell<bool> = const { Cell::new(false) };
+    /// The location of this thread's last caught panic.
+    static PLACE: RefCell<Option<String>> = const { RefCell::new(None) };
+}
+
+/// Builds systems.
 pub fn build<T>(systems: impl FnOnce() -> T) -> Result<T, Refusal> {
-    let place = Arc::new(OnceLock::new());
-    let seen = place.clone();
-    let print = panic::take_hook();
-    panic::set_hook(Box::new(move |info| {
-        seen.get_or_init(|| info.location().map(ToString::to_string));
-    }));
-    let built = panic::catch_unwind(AssertUnwindSafe(systems));
-    panic::set_hook(print);
-    built.map_err(|payload| {
+    catch(systems).map_err(|why| Refusal(format!("cannot build a system: {why}")))
+}
+
+/// Calls `run`. If it panics, returns the location and the first line of the message instead of printing them.
+pub fn catch<T>(run: impl FnOnce() -> T) -> Result<T, String> {
+    static HOOK: Once = Once::new();
+    HOOK.call_once(|| {
+        let print = panic::take_hook();
+        panic::set_hook(Box::new(move |info| match IS_CATCHING.get() {
+            true => PLACE.set(info.location().map(ToString::to_string)),
+            false => print(info),
+        }));
+    });
+    let was_catching = IS_CATCHING.replace(true);
+    let result = panic::catch_unwind(AssertUnwindSafe(run));
+    IS_CATCHING.set(was_catching);
+    result.map_err(|payload| {
         let text = payload.downcast_ref::<&str>().copied();
         let text = text.or_else(|| payload.downcast_ref::<String>().map(String::as_str));
         let line = text.and_then(|text| text.lines().next()).unwrap_or("no message");
-        let place = place.get().cloned().flatten().unwrap_or("an unknown location".to_string());
-        Refusal(format!("cannot build a system: panic at {place}: {line}"))
+        format!("panic at {}: {line}", PLACE.take().unwrap_or("an unknown location".to_string()))
     })
 }
 

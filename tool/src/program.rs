@@ -2,11 +2,12 @@
 
 use crate::args::{Command, Trace};
 use crate::catalog::{self, Catalog};
-use crate::{Algorithm, Exit, Output, Refusal, panics};
+use crate::{Algorithm, Exit, Output, Refusal, panics, validate};
 use clap::{ArgMatches, FromArgMatches, Subcommand};
-use std::env;
+use std::ffi::OsString;
 use std::path::Path;
 use std::process::ExitCode;
+use std::{env, iter};
 use synod_console::{output, usage};
 
 const ABOUT: &str = "\
@@ -36,17 +37,38 @@ pub fn main(algorithms: impl IntoIterator<Item = Algorithm>) -> ExitCode {
     Tool::new(|| algorithms).run()
 }
 
+/// Runs a command, such as `["check"]` or `["conform", "kafka"]`, in a test. Returns its standard output.
+///
+/// # Panics
+///
+/// Panics with the command's output unless its exit code is 0, so a search that reaches a limit fails the test. To
+/// expect another outcome, use [`Tool::run_with`].
+#[track_caller]
+pub fn test<'a>(algorithms: impl IntoIterator<Item = Algorithm>, args: impl IntoIterator<Item = &'a str>) -> String {
+    let (algorithms, args) = (Vec::from_iter(algorithms), Vec::from_iter(args));
+    let mut tool = Tool::new(|| algorithms);
+    // The executable of a test has a generated name.
+    if let Ok(package) = env::var("CARGO_PKG_NAME") {
+        tool = tool.name(&package);
+    }
+    let (exit, results, remarks) = Output::of(|out| tool.run_with(&args, out));
+    assert!(exit == Exit::Fine, "'{}' ended with exit code {}\n{results}{remarks}", args.join(" "), exit.code());
+    results
+}
+
 /// The algorithms of a [`Tool`], which are built only for the commands that need them.
 pub struct Algorithms(Box<dyn FnOnce() -> Vec<Algorithm>>);
 
 impl Algorithms {
-    /// Builds the algorithms. Call this before starting threads: it replaces the panic hook while it runs.
+    /// Builds the algorithms.
     ///
     /// # Errors
     ///
-    /// Fails if building a system panics.
+    /// Fails if building a system panics, or if a name is invalid, repeated or refers to nothing.
     pub fn build(self) -> Result<Vec<Algorithm>, Refusal> {
-        panics::build(self.0)
+        let algorithms = panics::build(self.0)?;
+        validate::algorithms(&algorithms).map_err(Refusal)?;
+        Ok(algorithms)
     }
 }
 
@@ -122,6 +144,13 @@ impl Tool {
         self
     }
 
+    /// Keeps former names of systems and properties working: in each name on the command line, the first text of a pair
+    /// is replaced by the second.
+    pub fn renamed(mut self, pairs: &'static [(&'static str, &'static str)]) -> Self {
+        self.catalog.renamed = pairs;
+        self
+    }
+
     /// Declares mutants that are not compiled into this program, each as the names of its algorithm and of itself.
     /// Commands that need them call `run` instead, which should pass the arguments to a program that has them.
     pub fn external_mutants(mut self, names: &'static [(&'static str, &'static str)], run: fn() -> Outcome) -> Self {
@@ -154,6 +183,7 @@ impl Tool {
             None => command,
         });
         command
+            .bin_name(self.name.clone())
             .version(self.version)
             .about(self.about.lines().next().unwrap_or_default().trim_end_matches('.'))
             .long_about(self.about)
@@ -174,9 +204,32 @@ impl Tool {
 
     /// Runs the command in the process's arguments, and returns the exit code.
     pub fn run(self) -> ExitCode {
+        self.install();
+        usage::execute(self.definition().try_get_matches(), |matches, out| self.dispatch(&matches, out))
+    }
+
+    /// Runs the command in `args`, which do not include the program's name, and writes to `out`.
+    ///
+    /// The name in messages, the topics and the former names are those of the first tool that runs in the process.
+    pub fn run_with(self, args: impl IntoIterator<Item = impl Into<OsString>>, out: &mut Output<'_>) -> Exit {
+        self.install();
+        let args = iter::once(self.name.clone().into()).chain(args.into_iter().map(Into::<OsString>::into));
+        match self.definition().try_get_matches_from(args) {
+            Ok(matches) => self.dispatch(&matches, out).unwrap_or_else(|refusal| refusal.tell(out)),
+            Err(error) if error.use_stderr() => {
+                out.remark(usage::one_line(&error.to_string()));
+                Exit::Usage
+            }
+            Err(help) => {
+                out.line(help.to_string().trim_end());
+                Exit::Fine
+            }
+        }
+    }
+
+    fn install(&self) {
         output::set_program(&self.name);
         catalog::set(self.catalog);
-        usage::execute(self.definition().try_get_matches(), |matches, out| self.dispatch(&matches, out))
     }
 
     fn dispatch(self, matches: &ArgMatches, out: &mut Output<'_>) -> Outcome {

@@ -54,10 +54,13 @@ pub fn algorithms<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<V
         topic(name).unwrap_or_default().iter().any(|system| system.starts_with(&full_name(algorithm, "")))
     };
     let selects = |name: &str, algorithm: &Algorithm| {
-        algorithm.is_called(name) || algorithm.family == plain(name) || shows(name, algorithm)
+        algorithm.is_called(name)
+            || (!name.is_empty() && plain(algorithm.family) == plain(name))
+            || shows(name, algorithm)
     };
     if let Some(name) = names.iter().find(|name| !algorithms.iter().any(|algorithm| selects(name, algorithm))) {
         let families = algorithms.chunk_by(|one, other| one.family == other.family).map(|family| family[0].family);
+        let families = families.filter(|family| !family.is_empty());
         return Err(Refusal(unknown("algorithm", name, algorithms.iter().flat_map(spellings).chain(families))));
     }
     let is_wanted = |algorithm: &&Algorithm| names.is_empty() || names.iter().any(|name| selects(name, algorithm));

@@ -102,7 +102,8 @@ fn subject_of_mutant<'a>(name: &str, chosen: Chosen<'a>) -> Result<Subject<'a>, 
     let mutant = select::mutant(chosen.algorithm, name)?;
     let system = mutant.system();
     if chosen.by_name && system != chosen.name() {
-        return Err(Refusal(format!("mutant {name} applies to {system}; use 'synod trace {system} --mutant {name}'")));
+        let command = format!("{} trace {system} --mutant {name}", crate::output::program());
+        return Err(Refusal(format!("mutant {name} applies to {system}; use '{command}'")));
     }
     let mutant = mutant.mutant;
     Ok(Subject {

@@ -12,6 +12,7 @@ import tempfile
 import threading
 from pathlib import Path
 
+COMMAND = "check.py"  # how the user starts a worker; `check.start` sets it
 LOOPBACK = "127.0.0.1"
 WORKERS = 2  # where all of them are on this machine
 PACKAGE = "tlc2.tool.distributed"
@@ -97,7 +98,7 @@ def serve(java, jar, directory, name, address=None):
             if not re.match(r"TLC server at .* is ready", line):
                 continue
             if address:
-                print(f"{name} waits for workers: tla/check --join {host}:{port}", flush=True)
+                print(f"{name} waits for workers: {COMMAND} --join {host}:{port}", flush=True)
                 continue
             for number in range(WORKERS):
                 with open(directory / f"worker-{number}", "w") as out:

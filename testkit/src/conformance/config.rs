@@ -1,25 +1,22 @@
 //! The constants of a TLC run, so that tests check the code against the same model that TLC has checked.
 
-use super::Run;
+use super::{Error, Run};
 use std::collections::BTreeMap;
 use tla_eval::{Evaluator, Spec, State, Value};
 
 /// The constants of a run. A model value, which is unlike anything else, is here a string, its name.
-///
-/// # Panics
-///
-/// When one cannot be evaluated.
-pub(super) fn constants(run: &Run) -> BTreeMap<String, Value> {
+pub(super) fn constants(run: &Run) -> Result<BTreeMap<String, Value>, Error> {
     let definition = |(name, text): (&String, &String)| {
         if is_name(text) { format!("{name} == \"{text}\"\n") } else { format!("{name} == {text}\n") }
     };
     let definitions: String = run.constants.iter().map(definition).collect();
     let module = format!("---- MODULE Constants ----\nEXTENDS Naturals, FiniteSets, TLC\n{definitions}====\n");
-    let module = Spec::parse(&module).unwrap_or_else(|error| panic!("the constants of {}: {error}", run.config));
+    let module =
+        Spec::parse(&module).map_err(|error| Error::new(format!("the constants of {}: {error}", run.config)))?;
     let evaluator = Evaluator::new(&module, BTreeMap::new()).expect("they are defined, and not declared");
     let value = |name: &String| {
         let value = evaluator.value_of(name, &State::new());
-        (name.clone(), value.unwrap_or_else(|error| panic!("{name} of {}: {error}", run.config)))
+        Ok((name.clone(), value.map_err(|error| Error::new(format!("{name} of {}: {error}", run.config)))?))
     };
     run.constants.keys().map(value).collect()
 }
@@ -47,13 +44,13 @@ mod tests {
             ("MaxCrashes", number(1)),
             ("None", string("None")),
         ]);
-        assert_eq!(constants(Manifest::read().run("MCPaxosOneCrash")), expected);
+        assert_eq!(constants(Manifest::read().run("MCPaxosOneCrash")), Ok(expected));
     }
 
     #[test]
     fn the_constants_of_every_run_are_read() {
         for run in &Manifest::read().runs {
-            assert_eq!(constants(run).len(), run.constants.len(), "{}", run.config);
+            assert_eq!(constants(run).unwrap().len(), run.constants.len(), "{}", run.config);
         }
     }
 }

@@ -1,7 +1,9 @@
 //! Checks conformance by exhaustive search or random walks.
 
-use super::judge::{Judge, Kept, Specification};
+use super::error::{Error, or_panic};
+use super::judge::{Judge, Kept};
 use super::report::{Refusal, Report, changes, listed};
+use super::specification::Specification;
 use super::visited::Visited;
 use super::{Conformance, Transition};
 use stateright::Model;
@@ -18,13 +20,23 @@ impl Conformance {
     ///
     /// # Panics
     ///
-    /// Panics if the mapping's variables are not the specification's, if the specification cannot be evaluated, or if a
-    /// handler or the observer panics.
+    /// Panics in the cases in which [`Conformance::try_explore`] fails.
+    #[track_caller]
     pub fn explore(&self) -> Report {
-        let specification = Specification::read(self.spec);
-        let mut comparison = Comparison::new(self, &specification);
-        comparison.explore();
-        comparison.report()
+        or_panic(self.try_explore(None))
+    }
+
+    /// Like [`Conformance::explore`], but visits at most `max_states` states of the system.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the specification cannot be read or evaluated, if the mapping's variables or the constants are not the
+    /// specification's, if a handler or the observer panics, or if the system has more states.
+    pub fn try_explore(&self, max_states: Option<u64>) -> Result<Report, Error> {
+        let specification = self.specification()?;
+        let mut comparison = Comparison::new(self, &specification)?;
+        comparison.explore(max_states.unwrap_or(u64::MAX))?;
+        Ok(comparison.report())
     }
 
     /// Checks random walks against the specification, up to the first rejected step.
@@ -32,11 +44,21 @@ impl Conformance {
     /// # Panics
     ///
     /// Panics in the same cases as [`Conformance::explore`].
+    #[track_caller]
     pub fn sample(&self, walks: Walks) -> Report {
-        let specification = Specification::read(self.spec);
-        let mut comparison = Comparison::new(self, &specification);
-        comparison.sample(walks);
-        comparison.report()
+        or_panic(self.try_sample(walks))
+    }
+
+    /// Checks random walks, like [`Conformance::sample`].
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`Conformance::try_explore`] without a limit.
+    pub fn try_sample(&self, walks: Walks) -> Result<Report, Error> {
+        let specification = self.specification()?;
+        let mut comparison = Comparison::new(self, &specification)?;
+        comparison.sample(walks)?;
+        Ok(comparison.report())
     }
 }
 
@@ -52,16 +74,16 @@ pub(super) struct Comparison<'c> {
 }
 
 impl<'c> Comparison<'c> {
-    pub(super) fn new(conformance: &'c Conformance, specification: &'c Specification) -> Self {
-        Comparison {
+    pub(super) fn new(conformance: &'c Conformance, specification: &'c Specification) -> Result<Self, Error> {
+        Ok(Comparison {
             conformance,
-            judge: Judge::new(specification, conformance.constants.clone()),
+            judge: Judge::new(specification, conformance.constants(specification)?)?,
             start: Instant::now(),
             states: 0,
             transitions: 0,
             unchanged: 0,
             refusal: None,
-        }
+        })
     }
 
     /// One action that allows a step is enough.
@@ -71,11 +93,11 @@ impl<'c> Comparison<'c> {
     }
 
     /// Breadth first, so that the run that leads to a refused step is a shortest one.
-    fn explore(&mut self) {
+    fn explore(&mut self, max_states: u64) -> Result<(), Error> {
         let system = &self.conformance.system;
         let mut visited = Visited::new();
         for state in system.init_states() {
-            let kept = self.begin(&state);
+            let kept = self.begin(&state)?;
             visited.add(state, kept, None);
         }
         let mut place = 0;
@@ -88,50 +110,53 @@ impl<'c> Comparison<'c> {
                 let Some(next) = next else { continue };
                 let next_kept = match visited.places.get(&next) {
                     Some(known) => visited.states[*known].1,
+                    None if self.states >= max_states => return Err(Error::limit(max_states)),
                     None => {
-                        let kept = self.arrive(&next);
+                        let kept = self.arrive(&next)?;
                         visited.add(next.clone(), kept, Some((place, step.clone())));
                         kept
                     }
                 };
-                if let Err(refused) = self.judge_step(&state, &step, kept, next_kept) {
+                if let Some(refused) = self.judge_step(&state, &step, kept, next_kept)? {
                     let mut run = visited.run_to(place);
                     run.push(step);
-                    self.refuse(refused, &run, None);
-                    return;
+                    return self.refuse(refused, &run, None);
                 }
             }
             place += 1;
         }
+        Ok(())
     }
 
-    fn sample(&mut self, walks: Walks) {
+    fn sample(&mut self, walks: Walks) -> Result<(), Error> {
         for walk in 0..walks.count {
             let seed = walks.seed.wrapping_add(walk);
-            self.walk(seed, walks.steps);
+            self.walk(seed, walks.steps)?;
             if self.refusal.is_some() {
-                return;
+                break;
             }
         }
+        Ok(())
     }
 
-    fn walk(&mut self, seed: u64, steps_max: usize) {
+    fn walk(&mut self, seed: u64, steps_max: usize) -> Result<(), Error> {
         let system = &self.conformance.system;
         let mut random = Random::new(seed);
         let mut state = system.init_states().remove(0);
-        let mut kept = self.begin(&state);
+        let mut kept = self.begin(&state)?;
         let mut run = Vec::new();
         let mut steps = Vec::new();
         while run.len() < steps_max && self.refusal.is_none() {
             system.actions(&state, &mut steps);
-            let Some((step, next)) = self.draw(&state, &mut steps, &mut random) else { return };
-            let next_kept = self.arrive(&next);
+            let Some((step, next)) = self.draw(&state, &mut steps, &mut random) else { break };
+            let next_kept = self.arrive(&next)?;
             run.push(step.clone());
-            match self.judge_step(&state, &step, kept, next_kept) {
-                Ok(()) => (state, kept) = (next, next_kept),
-                Err(refused) => self.refuse(refused, &run, Some(seed)),
+            match self.judge_step(&state, &step, kept, next_kept)? {
+                None => (state, kept) = (next, next_kept),
+                Some(refused) => self.refuse(refused, &run, Some(seed))?,
             }
         }
+        Ok(())
     }
 
     /// A step that leads elsewhere: without this a walk would wait for long, where messages arrive again and again.
@@ -148,9 +173,9 @@ impl<'c> Comparison<'c> {
     }
 
     /// A state in which runs begin.
-    pub(super) fn begin(&mut self, state: &AnyState) -> Kept {
-        let kept = self.arrive(state);
-        if !self.judge.allows_first(kept) {
+    pub(super) fn begin(&mut self, state: &AnyState) -> Result<Kept, Error> {
+        let kept = self.arrive(state)?;
+        if !self.judge.allows_first(kept)? {
             self.refusal = Some(Refusal {
                 kind: "start",
                 place: 0,
@@ -161,11 +186,13 @@ impl<'c> Comparison<'c> {
                 seed: None,
             });
         }
-        kept
+        Ok(kept)
     }
 
-    pub(super) fn arrive(&mut self, state: &AnyState) -> Kept {
-        assert!(!self.conformance.system.has_panicked(state), "a handler or the observer panicked\n{state:?}");
+    pub(super) fn arrive(&mut self, state: &AnyState) -> Result<Kept, Error> {
+        if self.conformance.system.has_panicked(state) {
+            return Err(Error::new(format!("a handler or the observer panicked\n{state:?}")));
+        }
         self.states += 1;
         self.judge.keep((self.conformance.map)(state))
     }
@@ -177,30 +204,32 @@ impl<'c> Comparison<'c> {
         step: &AnyStep,
         from: Kept,
         to: Kept,
-    ) -> Result<(), (Kept, Kept)> {
+    ) -> Result<Option<(Kept, Kept)>, Error> {
         self.transitions += 1;
         let (before, after) = (self.judge.state(from), self.judge.state(to));
         let between =
             (self.conformance.between)(&Transition { conformance: self.conformance, state, step, before, after });
-        assert!(between.len() <= BETWEEN_MAX, "a step must not span more than {BETWEEN_MAX} states of the spec");
-        let mut way: Vec<Kept> = between.into_iter().map(|state| self.judge.keep(state)).collect();
+        if between.len() > BETWEEN_MAX {
+            return Err(Error::new(format!("a step must not span more than {BETWEEN_MAX} states of the spec")));
+        }
+        let mut way = between.into_iter().map(|state| self.judge.keep(state)).collect::<Result<Vec<_>, _>>()?;
         way.push(to);
         let mut last = from;
         let mut changed = false;
         for next in way {
             if next != last {
                 changed = true;
-                if !self.judge.allows(last, next) {
-                    return Err((last, next));
+                if !self.judge.allows(last, next)? {
+                    return Ok(Some((last, next)));
                 }
             }
             last = next;
         }
         self.unchanged += u64::from(!changed);
-        Ok(())
+        Ok(None)
     }
 
-    pub(super) fn refuse(&mut self, (from, to): (Kept, Kept), run: &[AnyStep], seed: Option<u64>) {
+    pub(super) fn refuse(&mut self, (from, to): (Kept, Kept), run: &[AnyStep], seed: Option<u64>) -> Result<(), Error> {
         let system = &self.conformance.system;
         let trace = system.trace(run);
         let last = trace.steps.last().expect("a step is refused, so there is one");
@@ -210,9 +239,10 @@ impl<'c> Comparison<'c> {
             step: format!("step {}: {}", last.number, last.text),
             run: trace.to_string(),
             changes: changes(self.judge.state(from), self.judge.state(to)),
-            closest: self.judge.why_not(from, to),
+            closest: self.judge.why_not(from, to)?,
             seed,
         });
+        Ok(())
     }
 
     pub(super) fn report(self) -> Report {

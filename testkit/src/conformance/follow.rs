@@ -1,8 +1,8 @@
 //! Checks the conformance of a single run.
 
 use super::Conformance;
+use super::error::or_panic;
 use super::explore::Comparison;
-use super::judge::Specification;
 use super::report::Report;
 use stateright::Model;
 use synod::system::AnyStep;
@@ -28,10 +28,10 @@ impl Conformance {
     ///
     /// Panics in the same cases as [`Conformance::explore`].
     pub fn follow(&self, run: &[AnyStep]) -> Result<Report, NotAStep> {
-        let specification = Specification::read(self.spec);
-        let mut comparison = Comparison::new(self, &specification).in_haste();
+        let specification = or_panic(self.specification());
+        let mut comparison = or_panic(Comparison::new(self, &specification)).in_haste();
         let mut state = self.system.init_states().remove(0);
-        let mut kept = comparison.begin(&state);
+        let mut kept = or_panic(comparison.begin(&state));
         let mut enabled = Vec::new();
         for (place, step) in run.iter().enumerate() {
             let next = self.system.next_state(&state, step.clone());
@@ -43,9 +43,9 @@ impl Conformance {
             let Some(next) = next.filter(|_| enabled.contains(step)) else {
                 return Err(NotAStep { place, step: self.system.format_action(step) });
             };
-            let next_kept = comparison.arrive(&next);
-            if let Err(refused) = comparison.judge_step(&state, step, kept, next_kept) {
-                comparison.refuse(refused, &run[..=place], None);
+            let next_kept = or_panic(comparison.arrive(&next));
+            if let Some(refused) = or_panic(comparison.judge_step(&state, step, kept, next_kept)) {
+                or_panic(comparison.refuse(refused, &run[..=place], None));
                 break;
             }
             (state, kept) = (next, next_kept);

@@ -1,64 +1,13 @@
 //! Checks steps against a specification. Caches the states that occur, and evaluates each pair of states once.
 
-use super::Library;
+use super::Error;
+use super::specification::{Action, Specification};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::fmt::Display;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tla_eval::{Blocked, Evaluator, Modules, Spec, State, Value};
-use tla_syntax::token::Op;
-use tla_syntax::{Expr, parse_module};
-
-/// A specification, and the names of the actions of which its `Next` consists.
-pub(super) struct Specification {
-    name: String,
-    spec: Spec,
-    actions: Vec<String>,
-}
-
-impl Specification {
-    /// Reads `NAME.tla`.
-    ///
-    /// # Panics
-    ///
-    /// When it cannot be read, or its `Next` is not a disjunction of named actions.
-    pub(super) fn read(name: &str) -> Self {
-        Specification::parse(name, &source(name), "Next")
-    }
-
-    /// Reads `NAME.tla` with further definitions, of which `next` takes the place of `Next`.
-    pub(super) fn extended(name: &str, definitions: &str, next: &str) -> Self {
-        let text = source(name);
-        let (module, _) = text.split_once("\n====").unwrap_or_else(|| panic!("{name} has no closing ===="));
-        Specification::parse(name, &format!("{module}\n{definitions}\n====\n"), next)
-    }
-
-    fn parse(name: &str, text: &str, next: &str) -> Self {
-        let module = parse_module(text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        let next = module.definition(next).unwrap_or_else(|| panic!("{name} defines no {next}"));
-        let mut actions = Vec::new();
-        if !collect_disjuncts(&next.body, &mut actions) {
-            panic!("Next of {name} is not a disjunction of named actions without parameters");
-        }
-        let spec = Spec::load(text, &Library).unwrap_or_else(|error| panic!("{name}: {error}"));
-        Specification { name: name.to_string(), spec, actions }
-    }
-}
-
-fn source(name: &str) -> String {
-    Library.source(name).unwrap_or_else(|| panic!("specification {name} not found in tla/"))
-}
-
-fn collect_disjuncts(expression: &Expr, actions: &mut Vec<String>) -> bool {
-    match expression {
-        Expr::Binary(Op::Or, left, right) => collect_disjuncts(left, actions) && collect_disjuncts(right, actions),
-        Expr::Ident(name) => {
-            actions.push(name.clone());
-            true
-        }
-        _ => false,
-    }
-}
+use tla_eval::{Blocked, Evaluator, State, Value};
 
 /// A mapped state, as the judge keeps it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -90,13 +39,14 @@ pub(super) struct Judge<'t> {
 }
 
 impl<'t> Judge<'t> {
-    /// # Panics
-    ///
-    /// When a constant of the spec has no value.
-    pub(super) fn new(specification: &'t Specification, constants: BTreeMap<String, Value>) -> Self {
+    pub(super) fn new(specification: &'t Specification, constants: BTreeMap<String, Value>) -> Result<Self, Error> {
+        let name = &specification.name;
+        if let Some(constant) = specification.spec.constants().find(|constant| !constants.contains_key(*constant)) {
+            return Err(Error::new(format!("the constant {constant} of {name} has no value")));
+        }
         let evaluator = Evaluator::new(&specification.spec, constants);
-        let evaluator = evaluator.unwrap_or_else(|error| panic!("{}: {error}", specification.name));
-        Judge {
+        let evaluator = evaluator.map_err(|error| Error::new(format!("{name}: {error}")))?;
+        Ok(Judge {
             specification,
             evaluator,
             variables: specification.spec.variables().map(str::to_string).collect(),
@@ -106,7 +56,7 @@ impl<'t> Judge<'t> {
             taken: HashMap::new(),
             evaluating: Duration::ZERO,
             tried_on_all: TRIED_ON_ALL,
-        }
+        })
     }
 
     /// One action that allows a step is enough: nobody asks which others do.
@@ -114,49 +64,34 @@ impl<'t> Judge<'t> {
         self.tried_on_all = 0;
     }
 
-    /// Keeps a state.
-    ///
-    /// # Panics
-    ///
-    /// When its variables are not those of the spec.
-    pub(super) fn keep(&mut self, state: State) -> Kept {
+    /// Keeps a state, which must have the variables of the specification.
+    pub(super) fn keep(&mut self, state: State) -> Result<Kept, Error> {
         if let Some(kept) = self.places.get(&state) {
-            return *kept;
+            return Ok(*kept);
         }
         if !state.keys().eq(&self.variables) {
             let found: Vec<_> = state.keys().collect();
-            panic!(
-                "{} has the variables {:?}; a state is mapped to {found:?}",
-                self.specification.name, self.variables
-            );
+            let (name, variables) = (&self.specification.name, &self.variables);
+            return Err(Error::new(format!("{name} has the variables {variables:?}; a state is mapped to {found:?}")));
         }
         let kept = Kept(self.states.len());
         let state = Arc::new(state);
         self.states.push(state.clone());
         self.places.insert(state, kept);
-        kept
+        Ok(kept)
     }
 
     /// Whether `Init` allows a state.
-    ///
-    /// # Panics
-    ///
-    /// When that cannot be evaluated.
-    pub(super) fn allows_first(&self, state: Kept) -> bool {
-        let holds = self.evaluator.holds_at("Init", self.state(state));
-        holds.unwrap_or_else(|error| panic!("Init of {} cannot be evaluated: {error}", self.specification.name))
+    pub(super) fn allows_first(&self, state: Kept) -> Result<bool, Error> {
+        self.evaluator.holds_at("Init", self.state(state)).map_err(|error| self.unevaluable("Init", error))
     }
 
     /// Whether `Next` allows a step; it is evaluated once for each pair of states. Of steps in which the same variables
     /// change, all actions are tried on the first ones. After that it ends with the first action that allows the step,
     /// and begins with those that have allowed most.
-    ///
-    /// # Panics
-    ///
-    /// When that cannot be evaluated.
-    pub(super) fn allows(&mut self, from: Kept, to: Kept) -> bool {
+    pub(super) fn allows(&mut self, from: Kept, to: Kept) -> Result<bool, Error> {
         if self.allowed.contains(&(from, to)) {
-            return true;
+            return Ok(true);
         }
         let start = Instant::now();
         let mut allowed = false;
@@ -166,7 +101,7 @@ impl<'t> Judge<'t> {
         let mut actions: Vec<_> = (0..taken.len()).collect();
         actions.sort_by_key(|action| Reverse(taken[*action]));
         for action in actions {
-            if !(allowed && is_known) && self.action_allows(action, from, to) {
+            if !(allowed && is_known) && self.action_allows(action, from, to)? {
                 taken[action] += 1;
                 allowed = true;
             }
@@ -176,29 +111,43 @@ impl<'t> Judge<'t> {
         if allowed {
             self.allowed.insert((from, to));
         }
-        allowed
+        Ok(allowed)
     }
 
-    fn action_allows(&self, action: usize, from: Kept, to: Kept) -> bool {
-        let action = &self.specification.actions[action];
+    fn action_allows(&self, action: usize, from: Kept, to: Kept) -> Result<bool, Error> {
+        let Action { name, formula } = &self.specification.actions[action];
         let (from, to) = (self.state(from), self.state(to));
-        self.evaluator.step_allowed(action, from, to).unwrap_or_else(|error| {
-            let changes = super::report::changes(from, to).join("\n");
-            panic!("{action} of {} cannot be evaluated: {error}\n{changes}", self.specification.name)
+        let allowed = match formula {
+            None => self.evaluator.step_allowed(name, from, to),
+            Some(formula) => self.evaluator.eval_at(formula, from, Some(to)).and_then(|value| match value {
+                Value::Bool(allowed) => Ok(allowed),
+                other => Err(tla_eval::Error::Type(format!("{other} is not a Boolean"))),
+            }),
+        };
+        allowed.map_err(|error| {
+            self.unevaluable(name, format_args!("{error}\n{}", super::report::changes(from, to).join("\n")))
         })
     }
 
+    fn unevaluable(&self, formula: &str, why: impl Display) -> Error {
+        Error::new(format!("{formula} of {} cannot be evaluated: {why}", self.specification.name))
+    }
+
     /// The actions that came closest to allowing a step that none allows, the closest first.
-    pub(super) fn why_not(&self, from: Kept, to: Kept) -> Vec<Blocked> {
-        // Of `Next` as a whole the evaluator would look at the last sixteen actions only.
-        let why_not = |action: &String| {
-            let reasons = self.evaluator.why_not(action, self.state(from), self.state(to));
-            reasons
-                .unwrap_or_else(|error| panic!("{action} of {} cannot be evaluated: {error}", self.specification.name))
+    pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Blocked>, Error> {
+        // Of `Next` as a whole the evaluator looks at the last sixteen actions only, but it needs a name.
+        let Specification { actions, next, .. } = self.specification;
+        let names = match actions.iter().all(|action| action.formula.is_none()) {
+            true => actions.iter().map(|action| action.name.as_str()).collect(),
+            false => vec![*next],
         };
-        let mut reasons: Vec<_> = self.specification.actions.iter().flat_map(why_not).collect();
+        let mut reasons = Vec::new();
+        for name in names {
+            let found = self.evaluator.why_not(name, self.state(from), self.state(to));
+            reasons.extend(found.map_err(|error| self.unevaluable(name, error))?);
+        }
         reasons.sort_by_key(|blocked| Reverse((blocked.satisfied * 1000 / blocked.total, blocked.satisfied)));
-        reasons
+        Ok(reasons)
     }
 
     pub(super) fn state(&self, kept: Kept) -> &State {
@@ -218,7 +167,8 @@ impl<'t> Judge<'t> {
     /// Each action, and how many distinct steps it was found to allow.
     pub(super) fn taken(&self) -> Vec<(String, u64)> {
         let taken = |action: usize| self.taken.values().map(|taken| taken[action]).sum();
-        self.specification.actions.iter().cloned().enumerate().map(|(action, name)| (name, taken(action))).collect()
+        let actions = self.specification.actions.iter().enumerate();
+        actions.map(|(index, action)| (action.name.clone(), taken(index))).collect()
     }
 
     pub(super) fn evaluating(&self) -> Duration {

@@ -1,5 +1,7 @@
-//! Reads the TLC runs and pinned counts in `tla/FAMILY/manifest.toml`.
+//! Reads the TLC runs and pinned counts in `manifest.toml`.
 
+use super::error::{Error, or_panic};
+use super::source::{File, Source};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -10,7 +12,7 @@ pub struct Manifest {
     actions: BTreeMap<String, Vec<String>>,
 }
 
-/// The parts of a TLC run that conformance checking needs. `tla/check` reads the rest.
+/// The parts of a TLC run that conformance checking needs. The rest is for TLC.
 #[derive(Clone, Debug)]
 pub struct Run {
     /// The specification, without ".tla".
@@ -44,24 +46,39 @@ struct RunTable {
 }
 
 impl Manifest {
-    /// Reads the manifests of all families.
+    /// Reads the manifests in `tla/` and its subdirectories.
     ///
     /// # Panics
     ///
     /// Panics if a manifest is malformed.
+    #[track_caller]
     pub fn read() -> Self {
+        or_panic(Manifest::of(&Source::Default))
+    }
+
+    fn of(source: &Source) -> Result<Self, Error> {
         let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new() };
-        for (file, text) in super::files("manifest.toml") {
-            let tables: BTreeMap<String, SpecificationTable> =
-                toml::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+        for File { place, text } in source.files("manifest.toml")? {
+            let tables: BTreeMap<String, SpecificationTable> = toml::from_str(&text).map_err(|error| {
+                let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+                Error::new(format!("{place}:{}: {}", before.matches('\n').count() + 1, error.message()))
+            })?;
             tables.into_iter().for_each(|(spec, table)| manifest.add(&spec, table));
         }
-        manifest
+        Ok(manifest)
+    }
+
+    /// Reads the run named `config` from the manifests of `source`.
+    pub(super) fn find(source: &Source, config: &str) -> Result<Run, Error> {
+        let run = Manifest::of(source)?.runs.into_iter().find(|run| run.config == config);
+        run.ok_or_else(|| Error::new(format!("no manifest has a run {config} in {}", source.place())))
     }
 
     fn add(&mut self, spec: &str, table: SpecificationTable) {
-        let in_tla = |(name, value): (&String, &toml::Value)| {
-            (name.clone(), value.as_str().map_or_else(|| value.to_string(), str::to_string))
+        let in_tla = |(name, value): (&String, &toml::Value)| match value {
+            toml::Value::String(text) => (name.clone(), text.clone()),
+            toml::Value::Boolean(value) => (name.clone(), value.to_string().to_uppercase()),
+            value => (name.clone(), value.to_string()),
         };
         let runs = table.run.into_iter().map(|(config, run)| Run {
             spec: spec.to_string(),

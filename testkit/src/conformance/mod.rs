@@ -1,43 +1,33 @@
 //! Conformance checking: verifies that every step of the actors is allowed by their TLA+ specification.
 //!
-//! TLC checks the specification; this module checks that the code refines it. Each algorithm has a *conformance
-//! instance*: a small [`System`] with the constants of a TLC run, and a refinement mapping from its states to states of
+//! TLC checks the specification; this module checks that the code refines it. A *conformance instance* is a small
+//! [`System`], values for the specification's constants, and a refinement mapping from the system's states to states of
 //! the specification. The initial state must satisfy `Init`, and every step must be a stuttering step or satisfy
 //! `Next`.
 //!
 //! ```
-//! use std::collections::BTreeSet;
 //! use synod::broadcast::{Broadcast, best_effort::BestEffort};
-//! use synod::system::{Limit, Network, Observation, Script, System};
-//! use synod_testkit::conformance::{Conformance, value::*};
+//! use synod::system::{Script, System};
+//! use synod_testkit::conformance::{Conformance, Report, value::*};
 //!
-//! // The constants of the run MCBestEffortDelivers: of three processes the first broadcasts "a", and none crashes.
-//! let system = System::new(vec![BestEffort::<()>::new(3); 3])
-//!     .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
-//!     .script(0, Script::at_any_time([Broadcast(())]))
-//!     .observing(vec![BTreeSet::new(); 3], |delivered, seen| {
-//!         if let Observation::Indication { process, indication } = seen {
-//!             delivered[usize::from(*process)].insert(indication.sender);
-//!         }
-//!     });
-//! let report = Conformance::new("BestEffort", "MCBestEffortDelivers", system, |view| {
-//!     let delivery = |sender| tuple([process(sender), string("a")]);
-//!     variables([
-//!         (
-//!             "msgs",
-//!             set(view.messages.iter().map(|sent| {
-//!                 record([("from", process(sent.from)), ("to", process(sent.to)), ("payload", string("a"))])
-//!             })),
-//!         ),
-//!         ("delivered", by_process(view.history.iter().map(|senders| set(senders.iter().copied().map(delivery))))),
-//!         ("asked", by_process(view.processes.iter().map(|(_, process)| number(process.asked)))),
-//!         ("crashed", set([])),
-//!     ])
+//! const SENDERS: &str = r"---- MODULE Senders ----
+//! EXTENDS Naturals
+//! CONSTANT N
+//! VARIABLE sent
+//! Init == sent = [p \in 0 .. N-1 |-> 0]
+//! Send(p) == sent' = [sent EXCEPT ![p] = @ + 1]
+//! Next == \E p \in 0 .. N-1 : Send(p)
+//! ====";
+//!
+//! let system = System::new(vec![BestEffort::<()>::new(2); 2]).script(0, Script::at_any_time([Broadcast(())]));
+//! // For a file, use `Conformance::from_file("tla/Senders.tla", system, …)`.
+//! let report = Conformance::from_modules("Senders", &[("Senders", SENDERS)], system, |view| {
+//!     variables([("sent", by_process(view.processes.iter().map(|(_, process)| number(process.asked))))])
 //! })
+//! .constant("N", number(2))
 //! .explore();
-//! report.is_not_refused();
-//! // Before the broadcast, and afterwards: none of the two others has delivered it, either, or both.
-//! assert_eq!((report.mapped, report.pairs), (1 + 4, 1 + 4));
+//! assert_eq!(report.actions, [("Send".to_string(), 1)]);
+//! Report::conform(&[report]);
 //! ```
 //!
 //! # Writing a suite
@@ -54,30 +44,39 @@
 //! - Add a [`RefusedMutant`] to show that the specification rejects something.
 
 mod config;
+mod error;
 mod explore;
 mod follow;
 mod judge;
 mod manifest;
 mod report;
+mod source;
+mod specification;
+mod suite;
 #[cfg(test)]
 mod tests;
 mod trace;
 pub mod value;
 mod visited;
 
+pub use error::Error;
 pub use follow::NotAStep;
 pub use manifest::{Manifest, Run};
 pub use report::{Refusal, Report};
+pub use source::{embed, is_there, locate};
+pub use suite::{Instance, RefusedMutant, Suite};
 pub use synod::check::Walks;
+pub use tla_eval::{State as SpecState, Value};
 pub use trace::Trace;
 
+use error::or_panic;
+use source::Source;
+use specification::Specification;
 use stateright::Model;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::path::Path;
 use synod::event::{Data, Module};
 use synod::system::{AnyState, AnyStep, AnySystem, Death, System, View};
-use tla_eval::{Modules, State as SpecState, Value};
 
 type Map = Box<dyn Fn(&AnyState) -> SpecState + Send + Sync>;
 type Between = Box<dyn Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync>;
@@ -85,8 +84,12 @@ type Between = Box<dyn Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync>;
 /// A system and its refinement mapping to a specification.
 pub struct Conformance {
     spec: &'static str,
+    source: Source,
     config: &'static str,
+    /// The manifest's run whose constants are read when the check starts.
+    run: Option<&'static str>,
     constants: BTreeMap<String, Value>,
+    excluded: Vec<&'static str>,
     system: AnySystem,
     map: Map,
     between: Between,
@@ -96,34 +99,109 @@ impl Conformance {
     /// Creates a check of `system` against `SPEC.tla`, with the constants of the manifest's run `config`. `map` is the
     /// refinement mapping. The system's properties are ignored, but its cuts apply: states beyond them are not checked.
     ///
+    /// The specification and `manifest.toml` must be in the directory `tla/` (see [`locate`]), or in its subdirectories.
+    ///
     /// # Panics
     ///
     /// Panics if there is no such run, or if its constants cannot be evaluated.
+    #[track_caller]
     pub fn new<A: Module, H: Data>(
         spec: &'static str,
         config: &'static str,
         system: System<A, H>,
         map: impl Fn(View<'_, A, H>) -> SpecState + Send + Sync + 'static,
     ) -> Self {
-        Conformance {
-            spec,
-            config,
-            constants: config::constants(Manifest::read().run(config)),
-            system: system.into(),
-            map: Box::new(move |state| state.view(&map)),
-            between: Box::new(|_| Vec::new()),
-        }
+        Conformance::untyped(spec, Source::Default, system.into(), Box::new(move |state| state.view(&map)))
+            .with_constants_of(config)
     }
 
-    /// Overrides one of the run's constants, for a larger system that is sampled.
+    /// Creates a check of `system` against the TLA+ file at `path`, like [`Conformance::new`]. The modules that it
+    /// extends must be in the same directory. [`locate`] resolves a relative path.
+    ///
+    /// Set the constants with [`constant`](Self::constant) or [`run`](Self::run). No file is read before the check
+    /// starts.
+    pub fn from_file<A: Module, H: Data>(
+        path: impl AsRef<Path>,
+        system: System<A, H>,
+        map: impl Fn(View<'_, A, H>) -> SpecState + Send + Sync + 'static,
+    ) -> Self {
+        let path = locate(path);
+        // Reports borrow the name for `'static`.
+        let spec = path.file_stem().unwrap_or_default().to_string_lossy().into_owned().leak();
+        Conformance::untyped(spec, Source::File(path), system.into(), Box::new(move |state| state.view(&map)))
+    }
+
+    /// Creates a check of `system` against the module `spec`, like [`Conformance::from_file`]. `modules` has the name
+    /// and text of that module and of each that it uses, for example from `include_str!`.
+    pub fn from_modules<A: Module, H: Data>(
+        spec: &'static str,
+        modules: &'static [(&'static str, &'static str)],
+        system: System<A, H>,
+        map: impl Fn(View<'_, A, H>) -> SpecState + Send + Sync + 'static,
+    ) -> Self {
+        Conformance::untyped(spec, Source::Modules(modules), system.into(), Box::new(move |state| state.view(&map)))
+    }
+
+    fn untyped(spec: &'static str, source: Source, system: AnySystem, map: Map) -> Self {
+        let (constants, excluded, between) = (BTreeMap::new(), Vec::new(), Box::new(|_: &Transition<'_>| Vec::new()));
+        Conformance { spec, source, config: "", run: None, constants, excluded, system, map, between }
+    }
+
+    #[track_caller]
+    fn with_constants_of(self, config: &'static str) -> Self {
+        let constants = or_panic(Manifest::find(&self.source, config).and_then(|run| config::constants(&run)));
+        Conformance { config, constants, ..self }
+    }
+
+    /// Takes the constants from the TLC run `name` in the `manifest.toml` beside the specification, so that TLC and
+    /// this check use the same model.
+    pub fn run(self, name: &'static str) -> Self {
+        Conformance { config: name, run: Some(name), ..self }
+    }
+
+    /// Sets the name by which reports tell this check from others of the same specification.
+    pub fn named(self, name: &'static str) -> Self {
+        Conformance { config: name, ..self }
+    }
+
+    /// Sets a constant, or overrides one of the run's constants.
     ///
     /// # Panics
     ///
-    /// Panics if the run has no such constant.
+    /// Panics if the check was made by [`Conformance::new`], and its run has no such constant.
+    #[track_caller]
     pub fn constant(mut self, name: &str, value: Value) -> Self {
-        let constant = self.constants.get_mut(name);
-        *constant.unwrap_or_else(|| panic!("{} has no constant {name}", self.config)) = value;
+        let is_new = self.constants.insert(name.to_string(), value).is_none();
+        assert!(!(is_new && matches!(self.source, Source::Default)), "{} has no constant {name}", self.config);
         self
+    }
+
+    /// Excludes an action of `Next`: no step may take it, and none has to. Use this for an action that the system does
+    /// not model, or one that only stutters.
+    pub fn excluding(mut self, action: &'static str) -> Self {
+        self.excluded.push(action);
+        self
+    }
+
+    fn specification(&self) -> Result<Specification, Error> {
+        let mut specification = Specification::read(&self.source, self.spec)?;
+        self.excluded.iter().try_for_each(|action| specification.exclude(action))?;
+        Ok(specification)
+    }
+
+    fn constants(&self, specification: &Specification) -> Result<BTreeMap<String, Value>, Error> {
+        let is_unknown = |name: &&String| specification.spec.constants().all(|declared| declared != *name);
+        if !matches!(self.source, Source::Default)
+            && let Some(name) = self.constants.keys().find(is_unknown)
+        {
+            return Err(Error::new(format!("{} has no constant {name}", self.spec)));
+        }
+        let mut constants = match self.run {
+            Some(run) => config::constants(&Manifest::find(&self.source, run)?)?,
+            None => BTreeMap::new(),
+        };
+        constants.extend(self.constants.clone());
+        Ok(constants)
     }
 
     /// Sets the function that returns a step's intermediate specification states, at most three.
@@ -204,7 +282,7 @@ impl Conformance {
         self.spec
     }
 
-    /// Returns the name of the TLC run that supplies the constants.
+    /// Returns the name of the check, which by default is that of the TLC run that supplies the constants.
     pub fn config(&self) -> &'static str {
         self.config
     }
@@ -212,104 +290,5 @@ impl Conformance {
     /// Creates an instance that must take exactly `steps` distinct, non-stuttering steps of the specification.
     pub fn taking(self, steps: u64) -> Instance {
         Instance { conformance: self, steps, unseen: None }
-    }
-}
-
-/// An exhaustively checked system and its pinned counts.
-///
-/// Unless noted otherwise, the number of distinct steps equals the number of edges in TLC's state graph for the same
-/// constants (`-dump dot`), without self-loops and parallel edges. Every step of the actors is one of those edges, so
-/// the actors also do everything that the specification allows.
-pub struct Instance {
-    /// The system and its mapping.
-    pub conformance: Conformance,
-    /// The expected number of distinct specification steps.
-    pub steps: u64,
-    /// A description of the system's stuttering steps, if it has any.
-    pub unseen: Option<&'static str>,
-}
-
-impl Instance {
-    /// Declares that the system has stuttering steps, and describes them.
-    pub fn besides(self, unseen: &'static str) -> Self {
-        Instance { unseen: Some(unseen), ..self }
-    }
-}
-
-/// The checks of an algorithm's conformance to its TLA+ specification.
-pub struct Suite {
-    /// The systems checked exhaustively. Together they must take every action of the specification.
-    pub instances: Vec<Instance>,
-    /// Larger systems, sampled by random walks.
-    pub sampled: Vec<Conformance>,
-    /// The number of walks for each sampled system.
-    pub walks: u64,
-    /// Mutants that the specification must reject.
-    pub mutants: Vec<RefusedMutant>,
-}
-
-impl Suite {
-    /// Creates a suite of one exhaustive and one sampled system, for a problem specification, which has no messages.
-    pub fn of(explored: Instance, sampled: Conformance) -> Self {
-        Suite::in_full_view(explored.besides("the messages"), sampled)
-    }
-
-    /// Like [`Suite::of`], but declares no stuttering steps beyond those that `explored` declares itself.
-    pub fn in_full_view(explored: Instance, sampled: Conformance) -> Self {
-        Suite { instances: vec![explored], walks: 100, sampled: vec![sampled], mutants: Vec::new() }
-    }
-}
-
-/// A mutant, in an instance that the specification must reject.
-pub struct RefusedMutant {
-    /// The mutant's name: "votes_below_promise".
-    pub name: &'static str,
-    /// The kind of the first rejected step ("deliver"), and one of the actions that come closest to allowing it.
-    pub refused: (&'static str, &'static str),
-    /// The instance.
-    pub instance: Conformance,
-}
-
-static EMBEDDED: OnceLock<&[(&str, &str)]> = OnceLock::new();
-
-/// Makes this process read specifications and manifests from `files` (path and contents) instead of from `tla/`.
-///
-/// Only the first call has an effect. This package does not embed the files itself, because every edit to a
-/// specification would then recompile all models.
-pub fn embed(files: &'static [(&'static str, &'static str)]) {
-    EMBEDDED.get_or_init(|| files);
-}
-
-/// Returns `true` if the specifications are available, either [embedded](embed) or in the source checkout.
-pub fn is_there() -> bool {
-    EMBEDDED.get().is_some() || directory().is_dir()
-}
-
-/// Where the specs are, each in the folder of its family.
-fn directory() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tla")
-}
-
-/// Returns the path and contents of each family's file called `name`.
-fn files(name: &str) -> Vec<(PathBuf, String)> {
-    if let Some(embedded) = EMBEDDED.get() {
-        let named = embedded.iter().filter(|(path, _)| Path::new(path).ends_with(name));
-        return named.map(|(path, text)| (path.into(), text.to_string())).collect();
-    }
-    let entries = directory().read_dir().unwrap_or_else(|error| panic!("{}: {error}", directory().display()));
-    let paths = entries.filter_map(|entry| Some(entry.ok()?.path().join(name))).filter(|path| path.is_file());
-    let read = |path: PathBuf| {
-        let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-        (path, text)
-    };
-    paths.map(read).collect()
-}
-
-/// All specs, as one finds the other.
-struct Library;
-
-impl Modules for Library {
-    fn source(&self, name: &str) -> Option<String> {
-        files(&format!("{name}.tla")).pop().map(|(_, text)| text)
     }
 }

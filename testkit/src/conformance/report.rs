@@ -63,11 +63,20 @@ impl Report {
     ///
     /// Panics otherwise, with the failed report or the names of the untaken actions.
     pub fn conform(reports: &[Report]) {
-        let actions = reports.iter().flat_map(|report| &report.is_not_refused().actions);
-        let mut taken = BTreeMap::<&str, u64>::new();
-        actions.for_each(|(name, steps)| *taken.entry(name).or_default() += steps);
-        let never: Vec<_> = taken.into_iter().filter(|(_, steps)| *steps == 0).map(|(name, _)| name).collect();
+        for report in reports {
+            report.is_not_refused();
+        }
+        let never = Report::untaken(reports);
         assert!(never.is_empty(), "these actions of the spec are never taken: {never:?}");
+    }
+
+    /// Returns the actions that no report takes, in alphabetical order.
+    pub fn untaken(reports: &[Report]) -> Vec<&str> {
+        let mut taken = BTreeMap::<&str, u64>::new();
+        for (name, steps) in reports.iter().flat_map(|report| &report.actions) {
+            *taken.entry(name).or_default() += steps;
+        }
+        taken.into_iter().filter(|(_, steps)| *steps == 0).map(|(name, _)| name).collect()
     }
 
     /// Asserts that no step was rejected.
@@ -103,10 +112,11 @@ fn name(blocked: &Blocked) -> &str {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let config = if self.config.is_empty() { String::new() } else { format!(" ({})", self.config) };
         writeln!(
             f,
-            "{} ({}): {} states and {} steps of the actors, {} of them unchanged;",
-            self.spec, self.config, self.states, self.transitions, self.unchanged
+            "{}{config}: {} states and {} steps of the actors, {} of them unchanged;",
+            self.spec, self.states, self.transitions, self.unchanged
         )?;
         writeln!(
             f,
@@ -130,7 +140,7 @@ impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "the spec does not allow this step of the actors:\n{}", self.step)?;
         if let Some(seed) = self.seed {
-            writeln!(f, "found by the random walk with seed {seed} (set SYNOD_SEED={seed} to reproduce it)")?;
+            writeln!(f, "found by the random walk with seed {seed}")?;
         }
         writeln!(f, "changes to the spec's variables:")?;
         for change in &self.changes {

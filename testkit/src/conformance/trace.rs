@@ -1,7 +1,10 @@
 //! Checks a sequence of states against a specification, without a system.
 
-use super::judge::{Judge, Specification};
+use super::error::{Error, or_panic};
+use super::judge::Judge;
 use super::report::{Refusal, Report, changes, listed};
+use super::source::Source;
+use super::specification::Specification;
 use std::collections::BTreeMap;
 use std::time::Instant;
 use tla_eval::{State, Value};
@@ -9,6 +12,7 @@ use tla_eval::{State, Value};
 /// A behavior in the terms of a specification, such as the requests and indications of a record.
 pub struct Trace {
     spec: &'static str,
+    source: Source,
     actions: Option<&'static str>,
     constants: BTreeMap<String, Value>,
     first: State,
@@ -18,7 +22,12 @@ pub struct Trace {
 impl Trace {
     /// Creates a trace of `SPEC.tla` that begins in this state.
     pub fn new(spec: &'static str, first: State) -> Self {
-        Trace { spec, actions: None, constants: BTreeMap::new(), first, steps: Vec::new() }
+        Trace { spec, source: Source::Default, actions: None, constants: BTreeMap::new(), first, steps: Vec::new() }
+    }
+
+    /// Takes the specification and the modules that it uses from `modules` (name and text) instead of from `tla/`.
+    pub fn modules(self, modules: &'static [(&'static str, &'static str)]) -> Self {
+        Trace { source: Source::Modules(modules), ..self }
     }
 
     /// Sets a constant.
@@ -43,22 +52,27 @@ impl Trace {
     /// # Panics
     ///
     /// Panics if the states do not have the specification's variables, or if the specification cannot be evaluated.
+    #[track_caller]
     pub fn check(&self) -> Report {
+        or_panic(self.try_check())
+    }
+
+    fn try_check(&self) -> Result<Report, Error> {
         let start = Instant::now();
         let specification = match self.actions {
-            Some(definitions) => Specification::extended(self.spec, definitions, "Traced"),
-            None => Specification::read(self.spec),
+            Some(definitions) => Specification::extended(&self.source, self.spec, definitions, "Traced")?,
+            None => Specification::read(&self.source, self.spec)?,
         };
-        let mut judge = Judge::new(&specification, self.constants.clone());
+        let mut judge = Judge::new(&specification, self.constants.clone())?;
         judge.in_haste();
-        let mut last = judge.keep(self.first.clone());
-        assert!(judge.allows_first(last), "Init of {} does not allow {:?}", self.spec, listed(&self.first));
+        let mut last = judge.keep(self.first.clone())?;
+        assert!(judge.allows_first(last)?, "Init of {} does not allow {:?}", self.spec, listed(&self.first));
         let (mut transitions, mut unchanged, mut refusal) = (0, 0, None);
         for (index, (place, description, state)) in self.steps.iter().enumerate() {
-            let next = judge.keep(state.clone());
+            let next = judge.keep(state.clone())?;
             transitions += 1;
             unchanged += u64::from(next == last);
-            if next != last && !judge.allows(last, next) {
+            if next != last && !judge.allows(last, next)? {
                 let run =
                     self.steps[..=index].iter().zip(1..).map(|((_, step, _), number)| format!("{number}. {step}\n"));
                 refusal = Some(Refusal {
@@ -67,14 +81,14 @@ impl Trace {
                     step: description.clone(),
                     run: run.collect(),
                     changes: changes(judge.state(last), judge.state(next)),
-                    closest: judge.why_not(last, next),
+                    closest: judge.why_not(last, next)?,
                     seed: None,
                 });
                 break;
             }
             last = next;
         }
-        Report {
+        Ok(Report {
             spec: self.spec,
             config: "a trace",
             states: transitions + 1,
@@ -86,6 +100,6 @@ impl Trace {
             elapsed: start.elapsed(),
             evaluating: judge.evaluating(),
             refusal,
-        }
+        })
     }
 }

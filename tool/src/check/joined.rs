@@ -8,7 +8,7 @@ use super::json::{PropertyRow, Row, WalkedRow};
 use crate::shard::Shared;
 use synod::check::{Limit, Verdict};
 
-const DIFFERENT: &str = "the shards describe different systems; run them all with the same version of synod";
+const DIFFERENT: &str = "the shards describe different systems; run them all with the same build of the program";
 
 impl Shared for Row {
     fn name(&self) -> &str {

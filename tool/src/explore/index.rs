@@ -28,12 +28,13 @@ pub fn page(algorithms: &[Algorithm], searches: &Searches) -> Markup {
                 // The script reveals the box, which does not work without it.
                 p role="search" hidden {
                     input id="search" type="search" aria-label="Search algorithms"
-                        placeholder="Search algorithms: Raft, RPC, 2PC, total order…";
+                        placeholder="Search algorithms by name or family";
                     " " small id="matches" role="status" {}
                 }
                 @for family in algorithms.chunk_by(|one, other| one.family == other.family) {
-                    section aria-labelledby=(family[0].family) {
-                        h2 id=(family[0].family) { (family[0].family) }
+                    @let heading = if family[0].family.is_empty() { "algorithms" } else { family[0].family };
+                    section aria-labelledby=(heading) {
+                        h2 id=(heading) { (heading) }
                         @for algorithm in family { (entry(algorithm, searches)) }
                     }
                 }
@@ -49,7 +50,8 @@ fn entry(algorithm: &Algorithm, searches: &Searches) -> Markup {
     html! {
         details.algorithm id=(algorithm.name) data-names=(names.join(" ")) {
             summary {
-                strong { (algorithm.name) } " – " (algorithm.usual_name())
+                strong { (algorithm.name) }
+                @if algorithm.usual_name() != algorithm.name { " – " (algorithm.usual_name()) }
                 " " small { (text::counted(algorithm.systems.len() as u64, "system")) }
                 span.about { (algorithm.summary) }
             }

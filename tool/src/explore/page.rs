@@ -112,6 +112,7 @@ impl Scene<'_> {
     fn cost(&self) -> String {
         match self.case.states() {
             Some(states) => format!("{}; this takes more than a few seconds", text::counted(states, "state")),
+            None if !self.case.endless => "marked as slow".to_string(),
             None => "too many states to finish: it runs until you stop it or it reaches the memory limit".to_string(),
         }
     }

@@ -186,7 +186,7 @@ fn runs(system: &AnySystem, report: &Report) -> BTreeMap<usize, Result<Run, Stri
     let run = |(place, property): (usize, &PropertyReport)| {
         let trace = property.trace.as_ref()?;
         let run = walk::places(system, trace).map(|places| Run { places, continuation: trace.continuation() });
-        Some((place, run.ok_or_else(|| "the Explorer cannot display this run; use 'synod trace'".to_string())))
+        Some((place, run.ok_or_else(|| "the Explorer cannot display this run; use the trace command".to_string())))
     };
     report.properties.iter().enumerate().filter_map(run).collect()
 }

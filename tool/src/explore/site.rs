@@ -167,7 +167,7 @@ impl Site {
 }
 
 fn nothing() -> Refusal {
-    Refusal("Expected /algorithms or the path of a system, such as /paxos/two_ballots.".to_string())
+    Refusal("Expected /algorithms or the path of a system, /NAME/SYSTEM.".to_string())
 }
 
 fn numbers(places: &[&str]) -> Result<Vec<usize>, Refusal> {

@@ -1,0 +1,45 @@
+//! The reasons why a conformance check has no result.
+
+use std::fmt;
+
+/// A conformance check that could not be started or finished. A rejected step is not an error, but a
+/// [`Refusal`](super::Refusal) in the report.
+///
+/// The first line of the message names the cause. Further lines may show the state or step at which it occurred.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Error {
+    message: String,
+    is_limit: bool,
+}
+
+impl Error {
+    pub(super) fn new(message: String) -> Self {
+        Error { message, is_limit: false }
+    }
+
+    pub(super) fn limit(states: u64) -> Self {
+        Error { message: format!("the system has more than {states} states"), is_limit: true }
+    }
+
+    /// Returns `true` if the search reached its limit on states.
+    pub fn is_limit(&self) -> bool {
+        self.is_limit
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for Error {}
+
+/// Like `unwrap`, but the panic's message is just the error.
+#[track_caller]
+pub(super) fn or_panic<T>(result: Result<T, Error>) -> T {
+    match result {
+        Ok(value) => value,
+        Err(error) => panic!("{error}"),
+    }
+}

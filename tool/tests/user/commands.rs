@@ -1,0 +1,102 @@
+use crate::{ONCE, flood, refusal, run};
+use synod_tool::{Algorithm, Case, Exit, Mutant, Output, Tool, clap};
+
+/// It has the name of one of Synod's algorithms.
+fn queue() -> Algorithm {
+    Algorithm::new("queue").system("once", flood(1))
+}
+
+#[test]
+fn a_system_without_a_pinned_count_is_verified_or_violated() {
+    assert!(synod_tool::test([queue()], ["check"]).contains("verified"));
+    let (exit, text, _) = run(queue().system("twice", flood(2)), &["check"]);
+    assert_eq!(exit, Exit::NotSo);
+    assert!(text.contains("queue/twice: violated: at most one broadcast in 2 steps"), "{text}");
+    let twice = || Case::new("twice", flood(2));
+    assert_eq!(run(queue().case(twice().violates(ONCE, 2)), &["check"]).0, Exit::Fine);
+    assert_eq!(run(queue().case(twice().violates(ONCE, 3)), &["check"]).0, Exit::NotSo);
+    assert_eq!(run(queue().case(Case::new("pinned", flood(1)).pinned(99)), &["check"]).0, Exit::NotSo);
+}
+
+#[test]
+#[should_panic = "at most one broadcast in 2 steps"]
+fn a_test_fails_with_the_counterexample() {
+    synod_tool::test([queue().system("twice", flood(2))], ["check"]);
+}
+
+#[test]
+#[should_panic = "ended with exit code 3"]
+fn a_test_fails_if_the_search_is_cut_short() {
+    synod_tool::test([queue()], ["check", "--max-steps", "1"]);
+}
+
+#[test]
+fn lists_leave_out_what_is_not_declared() {
+    let hint = "See 'synod-tool list NAME' or 'synod-tool list --all' for the systems.";
+    assert_eq!(run(queue(), &["list"]).1, format!("queue\n\n1 algorithm, 1 system. {hint}\n"));
+    let text = run(queue(), &["list", "queue"]).1;
+    assert_eq!(Vec::from_iter(text.split_whitespace()).join(" "), "queue 0 mutants queue/once not pinned 1 property");
+    assert!(run(queue(), &["list", "--json"]).1.contains(r#""unique":null"#));
+    assert!(refusal(queue(), &["check", "cap"]).starts_with("unknown algorithm or system"));
+}
+
+#[test]
+fn the_help_names_the_program_and_nothing_of_synod() {
+    let mut definition = Tool::new(|| [queue()]).name("kafka").definition();
+    let own = definition.render_long_help().to_string();
+    let helps = definition.get_subcommands_mut().map(|command| command.render_long_help().to_string());
+    for help in helps.chain([own]) {
+        assert!(help.contains("\n  kafka "), "{help}");
+        for word in ["synod", "paxos", "raft", "checkout", "models/", "docs/"] {
+            assert!(!help.to_lowercase().contains(word), "{word} in:\n{help}");
+        }
+    }
+}
+
+#[test]
+fn a_mutant_must_violate_its_property() {
+    let with = |times| queue().mutant(Mutant::new("again", "once", ONCE, flood(times)));
+    let (exit, text, _) = run(with(2), &["mutants"]);
+    assert_eq!(exit, Exit::Fine);
+    assert!(text.starts_with("queue/again: caught in queue/once: at most one broadcast in 2 steps\n"), "{text}");
+    assert_eq!(run(with(2), &["trace", "queue", "--mutant", "again"]).0, Exit::Fine);
+    let (exit, text, _) = run(with(1), &["mutants", "--json"]);
+    assert_eq!((exit, text.contains(r#""caught":false"#)), (Exit::NotSo, true), "{text}");
+}
+
+#[test]
+fn a_command_that_checks_nothing_is_refused() {
+    for command in ["check", "mutants", "conform"] {
+        assert!(refusal(Algorithm::new("empty"), &[command]).starts_with("no "), "{command}");
+    }
+}
+
+#[test]
+fn a_wrong_declaration_is_refused_in_one_line() {
+    let mutant = |alters, property| queue().mutant(Mutant::new("again", alters, property, flood(2)));
+    for (algorithm, why) in [
+        (Algorithm::new("a/b"), "invalid algorithm name \"a/b\""),
+        (queue().system("two brokers", flood(1)), "queue: invalid system name \"two brokers\""),
+        (queue().system("Once", flood(1)), "queue: two systems are named \"Once\""),
+        (queue().case(Case::new("x", flood(2)).violates("typo", 2)), "queue: system x: unknown property \"typo\""),
+        (mutant("onec", ONCE), "queue: mutant again: unknown system \"onec\"; did you mean once?"),
+        (mutant("once", "typo"), "queue: mutant again: unknown property \"typo\""),
+    ] {
+        let line = refusal(algorithm, &["list"]);
+        assert!(line.starts_with(why), "{line}");
+    }
+}
+
+#[test]
+fn a_program_adds_its_own_commands() {
+    #[derive(clap::Subcommand)]
+    enum Own {
+        Greet { name: String },
+    }
+    let tool = Tool::new(|| [queue()]).name("synod-tool").commands(|Own::Greet { name }, algorithms, out| {
+        out.line(format_args!("{name} has {}", algorithms.build()?[0].name));
+        Ok(Exit::Fine)
+    });
+    let (exit, text, _) = Output::of(|out| tool.run_with(["greet", "Ada"], out));
+    assert_eq!((exit, text.as_str()), (Exit::Fine, "Ada has queue\n"));
+}

@@ -1,0 +1,62 @@
+//! These tests need Python and Java: `cargo test --test user -- --ignored`.
+
+use crate::conformance::SENDERS;
+use crate::run;
+use std::fs;
+use synod_tool::{Algorithm, Exit};
+
+/// Runs TLC on `Senders.tla` and these files, and returns the outcome and all output.
+fn tlc(files: &[(&str, &str)], options: &[&str]) -> (Exit, String) {
+    let directory = tempfile::Builder::new().prefix("my specs").tempdir().unwrap();
+    for (name, text) in [&[("Senders.tla", SENDERS)], files].concat() {
+        let windows = format!("\u{feff}{}", text.replace("\r\n", "\n").replace('\n', "\r\n"));
+        fs::write(directory.path().join(name), windows).unwrap();
+    }
+    let args = [&["tlc", "--dir", directory.path().to_str().unwrap()], options].concat();
+    let (exit, text, errors) = run(Algorithm::new("flood"), &args);
+    (exit, text + &errors)
+}
+
+fn with_run(keys: &str, options: &[&str]) -> (Exit, String) {
+    tlc(&[("manifest.toml", &format!("[Senders.run.MC]\n{keys}\n"))], options)
+}
+
+#[track_caller]
+fn expect((exit, text): (Exit, String), expected: Exit, parts: &[&str]) {
+    assert!(exit == expected && parts.iter().all(|part| text.contains(part)), "{exit:?}: {text}");
+    assert!(exit != Exit::Usage || text.lines().count() == 1, "{text}");
+}
+
+const BOUNDED: &str = "constants = { N = 2, Max = 1 }\ninvariants = ['Bounded']";
+
+#[test]
+#[ignore = "needs Python and Java"]
+fn a_run_holds_or_has_a_counterexample() {
+    // Each of two processes has sent zero or one times.
+    expect(with_run(BOUNDED, &[]), Exit::Fine, &["distinct 4"]);
+    expect(with_run(&format!("{BOUNDED}\ndistinct = 5"), &[]), Exit::NotSo, &["distinct is 4, pinned is 5"]);
+    expect(with_run(&BOUNDED.replace("Max = 1", "Max = 2"), &[]), Exit::NotSo, &["Bounded is violated", "State 3:"]);
+    let config = "SPECIFICATION Spec\nCONSTANTS N = 2 Max = 1\nINVARIANT Bounded\n";
+    expect(tlc(&[("Senders.cfg", config)], &[]), Exit::Fine, &["distinct 4"]);
+}
+
+#[test]
+#[ignore = "needs Python and Java"]
+fn liveness_is_checked_with_one_worker() {
+    let run = with_run(&format!("{BOUNDED}\nproperties = ['Starts']"), &["--verbose"]);
+    expect(run, Exit::NotSo, &["Starts is violated", "with 1 worker on"]);
+}
+
+#[test]
+#[ignore = "needs Python and Java"]
+fn a_mistake_is_named() {
+    expect(tlc(&[], &[]), Exit::Usage, &["has no runs"]);
+    expect(with_run("constants = {", &[]), Exit::Usage, &["manifest.toml: "]);
+    expect(with_run("invariant = 'Bounded'", &[]), Exit::Usage, &["unknown key invariant"]);
+    expect(with_run("invariants = 'Bounded'", &[]), Exit::Usage, &["invariants must be an array"]);
+    expect(with_run(BOUNDED, &["Other"]), Exit::Usage, &["unknown NAME Other"]);
+    expect(with_run(BOUNDED, &["--jar", "none.jar"]), Exit::Usage, &["cannot read none.jar"]);
+    expect(with_run(BOUNDED, &["--jar", "Cargo.toml"]), Exit::Usage, &["not a jar that contains TLC"]);
+    let broken = SENDERS.replace("Init ==", "Init == )");
+    expect(tlc(&[("Senders.tla", &broken), ("Senders.cfg", "")], &[]), Exit::NotSo, &["line 6"]);
+}
