@@ -10,7 +10,7 @@ use synod_testkit::share::Share;
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
 #[command(next_help_heading = "Sharding")]
 pub struct Sharding {
-    /// Run only shard K of N; 'synod join' merges the results
+    /// Run only shard K of N; the join command merges the results
     #[arg(long, value_name = "K/N", allow_hyphen_values = true)]
     pub shard: Option<Share>,
 }
