@@ -1,4 +1,7 @@
 //! Named systems, mutants and TLA+ conformance checks for protocols written with [`synod`].
+//!
+//! An [`Algorithm`] collects a protocol's systems, each a [`Case`] with its expected result, its [`Mutant`]s, and its
+//! [`conformance`] checks. The crate `synod-tool` runs them from a command line or a test, and re-exports this one.
 
 mod algorithm;
 mod case;

@@ -1,7 +1,7 @@
 //! A command line and an Explorer for your own protocol: model checking, counterexamples, simulation, mutants, and
 //! conformance to a TLA+ specification.
 //!
-//! Name your [systems](synod::system::System) in an [`Algorithm`], and pass it to [`main`] or, in a test, to [`test()`]:
+//! Name your [systems](synod::system::System) in an [`Algorithm`], and pass it to [`main`] or to [`test()`]:
 //!
 //! ```
 //! use std::process::ExitCode;

@@ -191,7 +191,8 @@ impl<'c> Comparison<'c> {
 
     pub(super) fn arrive(&mut self, state: &AnyState) -> Result<Kept, Error> {
         if self.conformance.system.has_panicked(state) {
-            return Err(Error::new(format!("a handler or the observer panicked\n{state:?}")));
+            let why = "a handler or the observer panicked; model-check the system to see the run";
+            return Err(Error::new(format!("{why}\n{state:?}")));
         }
         self.states += 1;
         self.judge.keep((self.conformance.map)(state))

@@ -99,7 +99,7 @@ impl Conformance {
     /// Creates a check of `system` against `SPEC.tla`, with the constants of the manifest's run `config`. `map` is the
     /// refinement mapping. The system's properties are ignored, but its cuts apply: states beyond them are not checked.
     ///
-    /// The specification and `manifest.toml` must be in the directory `tla/` (see [`locate`]), or in its subdirectories.
+    /// The specification and `manifest.toml` must be in `tla/` (see [`locate`]) or in its subdirectories.
     ///
     /// # Panics
     ///
