@@ -1,0 +1,177 @@
+//! Checks steps against a specification. Caches the states that occur, and evaluates each pair of states once.
+
+use super::Error;
+use super::specification::{Action, Specification};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::fmt::Display;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tla_eval::{Blocked, Evaluator, State, Value};
+
+/// A mapped state, as the judge keeps it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Kept(usize);
+
+/// On how many steps that change the same variables all actions are tried, unless one is enough.
+const TRIED_ON_ALL: u64 = 64;
+
+/// Which variables a step changes, in their order.
+type Changed = Vec<bool>;
+
+fn changed(from: &State, to: &State) -> Changed {
+    from.values().zip(to.values()).map(|(before, after)| before != after).collect()
+}
+
+/// Judges states and steps.
+pub(super) struct Judge<'t> {
+    specification: &'t Specification,
+    evaluator: Evaluator<'t>,
+    variables: BTreeSet<String>,
+    states: Vec<Arc<State>>,
+    places: BTreeMap<Arc<State>, Kept>,
+    allowed: HashSet<(Kept, Kept)>,
+    /// By the variables that change in them: how many distinct steps each action was found to allow.
+    taken: HashMap<Changed, Vec<u64>>,
+    evaluating: Duration,
+    /// On how many steps that change the same variables all actions are tried.
+    tried_on_all: u64,
+}
+
+impl<'t> Judge<'t> {
+    pub(super) fn new(specification: &'t Specification, constants: BTreeMap<String, Value>) -> Result<Self, Error> {
+        let name = &specification.name;
+        if let Some(constant) = specification.spec.constants().find(|constant| !constants.contains_key(*constant)) {
+            return Err(Error::new(format!("the constant {constant} of {name} has no value")));
+        }
+        let evaluator = Evaluator::new(&specification.spec, constants);
+        let evaluator = evaluator.map_err(|error| Error::new(format!("{name}: {error}")))?;
+        Ok(Judge {
+            specification,
+            evaluator,
+            variables: specification.spec.variables().map(str::to_string).collect(),
+            states: Vec::new(),
+            places: BTreeMap::new(),
+            allowed: HashSet::new(),
+            taken: HashMap::new(),
+            evaluating: Duration::ZERO,
+            tried_on_all: TRIED_ON_ALL,
+        })
+    }
+
+    /// One action that allows a step is enough: nobody asks which others do.
+    pub(super) fn in_haste(&mut self) {
+        self.tried_on_all = 0;
+    }
+
+    /// Keeps a state, which must have the variables of the specification.
+    pub(super) fn keep(&mut self, state: State) -> Result<Kept, Error> {
+        if let Some(kept) = self.places.get(&state) {
+            return Ok(*kept);
+        }
+        if !state.keys().eq(&self.variables) {
+            let found: Vec<_> = state.keys().collect();
+            let (name, variables) = (&self.specification.name, &self.variables);
+            return Err(Error::new(format!("{name} has the variables {variables:?}; a state is mapped to {found:?}")));
+        }
+        let kept = Kept(self.states.len());
+        let state = Arc::new(state);
+        self.states.push(state.clone());
+        self.places.insert(state, kept);
+        Ok(kept)
+    }
+
+    /// Whether `Init` allows a state.
+    pub(super) fn allows_first(&self, state: Kept) -> Result<bool, Error> {
+        self.evaluator.holds_at("Init", self.state(state)).map_err(|error| self.unevaluable("Init", error))
+    }
+
+    /// Whether `Next` allows a step; it is evaluated once for each pair of states. Of steps in which the same variables
+    /// change, all actions are tried on the first ones. After that it ends with the first action that allows the step,
+    /// and begins with those that have allowed most.
+    pub(super) fn allows(&mut self, from: Kept, to: Kept) -> Result<bool, Error> {
+        if self.allowed.contains(&(from, to)) {
+            return Ok(true);
+        }
+        let start = Instant::now();
+        let mut allowed = false;
+        let changed = changed(self.state(from), self.state(to));
+        let mut taken = self.taken.remove(&changed).unwrap_or_else(|| vec![0; self.specification.actions.len()]);
+        let is_known = taken.iter().sum::<u64>() >= self.tried_on_all;
+        let mut actions: Vec<_> = (0..taken.len()).collect();
+        actions.sort_by_key(|action| Reverse(taken[*action]));
+        for action in actions {
+            if !(allowed && is_known) && self.action_allows(action, from, to)? {
+                taken[action] += 1;
+                allowed = true;
+            }
+        }
+        self.taken.insert(changed, taken);
+        self.evaluating += start.elapsed();
+        if allowed {
+            self.allowed.insert((from, to));
+        }
+        Ok(allowed)
+    }
+
+    fn action_allows(&self, action: usize, from: Kept, to: Kept) -> Result<bool, Error> {
+        let Action { name, formula } = &self.specification.actions[action];
+        let (from, to) = (self.state(from), self.state(to));
+        let allowed = match formula {
+            None => self.evaluator.step_allowed(name, from, to),
+            Some(formula) => self.evaluator.eval_at(formula, from, Some(to)).and_then(|value| match value {
+                Value::Bool(allowed) => Ok(allowed),
+                other => Err(tla_eval::Error::Type(format!("{other} is not a Boolean"))),
+            }),
+        };
+        allowed.map_err(|error| {
+            self.unevaluable(name, format_args!("{error}\n{}", super::report::changes(from, to).join("\n")))
+        })
+    }
+
+    fn unevaluable(&self, formula: &str, why: impl Display) -> Error {
+        Error::new(format!("{formula} of {} cannot be evaluated: {why}", self.specification.name))
+    }
+
+    /// The actions that came closest to allowing a step that none allows, the closest first.
+    pub(super) fn why_not(&self, from: Kept, to: Kept) -> Result<Vec<Blocked>, Error> {
+        // Of `Next` as a whole the evaluator looks at the last sixteen actions only, but it needs a name.
+        let Specification { actions, next, .. } = self.specification;
+        let names = match actions.iter().all(|action| action.formula.is_none()) {
+            true => actions.iter().map(|action| action.name.as_str()).collect(),
+            false => vec![*next],
+        };
+        let mut reasons = Vec::new();
+        for name in names {
+            let found = self.evaluator.why_not(name, self.state(from), self.state(to));
+            reasons.extend(found.map_err(|error| self.unevaluable(name, error))?);
+        }
+        reasons.sort_by_key(|blocked| Reverse((blocked.satisfied * 1000 / blocked.total, blocked.satisfied)));
+        Ok(reasons)
+    }
+
+    pub(super) fn state(&self, kept: Kept) -> &State {
+        &self.states[kept.0]
+    }
+
+    /// How many distinct states have been kept.
+    pub(super) fn state_count(&self) -> u64 {
+        self.states.len() as u64
+    }
+
+    /// How many distinct steps have been allowed.
+    pub(super) fn step_count(&self) -> u64 {
+        self.allowed.len() as u64
+    }
+
+    /// Each action, and how many distinct steps it was found to allow.
+    pub(super) fn taken(&self) -> Vec<(String, u64)> {
+        let taken = |action: usize| self.taken.values().map(|taken| taken[action]).sum();
+        let actions = self.specification.actions.iter().enumerate();
+        actions.map(|(index, action)| (action.name.clone(), taken(index))).collect()
+    }
+
+    pub(super) fn evaluating(&self) -> Duration {
+        self.evaluating
+    }
+}

@@ -1,0 +1,137 @@
+//! `synod simulate`: runs systems in virtual time, with random faults.
+
+mod row;
+mod runs;
+
+use crate::args;
+use crate::exit::{Exit, Refusal};
+use crate::interrupt::Interrupt;
+use crate::output::Output;
+use crate::select::{self, Chosen};
+use crate::text::{counted, grouped};
+pub use row::Row;
+use synod::system::Kind;
+use synod_testkit::{Algorithm, Case, Expectation, Explorable, Fallen, Simulated};
+
+/// Simulates the chosen systems.
+pub fn run(
+    args: &args::Simulate,
+    algorithms: &[Algorithm],
+    interrupt: &Interrupt,
+    out: &mut Output<'_>,
+) -> Result<Exit, Refusal> {
+    if let (Some(share), None) = (args.sharding.shard, args.runs) {
+        let why = "the number of runs that --events takes is not known in advance";
+        return Err(Refusal(format!("--shard {share} requires --runs: {why}; add --runs 1000, for example")));
+    }
+    let mut worst = Exit::Fine;
+    let wanted = select::systems(algorithms, &args.names)?;
+    // A system that cannot be simulated has no result.
+    let last =
+        wanted.iter().rposition(|chosen| args.sharding.shard.is_some() && chosen.case.system.simulation().is_ok());
+    for (place, chosen) in wanted.iter().enumerate() {
+        if interrupt.has_come() || !out.is_read() {
+            break;
+        }
+        worst = worst.max(simulate(args, chosen, Some(place) < last, interrupt, out));
+    }
+    Ok(if interrupt.has_come() { Exit::Interrupted } else { worst })
+}
+
+/// Simulates a system and prints the result. `more` says whether others follow.
+fn simulate(
+    args: &args::Simulate,
+    chosen: &Chosen<'_>,
+    more: bool,
+    interrupt: &Interrupt,
+    out: &mut Output<'_>,
+) -> Exit {
+    let (name, system) = (chosen.name(), &chosen.case.system);
+    let simulated = match args.runs {
+        None => system.simulate(args.seed, args.events, &interrupt.flag()),
+        Some(runs) => {
+            let seeds = args.sharding.part(runs).map(|run| args.seed.wrapping_add(run));
+            runs::make(system, seeds, &interrupt.flag())
+        }
+    };
+    let simulated = match simulated {
+        Ok(simulated) => simulated,
+        Err(why) => {
+            out.remark(format_args!("{name}: {why}"));
+            return if chosen.by_name { Exit::Usage } else { Exit::Fine };
+        }
+    };
+    let as_expected = simulated.fallen.as_ref().is_none_or(|fallen| chosen.case.foresees(fallen));
+    let exit = if as_expected { Exit::Fine } else { Exit::NotSo };
+    if args.json {
+        let command = format!("simulate --runs {} --seed {}", args.runs.unwrap_or_default(), args.seed);
+        let so_far = if interrupt.has_come() { Exit::Interrupted } else { exit };
+        let origin = args.sharding.origin(command, so_far, more);
+        out.json(&Row::new(&name, args.seed, &simulated, as_expected, origin));
+    } else {
+        out.line(format_args!("{name}: {}", words(&simulated, chosen.case)));
+        if let Some(fallen) = simulated.fallen.as_ref().filter(|_| chosen.by_name || !as_expected) {
+            out.line(&fallen.shrunk);
+        }
+    }
+    exit
+}
+
+fn words(simulated: &Simulated, case: &Case) -> String {
+    let Simulated { runs, events, rests, reached, fallen } = simulated;
+    let seen = format!("{} in {}", counted(*events, "event"), counted(*runs, "run"));
+    let Some(Fallen { property, seed, .. }) = fallen else {
+        let properties = case.system.properties().into_iter();
+        let missed = properties.filter(|(name, kind)| *kind == Kind::Sometimes && !reached.contains(name));
+        let missed: Vec<&str> = missed.map(|(name, _)| name).collect();
+        let missed = if missed.is_empty() { String::new() } else { format!("; never reached: {}", missed.join(", ")) };
+        return format!("no violation in {seen}, of which {} became quiescent{missed}", grouped(*rests));
+    };
+    let word = match case.expects {
+        Expectation::Verified => "violated".to_string(),
+        Expectation::Violated { property: expected, .. } if expected == *property => {
+            "violated, as expected".to_string()
+        }
+        Expectation::Violated { property: expected, .. } => {
+            format!("violated (expected a violation of \"{expected}\")")
+        }
+    };
+    format!("{word}: {property}, in the run from seed {seed}, after {seen}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::samples;
+    use crate::shard::Sharding;
+
+    fn simulated(names: &[&str], events: u64, json: bool) -> (Exit, String, String) {
+        let names = names.iter().map(|name| name.to_string()).collect();
+        let args = args::Simulate { names, seed: 1, events, runs: None, json, sharding: Sharding::default() };
+        let algorithms = samples::algorithms();
+        let (exit, results, remarks) =
+            Output::of(|out| run(&args, &algorithms, &Interrupt::default(), out).expect("it can be simulated"));
+        (exit, results, remarks)
+    }
+
+    #[test]
+    fn what_holds_and_what_falls() {
+        let (exit, results, _) = simulated(&["flood/holds"], 1_000, false);
+        assert_eq!(exit, Exit::Fine, "{results}");
+        assert!(results.starts_with("flood/holds: no violation in 1,000 events in "), "{results}");
+        let (exit, results, _) = simulated(&["flood/fails"], 1_000, false);
+        assert_eq!(exit, Exit::Fine, "{results}");
+        assert!(results.starts_with("flood/fails: violated, as expected: delivered at most once, in the"), "{results}");
+        assert!(results.contains("\"delivered at most once\" is violated in 2 of "), "{results}");
+        let (exit, results, _) = simulated(&["flood/broken"], 1_000, false);
+        assert_eq!(exit, Exit::NotSo, "{results}");
+        assert!(results.starts_with("flood/broken: violated: delivered at most once, in the run"), "{results}");
+    }
+
+    #[test]
+    fn the_same_seed_says_the_same() {
+        let all = |_| simulated(&["flood/holds", "flood/broken"], 500, true).1;
+        assert_eq!(all(1), all(2));
+        assert!(all(1).contains("\"as_expected\":false"), "{}", all(1));
+    }
+}
