@@ -1,4 +1,32 @@
-//! The properties of broadcast, over a history that all algorithms of the family share.
+//! Broadcast: best-effort, reliable, uniform, FIFO, causal and total order (atomic) broadcast.
+//!
+//! An actor implements this problem if its request is [`Broadcast`] and its indication is [`Deliver`]. The examples use
+//! the library's eager reliable broadcast in place of your actor.
+//!
+//! ```
+//! use synod::broadcast::eager::Eager as MyBroadcast;
+//! use synod::check::check;
+//! use synod::system::Network;
+//! use synod_problems::broadcast::{DeliveryOrder, agreement, spec, system, validity, workloads};
+//!
+//! let actors = vec![MyBroadcast::new(3); 3];
+//! // No duplication, no creation, validity and agreement, with two senders and one crash.
+//! check(&workloads::two_senders(agreement(validity(system(actors.clone()))), 1)).verified();
+//! // Every step is allowed by Delivery.tla.
+//! let scripted = spec::scripted(actors, Network::unordered(), &[&[1, 2], &[3]]).crash_stop(1);
+//! spec::conformance(DeliveryOrder::Any, scripted).explore().is_not_refused();
+//! ```
+//!
+//! On [nodes](crate::nodes), run [`NodeWorkload`] and check the recordings with [`Oracle`]:
+//!
+//! ```no_run
+//! # use synod::broadcast::eager::Eager as MyBroadcast;
+//! use synod_problems::broadcast::{DeliveryOrder, Oracle};
+//! use synod_testkit::replay::Replayer;
+//!
+//! let replayer = Replayer::new("my_broadcast", MyBroadcast::<u64>::new).with_oracle(Oracle::new(DeliveryOrder::Any));
+//! replayer.replay(["recordings"]).unwrap().assert_passed();
+//! ```
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -8,45 +36,16 @@ use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, Script, System, history};
 
-pub mod agreed;
-pub mod best_effort;
-pub mod causal;
-#[cfg(test)]
-mod cost;
-pub mod delivery;
-pub mod eager;
-pub mod fifo;
-pub mod full_history;
-pub mod gossip;
-pub mod happens;
-pub mod logged;
+mod nodes;
+mod oracle;
 mod order;
-pub mod rounds;
-pub mod runs;
-pub mod sequencer;
+pub mod reachability;
 pub mod spec;
-pub mod stamped;
-pub mod uniform;
+pub mod workloads;
 
-pub use order::{Order, Sequence};
-
-/// Calls a macro with the names of all broadcasts that need no application snapshots, in the order of the library's
-/// table. Adding a name here is enough for its systems to be listed, checked, simulated, explored and benchmarked, and
-/// for its recordings to be checked.
-#[macro_export]
-macro_rules! broadcasts {
-    ($then:ident) => {
-        $then! { best_effort eager gossip uniform fifo causal sequencer stamped agreed rounds }
-    };
-}
-
-/// Returns the family's algorithms.
-pub fn algorithms() -> Vec<crate::Algorithm> {
-    macro_rules! algorithms {
-        ($($name:ident)*) => { vec![$($name::algorithm(),)* logged::algorithm(), full_history::algorithm()] };
-    }
-    broadcasts!(algorithms)
-}
+pub use nodes::{NodeWorkload, Reliability};
+pub use oracle::Oracle;
+pub use order::{DeliveryOrder, Order, Sequence};
 
 /// The payload type of the systems: a small integer.
 pub type Payload = u8;
@@ -54,13 +53,13 @@ pub type Payload = u8;
 /// A multiset of messages, keyed by sender and payload. A payload that is broadcast twice must be delivered twice.
 pub type Messages = BTreeMap<(Id, Payload), u8>;
 
-/// An actor that implements a broadcast: one of the library's, or a mutant.
-pub trait Broadcasting: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>> {}
-impl<A: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>>> Broadcasting for A {}
+/// An actor that implements a broadcast of [`Payload`]s.
+pub trait BroadcastActor: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>> {}
+impl<A: Module<Request = Broadcast<Payload>, Indication = Deliver<Payload>>> BroadcastActor for A {}
 
 /// A broadcast actor that also relays the messages of other processes.
-pub trait Relaying: Broadcasting + Module<Wire = Message<Payload>> {}
-impl<A: Broadcasting + Module<Wire = Message<Payload>>> Relaying for A {}
+pub trait RelayActor: BroadcastActor + Module<Wire = Message<Payload>> {}
+impl<A: BroadcastActor + Module<Wire = Message<Payload>>> RelayActor for A {}
 
 /// The history that the properties of broadcast are checked against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
@@ -91,7 +90,7 @@ impl Deliveries {
     }
 
     /// Records an observed event.
-    pub fn observe<A: Broadcasting>(&mut self, seen: &ObservationOf<A>) {
+    pub fn observe<A: BroadcastActor>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request: Broadcast(payload) } => {
                 let message = (*process, *payload);
@@ -151,7 +150,7 @@ impl Deliveries {
 
     fn is_without_duplicates(&self) -> bool {
         let broadcast = |message| self.broadcast.get(message).copied().unwrap_or(0);
-        // What nobody broadcast is another property's concern; once is no duplicate.
+        // One delivery of a message that was never broadcast violates "no creation" instead.
         self.delivered.iter().flatten().all(|(message, copies)| *copies <= broadcast(message).max(1))
     }
 
@@ -167,7 +166,7 @@ impl Deliveries {
         self.delivered.iter().all(|messages| self.delivered_by_the_correct(messages))
     }
 
-    /// The messages that the sender of this one broadcast earlier. The payloads of each script grow.
+    /// Returns the messages that the same sender broadcast earlier. The payloads of each script increase.
     fn before(&self, (sender, payload): (Id, Payload)) -> impl Iterator<Item = &(Id, Payload)> {
         self.broadcast.keys().filter(move |(by, other)| *by == sender && *other < payload)
     }
@@ -179,7 +178,7 @@ impl Deliveries {
         })
     }
 
-    /// Whether somebody has delivered a message that was not the first of its sender.
+    /// Whether a process has delivered a message that was not the first of its sender.
     fn has_followers(&self) -> bool {
         let mut delivered = self.delivered.iter().flat_map(BTreeMap::keys);
         delivered.any(|message| self.before(*message).next().is_some())
@@ -190,7 +189,7 @@ impl Deliveries {
         self.delivered.iter().any(|messages| !messages.is_empty())
     }
 
-    /// Whether so many processes have delivered something, and two messages were broadcast, which have an order.
+    /// Whether at least `processes` processes have delivered something, and at least two messages were broadcast.
     fn has_an_order_at(&self, processes: usize) -> bool {
         self.broadcast.len() >= 2 && self.delivered.iter().filter(|messages| !messages.is_empty()).count() >= processes
     }
@@ -202,35 +201,35 @@ fn contains(all: &Messages, some: &Messages) -> bool {
 }
 
 /// Builds a system of `actors` with the safety properties common to all broadcasts: no duplication and no creation.
-pub fn system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
+pub fn system<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
     observed(Deliveries::among(actors.len()), actors)
 }
 
 /// Builds a system with no duplication, no creation and causal order: a process delivers a message only after all
 /// messages that happened before it.
-pub fn ordered_system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
+pub fn causal_system<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
     let first = Deliveries { order: Some(Order::default()), ..Deliveries::among(actors.len()) };
-    let in_order = |deliveries: &Deliveries| deliveries.order.as_ref().is_some_and(Order::is_kept);
+    let in_order = |deliveries: &Deliveries| deliveries.order.as_ref().is_some_and(Order::holds);
     let some = history(|deliveries: &Deliveries| deliveries.has_an_order_at(1));
     observed(first, actors).always("causal order").given(some).history(in_order)
 }
 
 /// Builds a system with no duplication, no creation and total order: of any two processes' delivery sequences, one is a
 /// prefix of the other.
-pub fn totally_ordered_system<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
+pub fn total_order_system<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
     let first = Deliveries { sequence: Some(Sequence::among(actors.len())), ..Deliveries::among(actors.len()) };
-    let is_one = |deliveries: &Deliveries| deliveries.sequence.as_ref().is_some_and(Sequence::is_one);
+    let in_order = |deliveries: &Deliveries| deliveries.sequence.as_ref().is_some_and(Sequence::holds);
     let some = history(|deliveries: &Deliveries| deliveries.has_an_order_at(2));
-    observed(first, actors).always("total order").given(some).history(is_one)
+    observed(first, actors).always("total order").given(some).history(in_order)
 }
 
-/// Builds a system like `totally_ordered_system`, and adds validity and uniform agreement. These hold only while the
+/// Builds a system like [`total_order_system`], and adds validity and uniform agreement. These hold only while the
 /// processes that the algorithm depends on are up.
-pub fn in_total_order<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
-    uniform_agreement(validity(totally_ordered_system(actors)))
+pub fn atomic_system<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
+    uniform_agreement(validity(total_order_system(actors)))
 }
 
-fn observed<A: Broadcasting>(first: Deliveries, actors: Vec<A>) -> System<A, Deliveries> {
+fn observed<A: BroadcastActor>(first: Deliveries, actors: Vec<A>) -> System<A, Deliveries> {
     System::new(actors)
         .observing(first, |deliveries: &mut Deliveries, seen| deliveries.observe::<A>(seen))
         .always("no duplication")
@@ -242,33 +241,33 @@ fn observed<A: Broadcasting>(first: Deliveries, actors: Vec<A>) -> System<A, Del
 }
 
 /// Adds validity: every correct process delivers every message that a correct process broadcasts.
-pub fn validity<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn validity<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.finally("validity").history(Deliveries::is_valid)
 }
 
 /// Adds agreement: if a correct process delivers a message, every correct process does.
-pub fn agreement<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn agreement<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.finally("agreement").history(Deliveries::is_agreed)
 }
 
 /// Adds uniform agreement: if any process delivers a message, even one that later crashes, every correct process does.
-pub fn uniform_agreement<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn uniform_agreement<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.finally("uniform agreement").history(Deliveries::is_uniformly_agreed)
 }
 
 /// Adds validity as a liveness property: from some point on, every correct process has delivered every message that
 /// correct processes have broadcast.
-pub fn validity_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn validity_eventually<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("validity eventually").history(Deliveries::is_valid)
 }
 
 /// Adds agreement as a liveness property.
-pub fn agreement_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn agreement_eventually<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("agreement eventually").history(Deliveries::is_agreed)
 }
 
 /// Adds uniform agreement as a liveness property.
-pub fn uniform_agreement_eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn uniform_agreement_eventually<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.eventually_always("uniform agreement eventually").history(Deliveries::is_uniformly_agreed)
 }
 
@@ -276,7 +275,7 @@ pub fn uniform_agreement_eventually<A: Broadcasting>(system: System<A, Deliverie
 /// delivers them. `senders` pairs each process with its number of messages.
 ///
 /// Unlike validity, this does not hold vacuously when nothing is broadcast.
-pub fn everything_arrives_eventually<A: Broadcasting>(
+pub fn delivery_eventually<A: BroadcastActor>(
     system: System<A, Deliveries>,
     senders: impl IntoIterator<Item = (usize, u8)>,
 ) -> System<A, Deliveries> {
@@ -290,13 +289,14 @@ pub fn everything_arrives_eventually<A: Broadcasting>(
 }
 
 /// Adds FIFO order: each sender's messages are delivered in the order broadcast. Some process in the system must
-/// broadcast at least twice.
-pub fn fifo_order<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+/// broadcast at least twice, and the payloads of each process must increase.
+pub fn fifo_order<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.always("FIFO order").given(history(Deliveries::has_followers)).history(Deliveries::is_in_order)
 }
 
-/// Scripts `process` to broadcast `payloads`, in order and at arbitrary times.
-pub fn broadcasting<A: Broadcasting>(
+/// Scripts `process` to broadcast `payloads`, in order and at arbitrary times. FIFO order and the specification tell
+/// the order of a sender's messages from their payloads, so these must not decrease.
+pub fn script<A: BroadcastActor>(
     system: System<A, Deliveries>,
     process: usize,
     payloads: impl IntoIterator<Item = Payload>,

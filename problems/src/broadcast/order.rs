@@ -1,4 +1,4 @@
-//! Observers that check causal order and total order.
+//! Delivery orders, and the observers that check causal order and total order.
 
 use super::{Messages, Payload};
 use stateright::actor::Id;
@@ -8,17 +8,32 @@ use synod::rename::Rename;
 
 type Message = (Id, Payload);
 
+/// The order in which a broadcast must deliver messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum DeliveryOrder {
+    /// Any order.
+    Any,
+    /// Each sender's messages in the order in which it broadcast them.
+    Fifo,
+    /// FIFO order, and a message after those that its sender had delivered when it broadcast the message.
+    Causal,
+    /// The same order at all processes. This does not imply FIFO order.
+    Total,
+}
+
 /// An observer that checks causal order. It tracks the happened-before relation for as long as it matters, and records
 /// whether a process has delivered two messages against it.
 ///
 /// A process must not broadcast the same payload twice.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
+#[doc(alias = "CausalOrder")]
 pub struct Order {
-    /// Pairs of messages, of which the first happened before the second, and of which some process that is up has
-    /// delivered neither: for all others, the two can no longer come in the wrong order.
+    /// Pairs of messages of which the first happened before the second, and of which some live process has delivered
+    /// neither. Other pairs can no longer be delivered in the wrong order.
     ///
-    /// What happened before the first message of a pair need not be looked up: who broadcast the second had delivered
-    /// that too, unless the order was violated before.
+    /// The relation needs no transitive closure: the sender of the second message had also delivered the predecessors
+    /// of the first, unless the order was violated earlier.
     before: BTreeSet<(Message, Message)>,
     is_violated: bool,
 }
@@ -44,8 +59,13 @@ impl Order {
     }
 
     /// Returns `true` if every process has delivered in causal order.
-    pub fn is_kept(&self) -> bool {
+    pub fn holds(&self) -> bool {
         !self.is_violated
+    }
+
+    /// An alias of [`holds`](Self::holds).
+    pub fn is_kept(&self) -> bool {
+        self.holds()
     }
 
     /// Returns `true` if a message from one process happened before a message from another, and some live process has
@@ -59,6 +79,7 @@ impl Order {
 ///
 /// The prefix that all live processes have delivered is discarded, because its order can no longer be violated.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+#[doc(alias = "TotalOrder")]
 pub struct Sequence {
     /// What the furthest have delivered and others have not.
     rest: Vec<Message>,
@@ -95,7 +116,12 @@ impl Sequence {
     }
 
     /// Returns `true` if, of any two processes' delivery sequences, one is a prefix of the other.
-    pub fn is_one(&self) -> bool {
+    pub fn holds(&self) -> bool {
         !self.is_violated
+    }
+
+    /// An alias of [`holds`](Self::holds).
+    pub fn is_one(&self) -> bool {
+        self.holds()
     }
 }

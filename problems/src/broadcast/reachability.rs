@@ -1,11 +1,11 @@
 //! Reachability properties that keep the systems of broadcasts from holding vacuously.
 
-use super::{Broadcasting, Deliveries, Order, Relaying};
+use super::{BroadcastActor, Deliveries, Order, RelayActor};
 use synod::quorum::ProcessSet;
 use synod::system::{System, View};
 
 /// Requires a run in which all `messages` scripted messages are broadcast, and every process delivers all of them.
-pub fn everything_arrives<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
+pub fn all_delivered<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system.sometimes("everyone delivers everything").history(move |d: &Deliveries| arrived(d, messages))
 }
 
@@ -15,7 +15,7 @@ fn arrived(deliveries: &Deliveries, messages: u8) -> bool {
 }
 
 /// Requires a run in which a sender crashes before delivering its own message, and a correct process still delivers it.
-pub fn stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn sender_crash<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a message of a sender that stopped without delivering it").history(|d: &Deliveries| {
         d.correct().any(|process| {
             d.by(process).keys().any(|message| d.crashed.contains(message.0) && !d.by(message.0).contains_key(message))
@@ -25,7 +25,7 @@ pub fn stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Delive
 
 /// Requires a run in which a correct process delivers `senders` messages from crashed senders: one from each sender
 /// that may crash.
-pub fn senders_stop<A: Broadcasting>(system: System<A, Deliveries>, senders: u8) -> System<A, Deliveries> {
+pub fn sender_crashes<A: BroadcastActor>(system: System<A, Deliveries>, senders: u8) -> System<A, Deliveries> {
     system.sometimes("the messages of all senders that may stop").history(move |d: &Deliveries| {
         let of_the_stopped = |process| d.by(process).keys().filter(|(sender, _)| d.crashed.contains(*sender)).count();
         d.correct().any(|process| of_the_stopped(process) == usize::from(senders))
@@ -34,7 +34,7 @@ pub fn senders_stop<A: Broadcasting>(system: System<A, Deliveries>, senders: u8)
 
 /// Requires a run in which a process delivers a relayed message, while the copies from at least `stopped` crashed
 /// processes, including the sender, are still in flight to it.
-pub fn relays<A: Relaying>(system: System<A, Deliveries>, stopped: usize) -> System<A, Deliveries> {
+pub fn relays<A: RelayActor>(system: System<A, Deliveries>, stopped: usize) -> System<A, Deliveries> {
     system.sometimes("a relay stands in for who has stopped").everything(move |view: View<'_, A, Deliveries>| {
         view.messages.iter().any(|awaited| {
             let (to, message) = (awaited.to, &awaited.message);
@@ -50,7 +50,7 @@ pub fn relays<A: Relaying>(system: System<A, Deliveries>, stopped: usize) -> Sys
 
 /// Requires a run in which a sender crashes mid-broadcast, and its message has reached one correct process but not
 /// another.
-pub fn broadcast_is_cut_off<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn partial_broadcast<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a broadcast that is cut off").history(|d: &Deliveries| {
         d.broadcast.keys().filter(|(sender, _)| d.crashed.contains(*sender)).any(|message| {
             let has_it = |process| d.by(process).contains_key(message);
@@ -60,7 +60,7 @@ pub fn broadcast_is_cut_off<A: Broadcasting>(system: System<A, Deliveries>) -> S
 }
 
 /// Requires a run in which a process delivers a message before its sender does, while the sender is still up.
-pub fn sender_waits<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn sender_waits<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a sender waits for what others have delivered").history(|d: &Deliveries| {
         d.delivered.iter().flat_map(|delivered| delivered.keys()).any(|message| {
             let sender = message.0;
@@ -71,7 +71,7 @@ pub fn sender_waits<A: Broadcasting>(system: System<A, Deliveries>) -> System<A,
 
 /// Requires a run in which a process crashes after delivering a message that a correct process has yet to deliver. This
 /// is the case that uniform agreement covers.
-pub fn who_delivered_stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn crash_after_delivery<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("who has delivered stops before all others have").history(|d: &Deliveries| {
         let of_the_stopped = d.crashed.iter().flat_map(|process| d.by(process).keys());
         of_the_stopped.into_iter().any(|message| d.correct().any(|process| !d.by(process).contains_key(message)))
@@ -79,26 +79,26 @@ pub fn who_delivered_stops<A: Broadcasting>(system: System<A, Deliveries>) -> Sy
 }
 
 /// Requires a run in which a message is delivered before an earlier one from the same sender.
-pub fn overtaking<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn overtaking<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system.sometimes("a message overtakes another").history(|d: &Deliveries| !d.is_in_order())
 }
 
 /// Requires a run in which the network partitions and heals, and all `messages` messages are delivered.
-pub fn cuts<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
+pub fn partitions<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system.sometimes("everything arrives after a heal").everything(move |view: View<'_, A, Deliveries>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && arrived(view.history, messages)
     })
 }
 
 /// Requires a run in which a message is lost, and all `messages` messages are still delivered.
-pub fn losses<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
+pub fn losses<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
         .sometimes("everything arrives after a loss")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.losses > 0 && arrived(view.history, messages))
 }
 
 /// Requires a run in which a message is duplicated, and all `messages` messages are delivered.
-pub fn duplications<A: Broadcasting>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
+pub fn duplications<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
         .sometimes("everything arrives after a duplication")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.duplications > 0 && arrived(view.history, messages))
@@ -106,7 +106,7 @@ pub fn duplications<A: Broadcasting>(system: System<A, Deliveries>, messages: u8
 
 /// Requires a run in which a process broadcasts after delivering another process's message, and some process has yet to
 /// deliver either message.
-pub fn replies<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+pub fn replies<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     system
         .sometimes("a message follows another's")
         .history(|d: &Deliveries| d.order.as_ref().is_some_and(Order::has_reply))

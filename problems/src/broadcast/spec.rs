@@ -1,108 +1,68 @@
-//! Conformance of any broadcast to the problem specification `tla/broadcast/Delivery.tla`.
-//!
-//! An algorithm only has to provide a system, which determines the number of processes. The TLC configuration of
-//! `Delivery` (a run in the manifest) determines the required delivery order.
-//!
-//! ```
-//! use synod::broadcast::eager::Eager;
-//! use synod_models::broadcast::{broadcasting, delivery, system};
-//! use synod_models::conformance::Report;
-//!
-//! let system = broadcasting(system(vec![Eager::new(2); 2]).crash_stop(1), 0, [1, 2]);
-//! Report::conform(&[delivery::conformance("MCDelivery", system.clone()).explore()]);
-//! // A later message may overtake an earlier one of the same sender.
-//! assert!(delivery::conformance("MCDeliverySender", system).explore().is_refused("deliver", "Deliver"));
-//! ```
+//! Conformance to `Delivery.tla`, the abstract specification of broadcast.
 //!
 //! One step of a process is one step of the specification, however many messages it delivers. The order of deliveries
-//! within a step shows only in runs where the process crashes mid-step, so the system should allow a crash.
+//! within a step shows only in runs where the process crashes mid-step, so the system should allow a crash. Crashes
+//! must be permanent.
 
-use super::{Broadcasting, Deliveries, Payload};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Manifest};
+use super::{BroadcastActor, Deliveries, DeliveryOrder, Payload};
+use crate::specification::conformance_to;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use synod::broadcast::{Broadcast, Deliver};
-use synod::event::{Data, Module, processes};
-use synod::system::{Network, Observation, ObservationOf, Script, System, View};
+use synod::event::{Data, processes};
+use synod::system::{Network, Observation, ObservationOf, Script, System};
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use tla_eval::{State, Value};
+
+/// The source of `Delivery.tla`.
+pub const SOURCE: &str = include_str!("../../tla/Delivery.tla");
 
 type Message = (Id, Payload);
 
-/// Returns a check that `system` conforms to `Delivery`, with the delivery order of the TLC configuration `run`: "none"
-/// or "sender". Each process must broadcast its payloads in non-decreasing order.
+/// Creates a conformance check for a system that has no history yet. Each process must broadcast its payloads in
+/// increasing order.
+pub fn conformance<A: BroadcastActor>(order: DeliveryOrder, system: System<A>) -> Conformance {
+    let first = Ordered { deliveries: Deliveries::among(system.process_count()), before: BTreeSet::new() };
+    let system = system.observing(first, move |ordered: &mut Ordered, seen| ordered.observe::<A>(order, seen));
+    mapped(order, system, |ordered| state(&ordered.deliveries, &ordered.before))
+}
+
+/// Creates a conformance check for a system from [`system`](super::system). Each process must broadcast its payloads in
+/// non-decreasing order.
 ///
 /// # Panics
 ///
-/// Panics if `run` has another order, which [`Deliveries`] does not record. Use [`ordered`] for those.
-pub fn conformance<A: Broadcasting>(run: &'static str, system: System<A, Deliveries>) -> Conformance {
-    let order = order_of(run);
-    assert!(["none", "sender"].contains(&&*order), "{run} has {order} order, which `Deliveries` does not record");
-    held(run, system, |deliveries| state(deliveries, &BTreeSet::new()))
-}
-
-/// Returns a check that `system`, which has no history yet, conforms to `Delivery`. The TLC configuration `run` may
-/// have any delivery order. Each process must broadcast its payloads in increasing order.
-pub fn ordered<A: Broadcasting>(run: &'static str, system: System<A>) -> Conformance {
-    let order = order_of(run);
-    let first = Ordered { deliveries: Deliveries::among(system.process_count()), before: BTreeSet::new() };
-    let system = system.observing(first, move |ordered: &mut Ordered, seen| ordered.observe::<A>(&order, seen));
-    held(run, system, |ordered| state(&ordered.deliveries, &ordered.before))
+/// Panics if `order` is causal or total, which [`Deliveries`] does not record. Use [`conformance`] for those.
+pub fn conformance_of<A: BroadcastActor>(order: DeliveryOrder, system: System<A, Deliveries>) -> Conformance {
+    let is_recorded = matches!(order, DeliveryOrder::Any | DeliveryOrder::Fifo);
+    assert!(is_recorded, "the check needs {order:?} order, which `Deliveries` does not record");
+    mapped(order, system, |deliveries| state(deliveries, &BTreeSet::new()))
 }
 
 /// Builds a system on `network` in which process `p` broadcasts the payloads in `scripts[p]`.
-pub fn asking<A: Broadcasting>(actors: Vec<A>, network: Network, scripts: &[&[Payload]]) -> System<A> {
+pub fn scripted<A: BroadcastActor>(actors: Vec<A>, network: Network, scripts: &[&[Payload]]) -> System<A> {
     let system = System::new(actors).network(network);
     scripts.iter().enumerate().fold(system, |system, (process, payloads)| {
         system.script(process, Script::at_any_time(payloads.iter().copied().map(Broadcast)))
     })
 }
 
-/// Returns a check that `actors` conform to `Delivery` under unlimited loss, duplication and reordering, with the
-/// delivery order of the TLC configuration `run`. Process `p` broadcasts the payloads in `scripts[p]`, and any `stops`
-/// processes may crash.
-pub fn broadcasting<A: Broadcasting>(
-    run: &'static str,
-    actors: Vec<A>,
-    stops: u8,
-    scripts: &[&[Payload]],
-) -> Conformance {
-    ordered(run, asking(actors, crate::live::any_network(), scripts).crash_stop(stops))
-}
-
-/// Returns the check of [`broadcasting`] for a total order broadcast.
-pub fn in_total_order<A: Broadcasting>(actors: Vec<A>, stops: u8, scripts: &[&[Payload]]) -> Conformance {
-    broadcasting("MCDeliveryTotal", actors, stops, scripts)
-}
-
-fn order_of(run: &str) -> String {
-    let manifest = Manifest::read();
-    let order = manifest.run(run).constants.get("Order");
-    order.unwrap_or_else(|| panic!("{run} is not a run of Delivery.tla")).trim_matches('"').to_string()
-}
-
-fn held<A: Broadcasting, H: Data>(
-    run: &'static str,
-    system: System<A, H>,
-    state: impl Fn(&H) -> State + Send + Sync + 'static,
-) -> Conformance {
-    let everybody = everybody(system.process_count());
-    problem(run, system, [everybody], move |view| state(view.history))
-}
-
-/// A system, held against `Delivery`: its messages go to these sets of processes.
-pub(crate) fn problem<A: Module, H: Data>(
-    run: &'static str,
-    system: System<A, H>,
-    receivers: impl IntoIterator<Item = Value>,
-    state: impl Fn(View<'_, A, H>) -> State + Send + Sync + 'static,
-) -> Conformance {
+fn mapped<A: BroadcastActor, H: Data>(order: DeliveryOrder, system: System<A, H>, state: fn(&H) -> State) -> Conformance {
+    let (run, order) = match order {
+        DeliveryOrder::Any => ("MCDelivery", "none"),
+        DeliveryOrder::Fifo => ("MCDeliverySender", "sender"),
+        DeliveryOrder::Causal => ("MCDeliveryCausal", "causal"),
+        DeliveryOrder::Total => ("MCDeliveryTotal", "total"),
+    };
     let processes = system.process_count();
-    Conformance::new("Delivery", run, system, state)
+    conformance_to("Delivery", SOURCE, run, system, move |view| state(view.history))
         .constant("N", number(processes))
-        .constant("Receivers", set(receivers))
+        .constant("Receivers", set([everybody(processes)]))
         .constant("Messages", by_process(vec![number(u8::MAX); processes]))
+        .constant("Order", string(order))
+        .constant("Recovery", Value::Bool(false))
 }
 
 fn everybody(processes: usize) -> Value {
@@ -129,15 +89,15 @@ pub struct Ordered {
 }
 
 impl Ordered {
-    fn observe<A: Broadcasting>(&mut self, order: &str, seen: &ObservationOf<A>) {
+    fn observe<A: BroadcastActor>(&mut self, order: DeliveryOrder, seen: &ObservationOf<A>) {
         let Deliveries { broadcast, delivered, .. } = &self.deliveries;
         match (order, seen) {
-            ("causal", Observation::Request { process, request: Broadcast(payload) }) => {
+            (DeliveryOrder::Causal, Observation::Request { process, request: Broadcast(payload) }) => {
                 let own = broadcast.keys().filter(|(sender, _)| sender == process);
                 let known = own.chain(delivered[usize::from(*process)].keys());
                 self.before.extend(known.map(|earlier| (*earlier, (*process, *payload))));
             }
-            ("total", Observation::Indication { indication: Deliver { sender, payload }, .. }) => {
+            (DeliveryOrder::Total, Observation::Indication { indication: Deliver { sender, payload }, .. }) => {
                 let message = (*sender, *payload);
                 if !delivered.iter().any(|messages| messages.contains_key(&message)) {
                     self.before.extend(delivered.iter().flat_map(BTreeMap::keys).map(|earlier| (*earlier, message)));
@@ -149,13 +109,13 @@ impl Ordered {
     }
 }
 
-/// Which numbers the messages of each sender have, if it has sent them in the order of what they say. Equal ones have
-/// several.
-pub(crate) struct Numbers<'a, M>(BTreeMap<&'a (Id, M), Range<usize>>);
+/// The sequence numbers by which the specification identifies messages, given that each sender sends its messages in
+/// ascending order. Equal messages have a range of numbers. Mappings of point-to-point links use this too.
+pub struct Numbers<'a, M>(BTreeMap<&'a (Id, M), Range<usize>>);
 
 impl<'a, M: Ord> Numbers<'a, M> {
-    /// Of messages that were sent so often.
-    pub(crate) fn new(sent: &'a BTreeMap<(Id, M), u8>) -> Self {
+    /// Numbers the messages in `sent`, which maps each to the number of times that it was sent.
+    pub fn new(sent: &'a BTreeMap<(Id, M), u8>) -> Self {
         let mut next = BTreeMap::<Id, usize>::new();
         let numbered = sent.iter().map(|(message, copies)| {
             let next = next.entry(message.0).or_insert(1);
@@ -166,23 +126,23 @@ impl<'a, M: Ord> Numbers<'a, M> {
         Numbers(numbered.collect())
     }
 
-    /// `sent` of the spec.
-    pub(crate) fn sent(&self, count: usize, receivers: impl Fn(&M) -> Value) -> Value {
+    /// Returns the variable `sent` for `count` processes.
+    pub fn sent(&self, count: usize, receivers: impl Fn(&M) -> Value) -> Value {
         by_process(processes(count).map(|sender| {
             let messages = self.0.iter().filter(|((by, _), _)| *by == sender);
             tuple(messages.flat_map(|((_, said), numbers)| numbers.clone().map(|_| receivers(said))))
         }))
     }
 
-    /// What the spec calls messages that were delivered so often.
-    pub(crate) fn names(&self, delivered: &BTreeMap<(Id, M), u8>) -> Value {
+    /// Returns the identifiers of the messages in `delivered`, which maps each to its number of deliveries.
+    pub fn names(&self, delivered: &BTreeMap<(Id, M), u8>) -> Value {
         set(delivered.iter().flat_map(|(message, copies)| {
             let copies = 0..usize::from(*copies);
             copies.map(move |copy| self.name(message, copy))
         }))
     }
 
-    /// What the spec calls a copy of a message: if it was not sent, or not so often, as it calls no message.
+    /// Returns the identifier of a copy of a message, or an invalid one if fewer copies were sent.
     fn name(&self, message: &(Id, M), copy: usize) -> Value {
         let number_of_copy = self.0.get(message).and_then(|numbers| numbers.clone().nth(copy));
         tuple([process(message.0), number_of_copy.map_or_else(|| string("never sent"), number)])
@@ -191,9 +151,9 @@ impl<'a, M: Ord> Numbers<'a, M> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{broadcasting, system};
+    use super::super::{script, system};
     use super::*;
-    use crate::conformance::Report;
+    use synod_testkit::conformance::Report;
     use synod::broadcast::best_effort::BestEffort;
     use synod::broadcast::causal::{Causal, Clocked};
     use synod::broadcast::eager::Eager;
@@ -202,14 +162,14 @@ mod tests {
     use synod::stack::{Layer, Outputs, Stack};
 
     /// One of three processes broadcasts twice and another once, and any one stops.
-    fn three_messages<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
-        broadcasting(broadcasting(system(actors).crash_stop(1), 0, [1, 3]), 1, [2])
+    fn three_messages<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
+        script(script(system(actors).crash_stop(1), 0, [1, 3]), 1, [2])
     }
 
     /// The same, without a history.
-    fn unobserved<A: Broadcasting>(actors: Vec<A>) -> System<A> {
-        let script = |payloads: &[Payload]| Script::at_any_time(payloads.iter().copied().map(Broadcast));
-        System::new(actors).crash_stop(1).script(0, script(&[1, 3])).script(1, script(&[2]))
+    fn unobserved<A: BroadcastActor>(actors: Vec<A>) -> System<A> {
+        let requests = |payloads: &[Payload]| Script::at_any_time(payloads.iter().copied().map(Broadcast));
+        System::new(actors).crash_stop(1).script(0, requests(&[1, 3])).script(1, requests(&[2]))
     }
 
     fn causal() -> Vec<Stack<Causal<Payload>, Eager<Clocked<Payload>>>> {
@@ -224,9 +184,9 @@ mod tests {
 
     #[test]
     fn broadcasts_without_an_order_conform() {
-        let best_effort = conformance("MCDelivery", three_messages(vec![BestEffort::new(3); 3])).explore();
-        let eager = conformance("MCDelivery", three_messages(vec![Eager::new(3); 3])).explore();
-        let uniform = conformance("MCDelivery", three_messages(vec![Uniform::new(Majority::new(3)); 3])).explore();
+        let best_effort = conformance_of(DeliveryOrder::Any, three_messages(vec![BestEffort::new(3); 3])).explore();
+        let eager = conformance_of(DeliveryOrder::Any, three_messages(vec![Eager::new(3); 3])).explore();
+        let uniform = conformance_of(DeliveryOrder::Any, three_messages(vec![Uniform::new(Majority::new(3)); 3])).explore();
         // Of k messages, those of others are delivered or not: 4^k, over all that may have been broadcast so far 105.
         // Or somebody has stopped: the one who only listens, or a sender, perhaps before it delivered what it broadcast
         // last.
@@ -238,52 +198,52 @@ mod tests {
 
     #[test]
     fn causal_order_conforms() {
-        let fifo = conformance("MCDeliverySender", three_messages(causal())).explore();
+        let fifo = conformance_of(DeliveryOrder::Fifo, three_messages(causal())).explore();
         assert_eq!(counts(fifo), (388, 1_222));
-        let causal = ordered("MCDeliveryCausal", unobserved(causal())).explore();
+        let causal = conformance(DeliveryOrder::Causal, unobserved(causal())).explore();
         assert_eq!(counts(causal), (741, 2_061));
     }
 
     #[test]
     fn one_sender_on_fifo_channels_is_in_total_order() {
-        let script = Script::at_any_time([Broadcast(1), Broadcast(2)]);
-        let system = System::new(vec![Eager::new(3); 3]).network(Network::fifo()).crash_stop(1).script(0, script);
+        let requests = Script::at_any_time([Broadcast(1), Broadcast(2)]);
+        let system = System::new(vec![Eager::new(3); 3]).network(Network::fifo()).crash_stop(1).script(0, requests);
         // How many of a messages the two others have delivered: (a + 1)², which makes 14. The sender may have stopped
         // before it delivered the last.
-        assert_eq!(counts(ordered("MCDeliveryTotal", system).explore()), (3 * 14 + 14 + 13, 126));
+        assert_eq!(counts(conformance(DeliveryOrder::Total, system).explore()), (3 * 14 + 14 + 13, 126));
     }
 
     #[test]
     fn an_order_that_is_not_kept_is_refused() {
         let eager = || vec![Eager::new(3); 3];
-        let fifo = conformance("MCDeliverySender", three_messages(eager())).explore();
+        let fifo = conformance_of(DeliveryOrder::Fifo, three_messages(eager())).explore();
         assert!(fifo.is_refused("deliver", "Deliver"), "{fifo}");
-        let causal_order = ordered("MCDeliveryCausal", unobserved(eager())).explore();
+        let causal_order = conformance(DeliveryOrder::Causal, unobserved(eager())).explore();
         assert!(causal_order.is_refused("deliver", "Deliver"), "{causal_order}");
-        let total = ordered("MCDeliveryTotal", unobserved(causal())).explore();
+        let total = conformance(DeliveryOrder::Total, unobserved(causal())).explore();
         assert!(total.is_refused("request", "Send"), "{total}");
     }
 
     #[test]
     fn a_message_that_is_delivered_again_is_refused() {
         let duplicating = three_messages(vec![BestEffort::new(3); 3]).network(Network::unordered().duplication(1));
-        let report = conformance("MCDelivery", duplicating).explore();
+        let report = conformance_of(DeliveryOrder::Any, duplicating).explore();
         assert!(report.is_refused("deliver", "Deliver"), "{report}");
         assert!(report.to_string().contains("gains <<0, \"never sent\">>"), "{report}");
     }
 
     #[test]
     fn equal_payloads_are_told_apart_by_their_numbers() {
-        let system = broadcasting(system(vec![Eager::new(2); 2]).crash_stop(1), 0, [1, 1]);
+        let system = script(system(vec![Eager::new(2); 2]).crash_stop(1), 0, [1, 1]);
         // The receiver has none, one or two: 1 + 2 + 3. Or one of them has stopped, the sender perhaps before it
         // delivered the last.
-        assert_eq!(counts(conformance("MCDelivery", system).explore()), (6 + 6 + (6 + 5), 30));
+        assert_eq!(counts(conformance_of(DeliveryOrder::Any, system).explore()), (6 + 6 + (6 + 5), 30));
     }
 
     #[test]
     #[should_panic = "which `Deliveries` does not record"]
     fn causal_order_needs_more_than_deliveries() {
-        conformance("MCDeliveryCausal", three_messages(causal()));
+        conformance_of(DeliveryOrder::Causal, three_messages(causal()));
     }
 
     /// Keeps what comes first from others, and delivers it with what comes next: the later message before the earlier
@@ -324,9 +284,9 @@ mod tests {
     #[test]
     fn the_order_within_a_step_shows_when_a_process_dies_in_it() {
         let backwards = vec![Stack::new(Backwards, BestEffort::new(2)); 2];
-        let system = broadcasting(system(backwards).network(Network::fifo()), 0, [1, 2]);
-        conformance("MCDeliverySender", system.clone()).explore().is_not_refused();
-        let report = conformance("MCDeliverySender", system.crash_stop(1)).explore();
+        let system = script(system(backwards).network(Network::fifo()), 0, [1, 2]);
+        conformance_of(DeliveryOrder::Fifo, system.clone()).explore().is_not_refused();
+        let report = conformance_of(DeliveryOrder::Fifo, system.crash_stop(1)).explore();
         assert!(report.is_refused("deliver", "Deliver"), "{report}");
     }
 }

@@ -1,4 +1,31 @@
-//! Models of atomic commit: its properties, and the history that all commit algorithms share.
+//! Atomic commit.
+//!
+//! An actor implements this problem if it has the [`Request`] and [`Indication`] of [`synod::commit`]. The examples use
+//! the library's two-phase commit in place of your actor.
+//!
+//! ```
+//! use synod::check::check;
+//! use synod_problems::commit::{spec, workloads};
+//! # let second = std::time::Duration::from_secs(1);
+//! # let my_commit = |_: usize| synod::commit::two_phase::TwoPhase::new(second, second);
+//!
+//! // Process 0 coordinates; processes 1 and 2 vote yes or no. Atomicity, stability and validity must hold.
+//! let system = workloads::voting(vec![my_commit(3); 3], 0, &[1, 2], workloads::ANY).crash_stop(1);
+//! check(&system).verified();
+//! // Every step is allowed by Commit.tla.
+//! spec::conformance(&[1, 2], system).explore().is_not_refused();
+//! ```
+//!
+//! On [nodes](crate::nodes), run [`NodeWorkload`] and check the recordings with [`Oracle`]:
+//!
+//! ```no_run
+//! # let second = std::time::Duration::from_secs(1);
+//! # let my_commit = |_: usize| synod::commit::two_phase::TwoPhase::new(second, second);
+//! use synod_testkit::replay::Replayer;
+//!
+//! let replayer = Replayer::new("my_commit", my_commit).with_oracle(synod_problems::commit::Oracle);
+//! replayer.replay(["recordings"]).unwrap().assert_passed();
+//! ```
 
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,22 +35,18 @@ use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, System, history};
 
-pub mod first_vote;
-pub mod paxos_commit;
-pub mod runs;
+mod nodes;
+mod oracle;
 pub mod spec;
-pub mod three_phase;
-pub mod two_phase;
+pub mod workloads;
 
-/// Returns the algorithms of this family.
-pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![two_phase::algorithm(), three_phase::algorithm(), first_vote::algorithm(), paxos_commit::algorithm()]
-}
+pub use nodes::NodeWorkload;
+pub use oracle::Oracle;
 
 /// An actor that implements atomic commit.
-pub trait Committing: Module<Request = Request, Indication = Indication> {}
+pub trait CommitActor: Module<Request = Request, Indication = Indication> {}
 
-impl<A: Module<Request = Request, Indication = Indication>> Committing for A {}
+impl<A: Module<Request = Request, Indication = Indication>> CommitActor for A {}
 
 /// The history of a run, as the atomic commit properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
@@ -42,7 +65,7 @@ pub struct Outcomes {
 
 impl Outcomes {
     /// Records an observation.
-    pub fn observe<A: Committing>(&mut self, seen: &ObservationOf<A>) {
+    pub fn observe<A: CommitActor>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request: Request::Commit { number, participants } } => {
                 let transaction = Transaction { coordinator: *process, number: *number };
@@ -96,12 +119,12 @@ impl Outcomes {
         self.concerned(transaction).iter().all(|process| self.has(process, transaction, decision))
     }
 
-    /// Whether somebody was told of a decision.
+    /// Whether a decision was reported.
     fn has_decisions(&self) -> bool {
         !self.decided.is_empty()
     }
 
-    /// Whether two decisions on one transaction were told, the same or not, to several processes or to one.
+    /// Whether two decisions on one transaction were reported, equal or not, to several processes or to one.
     fn has_shared_decisions(&self) -> bool {
         let told = |transaction| {
             let decisions = self.decided.iter().filter(move |((about, _), _)| *about == transaction);
@@ -133,9 +156,10 @@ impl Outcomes {
     }
 }
 
-/// Creates a system of `actors` with the safety properties of atomic commit. Atomicity, the first of them, is vacuous
-/// for a single process.
-pub fn system<A: Committing>(actors: impl IntoIterator<Item = A>) -> System<A, Outcomes> {
+/// Creates a system of `actors` with the safety properties of atomic commit: atomicity (all decisions on a
+/// transaction are equal), stability (a process never changes its decision), validity (a commit needs a yes from every
+/// participant), and that an incarnation reports a decision at most once. Atomicity is vacuous for a single process.
+pub fn system<A: CommitActor>(actors: impl IntoIterator<Item = A>) -> System<A, Outcomes> {
     System::new(actors)
         .observing(Outcomes::default(), |outcomes: &mut Outcomes, seen| outcomes.observe::<A>(seen))
         .always("atomicity")

@@ -1,16 +1,21 @@
-//! Conformance of atomic commit to the problem specification `tla/commit/Commit.tla`.
+//! Conformance to `Commit.tla`, the abstract specification of atomic commit.
 
-use super::{Committing, Outcomes};
-use crate::conformance::Conformance;
-use crate::conformance::value::*;
+use super::{CommitActor, Outcomes};
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
+use crate::specification::conformance_to;
 use std::fmt::Debug;
 use synod::system::System;
 use tla_eval::{State, Value};
 
-/// Creates a conformance check for a system that runs one transaction with these participants.
-pub fn held<A: Committing>(participants: &[usize], system: System<A, Outcomes>) -> Conformance {
+/// The source of `Commit.tla`.
+pub const SOURCE: &str = include_str!("../../tla/Commit.tla");
+
+/// Creates a conformance check for a system that runs one transaction with these participants, such as one from
+/// [`voting`](super::workloads::voting). The specification describes a single transaction.
+pub fn conformance<A: CommitActor>(participants: &[usize], system: System<A, Outcomes>) -> Conformance {
     let processes = system.process_count();
-    Conformance::new("Commit", "MCCommit", system, move |view| state(view.history, processes))
+    conformance_to("Commit", SOURCE, "MCCommit", system, move |view| state(view.history, processes))
         .constant("N", number(processes))
         .constant("Participants", set(participants.iter().copied().map(number)))
 }

@@ -1,6 +1,6 @@
-//! Workloads shared by the systems of atomic commit.
+//! Workloads for model checking and simulation.
 
-use super::{Committing, Outcomes, system};
+use super::{CommitActor, Outcomes, system};
 use stateright::actor::Id;
 use synod::commit::{Decision, Request, Transaction, Vote};
 use synod::quorum::ProcessSet;
@@ -13,7 +13,7 @@ pub const ANY: &[Vote] = &[Vote::Yes, Vote::No];
 
 /// Creates a system that runs one transaction. A coordinator that is also a participant votes when it is asked; the
 /// other participants vote at any time.
-pub fn voting<A: Committing>(
+pub fn voting<A: CommitActor>(
     actors: Vec<A>,
     coordinator: usize,
     participants: &[usize],
@@ -39,7 +39,7 @@ pub fn voting<A: Committing>(
 }
 
 /// Adds termination: every live process that has coordinated or voted eventually decides.
-pub fn terminating<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn terminating<A: CommitActor>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     system.finally("termination").everything(|view| {
         let (up, outcomes): (ProcessSet, _) = (view.processes.states().map(|(id, _)| id).collect(), view.history);
         outcomes.is_decided_at(up)
@@ -49,7 +49,7 @@ pub fn terminating<A: Committing>(system: System<A, Outcomes>) -> System<A, Outc
 
 /// Adds termination and non-triviality: only a no vote aborts a transaction. For systems in which no process crashes or
 /// is suspected.
-pub fn faultless<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+pub fn faultless<A: CommitActor>(system: System<A, Outcomes>) -> System<A, Outcomes> {
     terminating(system).finally("non-triviality").history(|outcomes| {
         outcomes.votes.values().any(|vote| *vote == Vote::No) || outcomes.is_everywhere(Decision::Commit)
     })
@@ -57,11 +57,27 @@ pub fn faultless<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcom
 
 /// Creates a system with redundant requests, which must be harmless: process 1 repeats its commit request, process 0
 /// tries to change its vote, and a second transaction has no participants.
-pub fn repeating<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
+pub fn repeating<A: CommitActor>(actors: Vec<A>) -> System<A, Outcomes> {
     let transaction = Transaction { coordinator: Id::from(1), number: 1 };
     let commit = |number, participants| Request::Commit { number, participants: ProcessSet::all(participants) };
     let vote = |vote| Request::Vote { transaction, vote };
     faultless(voting(actors, 1, &[0], YES))
         .replace_script(0, Script::at_any_time([vote(Vote::Yes), vote(Vote::No)]))
         .replace_script(1, Script::at_any_time([commit(1, 1), commit(1, 1), commit(2, 0), commit(1, 1)]))
+}
+
+/// Creates a system for simulation, in which process 0 coordinates `transactions` transactions and all other processes
+/// vote on each, at any time. One vote in eleven is no.
+pub fn long<A: CommitActor>(actors: Vec<A>, transactions: u8) -> System<A, Outcomes> {
+    let (processes, numbers) = (actors.len(), 1..=u64::from(transactions));
+    let participants: ProcessSet = (1..processes).map(Id::from).collect();
+    let commits = numbers.clone().map(|number| Request::Commit { number, participants });
+    let system = (1..processes).fold(system(actors), |system, process| {
+        let votes = numbers.clone().map(|number| {
+            let transaction = Transaction { coordinator: Id::from(0), number };
+            Request::Vote { transaction, vote: super::nodes::vote_of(process, number) }
+        });
+        system.script(process, Script::at_any_time(votes))
+    });
+    system.script(0, Script::at_any_time(commits)).sometimes("a transaction commits").history(Outcomes::has_commits)
 }

@@ -1,51 +1,53 @@
-//! Models of consensus: its properties, and the history that all consensus algorithms share.
+//! Consensus on a single value.
+//!
+//! An actor implements this problem if its request is [`Propose`] and its indication is [`Decide`]. The examples use
+//! the library's single-arbiter consensus in place of your actor.
+//!
+//! ```
+//! use synod::check::check;
+//! use synod::consensus::Propose;
+//! use synod::system::{Script, System};
+//! use synod_problems::consensus::{spec, workloads};
+//! # let my_consensus = |n| synod::consensus::arbiter::Arbiter::new(n);
+//!
+//! // Agreement, validity, integrity and termination, with two competing proposals.
+//! check(&workloads::two_proposals(workloads::terminating(vec![my_consensus(3); 3]))).verified();
+//! // Every step is allowed by Consensus.tla.
+//! let system = System::new(vec![my_consensus(3); 3]).script(1, Script::at_any_time([Propose(7)])).crash_stop(1);
+//! spec::conformance(system).explore().is_not_refused();
+//! ```
+//!
+//! On [nodes](crate::nodes), run [`NodeWorkload`] and check the recordings with [`Oracle`]:
+//!
+//! ```no_run
+//! # let my_consensus = |n| synod::consensus::arbiter::Arbiter::<u64>::new(n);
+//! use synod_testkit::replay::Replayer;
+//!
+//! let replayer = Replayer::new("my_consensus", my_consensus).with_oracle(synod_problems::consensus::Oracle);
+//! replayer.replay(["recordings"]).unwrap().assert_passed();
+//! ```
 
 use std::collections::BTreeSet;
 use synod::consensus::{Decide, Propose};
-use synod::event::{Data, Module};
+use synod::event::Module;
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, System};
 
-pub mod arbiter;
-pub mod ben_or;
-pub mod first_delivered;
-pub mod multi_paxos;
-pub mod paxos;
-pub mod raft;
-pub mod runs;
+mod nodes;
+mod oracle;
 pub mod spec;
+pub mod workloads;
 
-/// Returns the algorithms of this family.
-pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![
-        arbiter::algorithm(),
-        first_delivered::algorithm(),
-        paxos::algorithm(),
-        multi_paxos::algorithm(),
-        raft::algorithm(),
-        ben_or::algorithm(),
-    ]
-}
+pub use nodes::NodeWorkload;
+pub use oracle::Oracle;
 
 /// The values that the systems propose: small numbers.
 pub type Value = u8;
 
-/// A value that has a name in the specifications.
-pub trait Word: Data {
-    /// Returns the value's name.
-    fn word(&self) -> String;
-}
-
-impl Word for Value {
-    fn word(&self) -> String {
-        ["x", "y", "z"][usize::from(*self) - 1].to_string()
-    }
-}
-
-/// An actor that implements consensus: one of the library's, or a mutant of it.
-pub trait Deciding: Module<Request = Propose<Value>, Indication = Decide<Value>> {}
-impl<A: Module<Request = Propose<Value>, Indication = Decide<Value>>> Deciding for A {}
+/// An actor that implements consensus on a [`Value`].
+pub trait ConsensusActor: Module<Request = Propose<Value>, Indication = Decide<Value>> {}
+impl<A: Module<Request = Propose<Value>, Indication = Decide<Value>>> ConsensusActor for A {}
 
 /// The history of a run, as the consensus properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
@@ -62,7 +64,7 @@ pub struct Decisions {
 
 impl Decisions {
     /// Records an observation.
-    pub fn observe<A: Deciding>(&mut self, seen: &ObservationOf<A>) {
+    pub fn observe<A: ConsensusActor>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { request: Propose(value), .. } => {
                 self.proposed.insert(*value);
@@ -79,8 +81,9 @@ impl Decisions {
     }
 }
 
-/// Creates a system of `actors` with the safety properties of consensus.
-pub fn system<A: Deciding>(actors: impl IntoIterator<Item = A>) -> System<A, Decisions> {
+/// Creates a system of `actors` with the safety properties of consensus: agreement, validity, and integrity (an
+/// incarnation of a process decides at most once).
+pub fn system<A: ConsensusActor>(actors: impl IntoIterator<Item = A>) -> System<A, Decisions> {
     System::new(actors)
         .observing(Decisions::default(), |decisions: &mut Decisions, seen| decisions.observe::<A>(seen))
         .always("agreement")

@@ -1,32 +1,33 @@
-//! Conformance of consensus to the problem specification `tla/consensus/Consensus.tla`.
+//! Conformance to `Consensus.tla`, the abstract specification of consensus.
 
-use super::{Deciding, Value, Word};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use super::{ConsensusActor, Value};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
+use crate::specification::conformance_to;
 use std::collections::BTreeSet;
 use synod::consensus::{Decide, Propose};
-use synod::quorum::ProcessSet;
-use synod::system::{Network, Observation, ObservationOf, Script, System};
+use synod::system::{Life, Network, Observation, ObservationOf, Script, System, View};
 use tla_eval::State;
 
-/// What the specification knows of a run.
+/// The source of `Consensus.tla`.
+pub const SOURCE: &str = include_str!("../../tla/Consensus.tla");
+
+/// The history that the specification refers to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Outcomes {
     proposed: BTreeSet<Value>,
     /// What each process has decided, by its id.
     decided: Vec<BTreeSet<Value>>,
-    stopped: ProcessSet,
 }
 
 impl Outcomes {
-    fn observe<A: Deciding>(&mut self, seen: &ObservationOf<A>) {
+    fn observe<A: ConsensusActor>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { request: Propose(value), .. } => drop(self.proposed.insert(*value)),
             Observation::Indication { process, indication: Decide(value) } => {
                 self.decided[usize::from(*process)].insert(*value);
             }
-            Observation::Crash { process } => drop(self.stopped.insert(*process)),
-            Observation::Recovery { .. } | Observation::Corruption { .. } => {}
+            Observation::Crash { .. } | Observation::Recovery { .. } | Observation::Corruption { .. } => {}
         }
     }
 }
@@ -36,7 +37,7 @@ impl Outcomes {
 ///
 /// `steps` is the number of distinct specification steps that the two-process system takes. `besides` describes the
 /// algorithm's stuttering steps.
-pub fn suite<A: Deciding>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
+pub fn suite<A: ConsensusActor>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
     let deciding = |processes: usize| {
         let system = System::new(group(processes)).network(network.clone()).crash_stop(processes as u8);
         conformance(system.script(0, Script::at_any_time([Propose(1)])).script(1, Script::at_any_time([Propose(2)])))
@@ -45,19 +46,25 @@ pub fn suite<A: Deciding>(group: fn(usize) -> Vec<A>, network: Network, steps: u
 }
 
 /// Creates a conformance check for a system that has no history yet.
-pub fn conformance<A: Deciding>(system: System<A>) -> Conformance {
+///
+/// A process that recovers keeps its decision in the specification, so it may repeat the decision but not change it.
+pub fn conformance<A: ConsensusActor>(system: System<A>) -> Conformance {
     let processes = system.process_count();
     let decided = vec![BTreeSet::new(); processes];
-    let first = Outcomes { proposed: BTreeSet::new(), decided, stopped: ProcessSet::new() };
+    let first = Outcomes { proposed: BTreeSet::new(), decided };
     let system = system.observing(first, |outcomes: &mut Outcomes, seen| outcomes.observe::<A>(seen));
-    Conformance::new("Consensus", "MCConsensusTwo", system, |view| state(view.history)).constant("N", number(processes))
+    conformance_to("Consensus", SOURCE, "MCConsensusTwo", system, state)
+        .constant("N", number(processes))
+        .constant("Values", set((0..=Value::MAX).map(number)))
 }
 
-fn state(outcomes: &Outcomes) -> State {
-    let names = |values: &BTreeSet<Value>| set(values.iter().map(|value| string(&value.word())));
+fn state<A: ConsensusActor>(view: View<'_, A, Outcomes>) -> State {
+    let outcomes = view.history;
+    let crashed = view.processes.iter().filter(|(_, process)| matches!(process.life, Life::Stopped));
+    let names = |values: &BTreeSet<Value>| set(values.iter().copied().map(number));
     variables([
         ("proposed", names(&outcomes.proposed)),
         ("decided", by_process(outcomes.decided.iter().map(names))),
-        ("crashed", set(outcomes.stopped.iter().map(process))),
+        ("crashed", set(crashed.map(|(id, _)| process(id)))),
     ])
 }

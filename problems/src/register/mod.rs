@@ -1,4 +1,31 @@
-//! Models of registers: their properties, and the history that all register algorithms share.
+//! Read/write registers: safe, regular and atomic (linearizable).
+//!
+//! An actor implements this problem if it has the [`Request`] and [`Indication`] of [`synod::register`]. The examples
+//! use the library's ABD in place of your actor.
+//!
+//! ```
+//! use synod::check::check;
+//! use synod::system::System;
+//! use synod_problems::register::{Consistency, atomic, spec, workloads};
+//! # let my_register = |n| synod::register::abd::Abd::many_writers(synod::quorum::Majority::new(n));
+//!
+//! // Atomicity, no creation and termination, with one write and one read.
+//! check(&workloads::in_sequence(atomic(vec![my_register(2); 2]), workloads::PAIR)).verified();
+//! // Every step is allowed by Histories.tla.
+//! let system = System::new(vec![my_register(2); 2]).crash_stop(1);
+//! spec::conformance(Consistency::Atomic, system, workloads::PAIR).explore().is_not_refused();
+//! ```
+//!
+//! On [nodes](crate::nodes), run [`NodeWorkload`] and check the recordings with [`Oracle`]:
+//!
+//! ```no_run
+//! # let my_register = |n| synod::register::abd::Abd::<u64, _>::many_writers(synod::quorum::Majority::new(n));
+//! use synod_problems::register::{Consistency, Oracle};
+//! use synod_testkit::replay::Replayer;
+//!
+//! let replayer = Replayer::new("my_register", my_register).with_oracle(Oracle::new(Consistency::Atomic));
+//! replayer.replay(["recordings"]).unwrap().assert_passed();
+//! ```
 
 use std::collections::BTreeSet;
 use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register, Regular, Safe};
@@ -7,51 +34,36 @@ use synod::register::{Indication, Request};
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, Script, System};
 
-pub mod abd;
-pub mod announcing;
-pub mod bitwise;
-pub mod cap;
-#[cfg(test)]
-pub(crate) mod cost;
-pub mod invalidation;
-pub mod journal;
-pub mod lies;
-pub mod linearization;
-pub mod locked;
-pub mod many_readers;
-pub mod many_writers;
-pub mod masking;
-pub mod read_one;
-pub mod runs;
-pub mod signed;
+mod nodes;
+mod oracle;
 pub mod spec;
+pub mod workloads;
 
-/// Returns the algorithms of this family.
-pub fn algorithms() -> Vec<crate::Algorithm> {
-    vec![
-        abd::algorithm(),
-        announcing::algorithm(),
-        bitwise::algorithm(),
-        many_readers::algorithm(),
-        many_writers::algorithm(),
-        read_one::algorithm(),
-        invalidation::algorithm(),
-        locked::algorithm(),
-        signed::algorithm(),
-        masking::algorithm(),
-    ]
+pub use nodes::NodeWorkload;
+pub use oracle::Oracle;
+
+/// The guarantee of a register.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Consistency {
+    /// A read that overlaps no write returns the last value written. The register must have a single writer.
+    Safe,
+    /// A read returns the last value written, or that of a concurrent write. The register must have a single writer.
+    Regular,
+    /// Operations are linearizable.
+    Atomic,
 }
 
-/// The values that the systems write: small numbers, each written once.
+/// The values that the systems write: small positive numbers, each written once.
 pub type Value = u8;
 
-/// An actor that implements a register: one of the library's, or a mutant of it.
-pub trait Keeping: Module<Request = Request<Value>, Indication = Indication<Value>> {}
-impl<A: Module<Request = Request<Value>, Indication = Indication<Value>>> Keeping for A {}
+/// An actor that implements a register of [`Value`]s.
+pub trait RegisterActor: Module<Request = Request<Value>, Indication = Indication<Value>> {}
+impl<A: Module<Request = Request<Value>, Indication = Indication<Value>>> RegisterActor for A {}
 
 /// A consistency checker for register operations.
-pub trait JudgeOfRegisters: Judge<Operation = Operation<Value>, Answer = Answer<Value>> {}
-impl<J: Judge<Operation = Operation<Value>, Answer = Answer<Value>>> JudgeOfRegisters for J {}
+pub trait RegisterChecker: Judge<Operation = Operation<Value>, Answer = Answer<Value>> {}
+impl<J: Judge<Operation = Operation<Value>, Answer = Answer<Value>>> RegisterChecker for J {}
 
 /// The history of a run, as the register properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
@@ -72,14 +84,14 @@ pub type Atomic = Operations<Linearizable<Register<Value>>>;
 /// The history of a regular register.
 pub type AtLeastRegular = Operations<Regular<Value>>;
 
-impl<J: JudgeOfRegisters> Operations<J> {
+impl<J: RegisterChecker> Operations<J> {
     /// Creates an empty history with this checker.
     pub fn new(judge: J) -> Self {
         Operations { judge, writes: BTreeSet::new(), invented: false, refused: false }
     }
 
     /// Records an observation.
-    pub fn observe<A: Keeping>(&mut self, seen: &ObservationOf<A>) {
+    pub fn observe<A: RegisterActor>(&mut self, seen: &ObservationOf<A>) {
         match seen {
             Observation::Request { process, request } => {
                 let operation = match request {
@@ -111,42 +123,42 @@ impl<J: JudgeOfRegisters> Operations<J> {
     }
 }
 
-/// Closes actors off, and claims what is `promised`, and that nothing is read that was not written.
-fn promising<A: Keeping, J: JudgeOfRegisters>(
+/// Creates a system with the property `guarantee`, which `judge` checks, and with no creation.
+fn guaranteeing<A: RegisterActor, J: RegisterChecker>(
     actors: Vec<A>,
-    promised: &'static str,
+    guarantee: &'static str,
     judge: J,
 ) -> System<A, Operations<J>> {
     System::new(actors)
         .observing(Operations::new(judge), |operations: &mut Operations<J>, seen| operations.observe::<A>(seen))
-        .always(promised)
+        .always(guarantee)
         .history(|o: &Operations<J>| o.judge.is_satisfied())
         .always("no creation")
         .history(|o: &Operations<J>| !o.invented)
 }
 
 /// Creates a system of `actors` that must implement an atomic (linearizable) register.
-pub fn atomic<A: Keeping>(actors: Vec<A>) -> System<A, Atomic> {
-    promising(actors, "atomicity", Linearizable::new(Register(None)))
+pub fn atomic<A: RegisterActor>(actors: Vec<A>) -> System<A, Atomic> {
+    guaranteeing(actors, "atomicity", Linearizable::new(Register(None)))
 }
 
 /// Creates a system of `actors` that must implement a regular register.
-pub fn regular<A: Keeping>(actors: Vec<A>) -> System<A, AtLeastRegular> {
-    promising(actors, "regularity", Regular::default())
+pub fn regular<A: RegisterActor>(actors: Vec<A>) -> System<A, AtLeastRegular> {
+    guaranteeing(actors, "regularity", Regular::default())
 }
 
 /// Creates a system of `actors` that must implement a safe register in which no read returns an unwritten value.
-pub fn safe<A: Keeping>(actors: Vec<A>) -> System<A, Operations<Safe<Value>>> {
-    promising(actors, "safeness", Safe::default())
+pub fn safe<A: RegisterActor>(actors: Vec<A>) -> System<A, Operations<Safe<Value>>> {
+    guaranteeing(actors, "safeness", Safe::default())
 }
 
 /// Adds termination: every operation of a process that stays up completes.
-pub fn termination<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
+pub fn termination<A: RegisterActor, J: RegisterChecker>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
     system.finally("operations end").history(|o: &Operations<J>| o.judge.is_idle())
 }
 
 /// Makes `process` run the operations in order, each after the response to the previous one.
-pub fn operating<A: Keeping, J: JudgeOfRegisters>(
+pub fn sequential<A: RegisterActor, J: RegisterChecker>(
     system: System<A, Operations<J>>,
     process: usize,
     operations: &[Operation<Value>],
@@ -155,7 +167,7 @@ pub fn operating<A: Keeping, J: JudgeOfRegisters>(
 }
 
 /// Makes `process` request the operations in order, without waiting for responses.
-pub fn impatient<A: Keeping, J: JudgeOfRegisters>(
+pub fn pipelined<A: RegisterActor, J: RegisterChecker>(
     system: System<A, Operations<J>>,
     process: usize,
     operations: &[Operation<Value>],

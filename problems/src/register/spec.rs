@@ -1,21 +1,18 @@
-//! Conformance of registers and snapshot objects to the problem specification `tla/register/Histories.tla`.
+//! Conformance to `Histories.tla`, the abstract specification of registers and snapshot objects.
 
-use super::runs::Scripts;
-use super::{Keeping, Value, numbered};
-use crate::conformance::Conformance;
-use crate::conformance::value::*;
+use super::{Consistency, RegisterActor, Value, numbered};
+use crate::specification::conformance_to;
+use synod::consistency::Operation;
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use stateright::actor::Id;
 use synod::event::Module;
 use synod::register::{Indication, Request};
 use synod::system::{Observation, Script, System};
 use tla_eval::State;
 
-/// The TLC run for an atomic register.
-pub const ATOMIC: &str = "MCHistoriesAtomic";
-/// The TLC run for a regular register.
-pub const REGULAR: &str = "MCHistoriesRegular";
-/// The TLC run for a safe register.
-pub const SAFE: &str = "MCHistoriesSafe";
+/// The source of `Histories.tla`.
+pub const SOURCE: &str = include_str!("../../tla/Histories.tla");
 
 /// The operations of a run, in invocation order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
@@ -65,9 +62,29 @@ impl History {
     }
 }
 
-/// Creates a system in which the processes of a register run `scripts`, and which records their history.
-pub fn recording<A: Keeping>(actors: Vec<A>, scripts: Scripts) -> System<A, History> {
-    let system = (0..).zip(scripts).fold(System::new(actors), |system, (process, script)| {
+/// Creates a conformance check in which process `p` of `system` runs the operations in `scripts[p]`, in sequence.
+/// `system` must have no scripts yet.
+///
+/// The specification has no step for a rejected request, and none for a new request after one that a crash interrupted.
+///
+/// # Panics
+///
+/// Panics if a script writes 0, which is the initial value in the specification.
+pub fn conformance<A: RegisterActor>(
+    consistency: Consistency,
+    system: System<A>,
+    scripts: &[&[Operation<Value>]],
+) -> Conformance {
+    let operations = scripts.concat();
+    assert!(!operations.contains(&Operation::Write(0)), "a script writes 0: values must be at least 1");
+    let written = |operation: &Operation<Value>| if let Operation::Write(value) = operation { *value } else { 0 };
+    let values = operations.iter().map(written).max().unwrap_or_default();
+    conformance_of(consistency, values, observed(system, scripts))
+}
+
+/// Makes the processes of `system` run `scripts`, and records their history.
+pub fn observed<A: RegisterActor>(system: System<A>, scripts: &[&[Operation<Value>]]) -> System<A, History> {
+    let system = (0..).zip(scripts).fold(system, |system, (process, script)| {
         system.script(process, Script::in_turn(numbered(script), Request::is_answered_by))
     });
     system.observing(History::default(), |history, seen| match *seen {
@@ -85,26 +102,34 @@ pub fn recording<A: Keeping>(actors: Vec<A>, scripts: Scripts) -> System<A, Hist
     })
 }
 
-/// Creates a conformance check of `system` against the guarantee of a TLC run: [`ATOMIC`], [`REGULAR`] or [`SAFE`].
-pub fn held<A: Module>(promise: &'static str, system: System<A, History>) -> Conformance {
+/// Creates a conformance check for a system that records its own [`History`], and writes values from 1 to `values`. For
+/// a snapshot object, set the constant `Cells`.
+pub fn conformance_of<A: Module>(consistency: Consistency, values: Value, system: System<A, History>) -> Conformance {
+    let (run, promise) = match consistency {
+        Consistency::Safe => ("MCHistoriesSafe", "safe"),
+        Consistency::Regular => ("MCHistoriesRegular", "regular"),
+        Consistency::Atomic => ("MCHistoriesAtomic", "atomic"),
+    };
     let processes = system.process_count();
-    Conformance::new("Histories", promise, system, |view| view.history.state())
+    conformance_to("Histories", SOURCE, run, system, |view| view.history.state())
         .constant("N", number(processes))
         .constant("Writers", set((0..processes).map(number)))
-        .constant("Values", number(3))
+        .constant("Cells", number(1))
+        .constant("Values", number(values))
+        .constant("Promise", string(promise))
         .constant("Operations", number(u8::MAX))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::JudgeOfRegisters;
-    use synod::consistency::{Answer, Call, Linearizable, Operation, Register, Regular, Safe};
+    use crate::register::RegisterChecker;
+    use synod::consistency::{Answer, Call, Linearizable, Register, Regular, Safe};
     use tla_eval::{Evaluator, Spec};
 
     /// Compares a judge with a predicate on all histories of three processes that have up to so many further events.
     /// Returns how many both refuse.
-    fn compare(judge: &impl JudgeOfRegisters, holds: &dyn Fn(&History) -> bool, history: &History, events: u8) -> u64 {
+    fn compare(judge: &impl RegisterChecker, holds: &dyn Fn(&History) -> bool, history: &History, events: u8) -> u64 {
         assert_eq!(judge.is_satisfied(), holds(history), "{history:?}");
         if events == 0 || !judge.is_satisfied() {
             return u64::from(!judge.is_satisfied());
@@ -137,7 +162,7 @@ mod tests {
 
     #[test]
     fn the_judges_agree_with_the_specification_on_all_histories_of_six_events() {
-        let spec = Spec::parse(include_str!("../../tla/register/Histories.tla")).unwrap();
+        let spec = Spec::parse(SOURCE).unwrap();
         // The predicates read no constant but the number of cells.
         let constants = ["N", "Writers", "Cells", "Values", "Operations", "Promise"].map(|name| (name, number(1)));
         let evaluator = &Evaluator::new(&spec, variables(constants)).unwrap();

@@ -1,6 +1,6 @@
-//! Workloads shared by the systems of registers.
+//! Workloads for model checking and simulation.
 
-use super::{JudgeOfRegisters, Keeping, Operations, Value, impatient, operating, termination};
+use super::{RegisterChecker, RegisterActor, Operations, Value, pipelined, sequential, termination};
 use synod::consistency::Operation::{self, Read, Write};
 use synod::system::{Faults, Limit, Network, System};
 
@@ -16,12 +16,13 @@ pub const TWO_READERS: Scripts = &[&[Write(1)], &[Read], &[Read]];
 /// Two processes write, and then read.
 pub const TWO_WRITERS: Scripts = &[&[Write(1), Read], &[Write(2), Read]];
 
-/// Each process runs its operations in sequence. All must complete, and none may be rejected.
-pub fn doing<A: Keeping, J: JudgeOfRegisters>(
+/// Adds a workload in which each process runs its operations in sequence. All must complete, and none may be
+/// rejected.
+pub fn in_sequence<A: RegisterActor, J: RegisterChecker>(
     system: System<A, Operations<J>>,
     scripts: Scripts,
 ) -> System<A, Operations<J>> {
-    let system = (0..).zip(scripts).fold(system, |system, (process, script)| operating(system, process, script));
+    let system = (0..).zip(scripts).fold(system, |system, (process, script)| sequential(system, process, script));
     termination(system)
         .always("nothing is refused")
         .history(|operations| !operations.refused)
@@ -32,17 +33,37 @@ pub fn doing<A: Keeping, J: JudgeOfRegisters>(
         })
 }
 
-/// Process 0 requests a read, whether or not its write has completed.
-pub fn hurried<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
-    impatient(termination(system), 0, &[Write(1), Read])
+/// Adds a workload in which process 0 requests a read, whether or not its write has completed. The register must
+/// reject a request in some run.
+pub fn overlapping<A: RegisterActor, J: RegisterChecker>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
+    pipelined(termination(system), 0, &[Write(1), Read])
         .sometimes("a request is refused")
         .history(|operations| operations.refused)
 }
 
-/// The reader crashes, recovers and reads again, while messages are lost and duplicated.
-pub fn restarted_reader<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
-    doing(system, &[&[Write(1)], &[Read, Read]])
+/// Adds a workload in which the reader crashes, recovers and reads again, while messages are lost and duplicated.
+pub fn restarted_reader<A: RegisterActor, J: RegisterChecker>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
+    in_sequence(system, &[&[Write(1)], &[Read, Read]])
         .without_property("operations end")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))
         .crash_recovery(Faults::at_most(1).among([1]))
+}
+
+/// Adds a workload for simulation, in which every process runs `operations` operations in sequence. The first `writers`
+/// processes alternate between writes and reads, and the others read. The system keeps its network and faults.
+///
+/// # Panics
+///
+/// Panics if there are more than 255 writes, because each writes another [`Value`].
+pub fn long<A: RegisterActor, J: RegisterChecker>(
+    system: System<A, Operations<J>>,
+    writers: usize,
+    operations: u8,
+) -> System<A, Operations<J>> {
+    let mut values = 1..=Value::MAX;
+    let mut write = || Write(values.next().expect("the workload has more than 255 writes: use fewer operations"));
+    (0..system.process_count()).fold(system, |system, process| {
+        let operation = |index| if process < writers && index % 2 == 0 { write() } else { Read };
+        sequential(system, process, &Vec::from_iter((0..operations).map(operation)))
+    })
 }

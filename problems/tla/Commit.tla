@@ -1,0 +1,1 @@
+../../tla/commit/Commit.tla

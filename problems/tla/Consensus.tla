@@ -1,0 +1,1 @@
+../../tla/consensus/Consensus.tla

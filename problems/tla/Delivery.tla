@@ -1,0 +1,1 @@
+../../tla/broadcast/Delivery.tla

@@ -1,0 +1,1 @@
+../../tla/register/Histories.tla
