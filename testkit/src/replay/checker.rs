@@ -1,20 +1,21 @@
 //! The interface of recording checkers, and their results.
 
+use crate::conformance;
+use super::Report;
 use synod::runtime::replay::{Error, Place, Records, Replayed};
-use synod_models::conformance::Report;
 
-/// The result of checking the recordings of a cluster.
+/// The result of checking the recordings of a cluster against their actor and its specification.
 #[derive(Debug)]
-pub struct Judgement {
+pub struct Outcome {
     /// The result of replaying each node's recording.
     pub nodes: Vec<Replayed>,
     /// The result of the check against the specification.
     pub spec: Verdict,
 }
 
-impl Judgement {
+impl Outcome {
     /// Returns `true` if no node differs from its actor and the specification check found no error.
-    pub fn is_fine(&self) -> bool {
+    pub fn is_ok(&self) -> bool {
         let spec = match &self.spec {
             Verdict::Judged { report, .. } => report.refusal.is_none(),
             Verdict::NotJudged(_) => true,
@@ -25,9 +26,19 @@ impl Judgement {
 
     /// Returns `true` if the check is incomplete: the start of an incarnation's recording was removed, or the run
     /// exceeds the step limit.
-    pub fn is_cut(&self) -> bool {
+    pub fn is_incomplete(&self) -> bool {
         let spec = matches!(self.spec, Verdict::Judged { steps, taken, .. } if steps < taken);
         spec || self.nodes.iter().any(|node| node.unjudged > 0)
+    }
+
+    /// An alias of [`is_ok`](Self::is_ok).
+    pub fn is_fine(&self) -> bool {
+        self.is_ok()
+    }
+
+    /// An alias of [`is_incomplete`](Self::is_incomplete).
+    pub fn is_cut(&self) -> bool {
+        self.is_incomplete()
     }
 }
 
@@ -43,7 +54,7 @@ pub enum Verdict {
         /// The number of crashes among the checked steps.
         crashes: usize,
         /// The conformance report.
-        report: Box<Report>,
+        report: Box<conformance::Report>,
         /// The location of the step that the specification rejects, if any.
         refused: Option<Place>,
     },
@@ -53,8 +64,8 @@ pub enum Verdict {
     Impossible(String),
 }
 
-/// A checker for the recordings of one algorithm.
-pub trait Judge: Send + Sync {
+/// A checker for the recordings of one algorithm. A [`Replayer`](super::Replayer) is one, for a single type of actor.
+pub trait Checker: Send + Sync {
     /// Returns the algorithm's name, such as `paxos`.
     fn algorithm(&self) -> &'static str;
 
@@ -64,5 +75,14 @@ pub trait Judge: Send + Sync {
     /// # Errors
     ///
     /// Returns an [`Error`] if a recording cannot be read.
-    fn judge(&self, records: &Records, steps: usize) -> Result<Judgement, Error>;
+    fn judge(&self, records: &Records, steps: usize) -> Result<Outcome, Error>;
+
+    /// Runs [`judge`](Self::judge), and the checker's oracles if it has any.
+    ///
+    /// # Errors
+    ///
+    /// Returns an [`Error`] if a recording cannot be read.
+    fn check(&self, records: &Records, steps: usize) -> Result<Report, Error> {
+        self.judge(records, steps).map(Report::from)
+    }
 }

@@ -1,8 +1,11 @@
 //! The recording checker for one type of actor.
 
-use crate::retold::{Ordinal, retold};
-use crate::specification::{FollowSpec, Held, Unheld, embed_specifications};
-use crate::{Judge, Judgement, Verdict};
+use super::oracle::{self, Oracle};
+use super::rerun::{Ordinal, rerun};
+use super::specification::{FollowSpec, SpecError, SpecResult, follow, system_of};
+use super::{Checker, Outcome, ReplayError, Report, Verdict};
+use crate::conformance::Conformance;
+use std::path::Path;
 use std::sync::Arc;
 use synod::event::Module;
 use synod::runtime::Runnable;
@@ -11,6 +14,7 @@ use synod::runtime::replay::{
     Comparison, Error, History, Merged, Record, Records, Replayed, Unmerged, history_with, merge, replay_with,
 };
 use synod::runtime::store::Patch;
+use synod::system::System;
 
 /// With more processes, there are too many quorums to enumerate.
 const PROCESSES_MAX: usize = 9;
@@ -20,21 +24,24 @@ const CRASHES_MAX: usize = u8::MAX as usize;
 
 /// Checks recordings by replaying them with one type of actor.
 ///
-/// Application values are treated as opaque [`Json`](crate::Json), and the number of processes comes from the
-/// recording. Every other setting of the actor must match the one that was recorded.
-pub struct Actor<A: Runnable> {
+/// The number of processes comes from the recording. Every other setting of the actor must match the one that was
+/// recorded.
+pub struct Replayer<A: Runnable> {
     algorithm: &'static str,
     make: Arc<dyn Fn(usize) -> A + Send + Sync>,
     comparison: Comparison<A::Storage>,
-    /// Whether there may be more processes by now than it was made for.
+    /// Whether processes may have joined after the actor was created.
     grows: bool,
     spec: Option<FollowSpec<A>>,
+    oracles: Vec<Box<dyn Oracle<A::Request, A::Indication>>>,
 }
 
-impl<A: Runnable> Actor<A> {
-    /// Creates a checker. `make` creates the actor for a given number of processes.
+impl<A: Runnable> Replayer<A> {
+    /// Creates a checker for nodes that were recorded as `algorithm`. `make` creates the actor for a given number of
+    /// processes.
     pub fn new(algorithm: &'static str, make: impl Fn(usize) -> A + Send + Sync + 'static) -> Self {
-        Actor { algorithm, make: Arc::new(make), comparison: Saving::whole().into(), grows: false, spec: None }
+        let comparison = Saving::whole().into();
+        Replayer { algorithm, make: Arc::new(make), comparison, grows: false, spec: None, oracles: Vec::new() }
     }
 
     /// Expects the recording to contain patches to the actor's storage instead of whole values.
@@ -42,28 +49,47 @@ impl<A: Runnable> Actor<A> {
     where
         A::Storage: Patch,
     {
-        Actor { comparison: Saving::changes().into(), ..self }
+        Replayer { comparison: Saving::changes().into(), ..self }
     }
 
     /// Allows for processes that joined after the actor was created. A recording does not say how many did, so a replay
     /// that differs is retried with smaller initial clusters.
     pub fn with_newcomers(self) -> Self {
-        Actor { grows: true, ..self }
+        Replayer { grows: true, ..self }
     }
 
     /// Ignores timer durations, which each application may configure differently.
     pub fn with_any_durations(self) -> Self {
-        Actor { comparison: self.comparison.without_durations(), ..self }
+        Replayer { comparison: self.comparison.without_durations(), ..self }
     }
 
     /// Ignores indications, for actors whose output depends on the application.
     pub fn with_any_indications(self) -> Self {
-        Actor { comparison: self.comparison.without_indications(), ..self }
+        Replayer { comparison: self.comparison.without_indications(), ..self }
     }
 
-    /// Also checks the merged run of all nodes with `spec`.
-    pub fn with_spec(self, spec: impl Fn(&Merged<A>) -> Result<Held, Unheld> + Send + Sync + 'static) -> Self {
-        Actor { spec: Some(Arc::new(spec)), ..self }
+    /// Also checks the requests and indications of all nodes with `oracle`. A replayer may have several oracles.
+    pub fn with_oracle(mut self, oracle: impl Oracle<A::Request, A::Indication> + 'static) -> Self {
+        self.oracles.push(Box::new(oracle));
+        self
+    }
+
+    /// Also checks the merged run of all nodes against a TLA+ specification.
+    ///
+    /// `conformance` receives a [system](system_of) of the actors that allows the recorded run, and adds the history
+    /// and the refinement mapping, as for model checking. The specification's constants must cover the recorded values.
+    pub fn with_conformance(self, conformance: impl Fn(System<A>) -> Conformance + Send + Sync + 'static) -> Self {
+        let make = self.make.clone();
+        self.with_spec(move |run| {
+            let processes = run.requests.len();
+            follow(&conformance(system_of(System::new((0..processes).map(|_| make(processes))), run)), run)
+        })
+    }
+
+    /// Also checks the merged run of all nodes with `spec`, which usually ends by calling [`follow`]. This is the
+    /// general form of [`with_conformance`](Self::with_conformance).
+    pub fn with_spec(self, spec: impl Fn(&Merged<A>) -> Result<SpecResult, SpecError> + Send + Sync + 'static) -> Self {
+        Replayer { spec: Some(Arc::new(spec)), ..self }
     }
 
     /// Like [`with_spec`](Self::with_spec), for a specification whose values are small numbers. `make` creates the
@@ -71,13 +97,23 @@ impl<A: Runnable> Actor<A> {
     pub fn with_numbered_spec<B: Module<Timer = A::Timer, Random = A::Random>>(
         self,
         make: impl Fn(usize) -> B + Send + Sync + 'static,
-        number: fn(Ordinal, &A::Request) -> Result<B::Request, Unheld>,
-        spec: impl Fn(&Merged<B>) -> Result<Held, Unheld> + Send + Sync + 'static,
+        number: fn(Ordinal, &A::Request) -> Result<B::Request, SpecError>,
+        spec: impl Fn(&Merged<B>) -> Result<SpecResult, SpecError> + Send + Sync + 'static,
     ) -> Self {
-        self.with_spec(move |run| spec(&retold(run, &make, number)?))
+        self.with_spec(move |run| spec(&rerun(run, &make, number)?))
     }
 
-    fn replay(&self, record: &Record) -> Result<Replayed, Error> {
+    /// Checks the recordings in `paths`, which are files or directories. The specification check covers the whole run,
+    /// and each step takes longer than the previous one; [`replay`](super::replay) takes a limit.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the recordings cannot be read, or are those of another algorithm.
+    pub fn replay(&self, paths: impl IntoIterator<Item = impl AsRef<Path>>) -> Result<Report, ReplayError> {
+        super::replay(self, paths, usize::MAX)
+    }
+
+    fn replay_node(&self, record: &Record) -> Result<Replayed, Error> {
         let replayed = replay_with(record, |processes| (self.make)(processes), self.comparison)?;
         if self.grows && replayed.difference.is_some() {
             for founders in 1..PROCESSES_MAX {
@@ -97,7 +133,6 @@ impl<A: Runnable> Actor<A> {
         let Some(spec) = &self.spec else {
             return Verdict::NotJudged(format!("recordings of {} have no mapping to a specification", self.algorithm));
         };
-        embed_specifications();
         let merged = match merge(histories) {
             Ok(merged) => merged,
             Err(Unmerged::Incomplete(missing)) => return Verdict::NotJudged(missing),
@@ -112,30 +147,30 @@ impl<A: Runnable> Actor<A> {
             return Verdict::NotJudged(format!("the specification check supports at most {CRASHES_MAX} crashes"));
         }
         match spec(&merged) {
-            Ok(Held { report, refused }) => {
+            Ok(SpecResult { report, refused }) => {
                 let (steps, crashes) = (merged.steps.len(), merged.crashes);
                 Verdict::Judged { steps, taken, crashes, report: Box::new(report), refused }
             }
-            Err(Unheld::Unknown(why)) => Verdict::NotJudged(why),
-            Err(Unheld::Impossible { place, step }) => {
+            Err(SpecError::Unknown(why)) => Verdict::NotJudged(why),
+            Err(SpecError::Impossible { place, step }) => {
                 Verdict::Impossible(format!("{place}: this step is not enabled in any system of these actors: {step}"))
             }
         }
     }
 }
 
-impl<A: Runnable> Judge for Actor<A> {
+impl<A: Runnable> Checker for Replayer<A> {
     fn algorithm(&self) -> &'static str {
         self.algorithm
     }
 
-    fn judge(&self, records: &Records, steps: usize) -> Result<Judgement, Error> {
+    fn judge(&self, records: &Records, steps: usize) -> Result<Outcome, Error> {
         let mut nodes = Vec::new();
         let mut histories = Vec::new();
         for record in &records.nodes {
-            // What nobody asks for is not kept: a record can be longer than the memory.
+            // Only a specification needs the history, and a recording may not fit in memory.
             if self.spec.is_none() {
-                nodes.push(self.replay(record)?);
+                nodes.push(self.replay_node(record)?);
                 continue;
             }
             let (replayed, past) = history_with(record, |processes| (self.make)(processes), self.comparison)?;
@@ -143,6 +178,11 @@ impl<A: Runnable> Judge for Actor<A> {
             histories.push(past);
         }
         let spec = self.by_the_spec(&nodes, &histories, steps);
-        Ok(Judgement { nodes, spec })
+        Ok(Outcome { nodes, spec })
+    }
+
+    fn check(&self, records: &Records, steps: usize) -> Result<Report, Error> {
+        let outcome = self.judge(records, steps)?;
+        Ok(Report { outcome, oracles: oracle::consult(&self.oracles, records), needs_spec: self.spec.is_some() })
     }
 }

@@ -1,9 +1,9 @@
 //! Reruns a recorded run with numbers in place of application values.
 //!
-//! The models' systems, and their mappings to the specifications, use small distinct numbers as values. The algorithms
-//! behave the same for any values, so a recorded run can be reproduced with numbers.
+//! Systems, and their mappings to specifications, use small distinct numbers as values. If an actor behaves the same
+//! for any values, a recorded run can be reproduced with numbers.
 
-use crate::Unheld;
+use super::SpecError;
 use stateright::actor::Id;
 use std::sync::Arc;
 use synod::event::{Module, processes};
@@ -23,8 +23,8 @@ impl Ordinal {
     ///
     /// # Errors
     ///
-    /// Fails if the position exceeds 255, the largest value in the models' systems.
-    pub fn own(self) -> Result<u8, Unheld> {
+    /// Fails if the position exceeds 255, the largest `u8`.
+    pub fn own(self) -> Result<u8, SpecError> {
         u8::try_from(self.own).map_err(|_| too_many())
     }
 
@@ -33,13 +33,13 @@ impl Ordinal {
     /// # Errors
     ///
     /// Fails if the position exceeds 255.
-    pub fn all(self) -> Result<u8, Unheld> {
+    pub fn all(self) -> Result<u8, SpecError> {
         u8::try_from(self.all).map_err(|_| too_many())
     }
 }
 
-fn too_many() -> Unheld {
-    Unheld::unknown("the specification check supports at most 255 requests")
+fn too_many() -> SpecError {
+    SpecError::unknown("the specification check supports at most 255 requests")
 }
 
 /// Reproduces `run` with the actors that `make` creates. `request` converts each request, and each delivery carries the
@@ -48,17 +48,17 @@ fn too_many() -> Unheld {
 /// # Errors
 ///
 /// Fails if `request` does, or if the new actors behave differently.
-pub(crate) fn retold<A, B>(
+pub(super) fn rerun<A, B>(
     run: &Merged<A>,
     make: impl Fn(usize) -> B,
-    request: impl Fn(Ordinal, &A::Request) -> Result<B::Request, Unheld>,
-) -> Result<Merged<B>, Unheld>
+    request: impl Fn(Ordinal, &A::Request) -> Result<B::Request, SpecError>,
+) -> Result<Merged<B>, SpecError>
 where
     A: Module,
     B: Module<Timer = A::Timer, Random = A::Random>,
 {
     let n = run.requests.len();
-    let mut cluster = Cluster::start((0..n).map(|_| make(n)).collect())?;
+    let mut cluster = Rerun::start((0..n).map(|_| make(n)).collect())?;
     let mut requests = vec![Vec::new(); n];
     let mut steps = Vec::new();
     for (step, origin) in run.steps.iter().zip(&run.origins) {
@@ -77,26 +77,32 @@ where
     Ok(Merged { steps, places, origins, requests, crashes: run.crashes })
 }
 
-fn differs(misuse: Misuse) -> Unheld {
-    Unheld::unknown(misuse.to_string())
+fn differs(misuse: Misuse) -> SpecError {
+    SpecError::unknown(misuse.to_string())
 }
 
-/// Processes that take steps, and what they have sent in each.
-pub(crate) struct Cluster<B: Module> {
+/// Processes that take the steps of a run, for a specification check that needs their states.
+pub struct Rerun<B: Module> {
     actors: Vec<B>,
-    pub(crate) states: Vec<B::State>,
+    /// The state of each process.
+    pub states: Vec<B::State>,
     saved: Vec<Option<B::Storage>>,
-    /// At its first start, by process.
+    /// The messages that each process sent at its first start.
     sent_first: Vec<Vec<(Id, B::Wire)>>,
-    /// By step.
-    pub(crate) sent: Vec<Vec<(Id, B::Wire)>>,
+    /// The messages that each step has sent.
+    pub sent: Vec<Vec<(Id, B::Wire)>>,
 }
 
-impl<B: Module> Cluster<B> {
-    pub(crate) fn start(actors: Vec<B>) -> Result<Self, Unheld> {
+impl<B: Module> Rerun<B> {
+    /// Starts the processes.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an actor violates the contract of a [`Module`].
+    pub fn start(actors: Vec<B>) -> Result<Self, SpecError> {
         let n = actors.len();
         let (sent_first, sent) = (Vec::new(), Vec::new());
-        let mut cluster = Cluster { actors, states: Vec::new(), saved: vec![None; n], sent_first, sent };
+        let mut cluster = Rerun { actors, states: Vec::new(), saved: vec![None; n], sent_first, sent };
         for id in processes(n) {
             let (state, effects) = start(&cluster.actors[usize::from(id)], id, n, &None).map_err(differs)?;
             cluster.states.push(state);
@@ -111,14 +117,14 @@ impl<B: Module> Cluster<B> {
         &self,
         step: &Action<A>,
         origin: Option<Origin>,
-        ask: impl FnOnce(Id, &A::Request) -> Result<B::Request, Unheld>,
-    ) -> Result<Action<B>, Unheld> {
+        ask: impl FnOnce(Id, &A::Request) -> Result<B::Request, SpecError>,
+    ) -> Result<Action<B>, SpecError> {
         Ok(match step {
             Step::Deliver { envelope, .. } => {
                 let (from, to) = (envelope.from, envelope.to);
                 let message = origin.and_then(|origin| self.message(from, origin));
                 let reason = "the actors behave differently once the requests are made distinct";
-                let message = message.ok_or_else(|| Unheld::unknown(reason))?;
+                let message = message.ok_or_else(|| SpecError::unknown(reason))?;
                 Step::Deliver { envelope: Arc::new(Envelope { from, to, message }), kept: false, death: None }
             }
             Step::Act { process, local, .. } => {
@@ -140,7 +146,12 @@ impl<B: Module> Cluster<B> {
         sent.get(place).map(|(_, message)| message.clone())
     }
 
-    pub(crate) fn take(&mut self, step: &Action<B>) -> Result<(), Unheld> {
+    /// Takes a step.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an actor violates the contract of a [`Module`].
+    pub fn take(&mut self, step: &Action<B>) -> Result<(), SpecError> {
         let sent = match step {
             Step::Deliver { envelope, .. } => {
                 let Envelope { from, to, message } = (**envelope).clone();
@@ -153,7 +164,7 @@ impl<B: Module> Cluster<B> {
         Ok(())
     }
 
-    fn act(&mut self, id: Id, local: &LocalOf<B>) -> Result<Vec<(Id, B::Wire)>, Unheld> {
+    fn act(&mut self, id: Id, local: &LocalOf<B>) -> Result<Vec<(Id, B::Wire)>, SpecError> {
         let input = match local.clone() {
             Local::Request(request) => Input::Request(request),
             Local::Timeout(timer) => Input::Timeout(timer),
@@ -169,7 +180,7 @@ impl<B: Module> Cluster<B> {
         self.react(id, input)
     }
 
-    fn react(&mut self, id: Id, input: InputOf<B>) -> Result<Vec<(Id, B::Wire)>, Unheld> {
+    fn react(&mut self, id: Id, input: InputOf<B>) -> Result<Vec<(Id, B::Wire)>, SpecError> {
         let place = usize::from(id);
         let reaction = react(&self.actors[place], id, self.actors.len(), &self.states[place], input);
         let (state, effects) = reaction.map_err(differs)?;

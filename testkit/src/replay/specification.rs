@@ -1,26 +1,26 @@
 //! Checks the merged run of a cluster against a TLA+ specification.
 
+use crate::conformance::{Conformance, NotAStep, Report};
 use std::sync::Arc;
 use synod::event::{Data, Module};
 use synod::runtime::replay::{Merged, Place};
 use synod::system::{Action, AnyStep, Limit, Local, LocalOf, Network, Script, Step, System};
-use synod_models::conformance::{self, Conformance, NotAStep, Report};
 
 /// The result of checking a run against the specification.
 #[derive(Debug)]
-pub struct Held {
+pub struct SpecResult {
     /// The conformance report.
     pub report: Report,
     /// The location of the step that the specification rejects, if any.
     pub refused: Option<Place>,
 }
 
-/// Holds a run against the spec.
-pub(crate) type FollowSpec<A> = Arc<dyn Fn(&Merged<A>) -> Result<Held, Unheld> + Send + Sync>;
+/// Checks a run against a specification.
+pub(super) type FollowSpec<A> = Arc<dyn Fn(&Merged<A>) -> Result<SpecResult, SpecError> + Send + Sync>;
 
 /// The reason why a run was not checked against the specification, or only in part.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Unheld {
+pub enum SpecError {
     /// The run uses something that the specification does not model.
     Unknown(String),
     /// The run has a step that is not enabled in any system of these actors.
@@ -32,16 +32,20 @@ pub enum Unheld {
     },
 }
 
-impl Unheld {
-    /// The spec does not know this.
-    pub(crate) fn unknown(what: impl Into<String>) -> Self {
-        Unheld::Unknown(what.into())
+impl SpecError {
+    /// Creates the error for a run that uses something that the specification does not model.
+    pub fn unknown(what: impl Into<String>) -> Self {
+        SpecError::Unknown(what.into())
     }
 }
 
-/// The system of which this is a run: any network, as many crashes as there were, and applications that ask for what
-/// was asked.
-pub(crate) fn of_the_run<A: Module, H: Data>(system: System<A, H>, run: &Merged<A>) -> System<A, H> {
+/// Configures `system` to allow `run`: unlimited network faults, the recorded crashes, and the recorded requests as
+/// scripts.
+///
+/// # Panics
+///
+/// Panics if the run has more than 255 crashes.
+pub fn system_of<A: Module, H: Data>(system: System<A, H>, run: &Merged<A>) -> System<A, H> {
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     let system = system.network(network).crash_recovery(crashes(run));
     run.requests.iter().enumerate().fold(system, |system, (process, requests)| {
@@ -49,34 +53,37 @@ pub(crate) fn of_the_run<A: Module, H: Data>(system: System<A, H>, run: &Merged<
     })
 }
 
-/// The crashes of a run as a budget, because the specs count them.
-pub(crate) fn crashes<A: Module>(run: &Merged<A>) -> u8 {
-    u8::try_from(run.crashes).expect("no more crashes than a system has room for")
+/// Returns the number of crashes in `run`, as the budget of a system.
+///
+/// # Panics
+///
+/// Panics if the run has more than 255 crashes. A [`Replayer`](super::Replayer) checks no such run.
+pub fn crashes<A: Module>(run: &Merged<A>) -> u8 {
+    u8::try_from(run.crashes).expect("a system allows at most 255 crashes")
 }
 
-/// Holds the steps of a run against the spec.
-pub(crate) fn follow<A: Module>(conformance: &Conformance, run: &Merged<A>) -> Result<Held, Unheld> {
+/// Checks the steps of `run` against a specification.
+///
+/// # Errors
+///
+/// Fails if the system of `conformance` does not allow a step.
+pub fn follow<A: Module>(conformance: &Conformance, run: &Merged<A>) -> Result<SpecResult, SpecError> {
     let steps: Vec<_> = run.steps.iter().map(AnyStep::of::<A>).collect();
     let held = conformance.follow(&steps).map(|report| {
         let refused = report.refusal.as_ref().and_then(|refusal| run.places.get(refusal.place).cloned());
-        Held { report, refused }
+        SpecResult { report, refused }
     });
     held.map_err(|NotAStep { place, step }| match by_itself::<A>(&run.steps[place]) {
-        // That an answer is missing is all that keeps an application from asking,
+        // Only a missing response disables a request,
         Some(Local::Request(_)) => {
-            Unheld::unknown("an application did not wait for a response, but the specification requires it")
+            SpecError::unknown("an application did not wait for a response, but the specification requires it")
         }
-        // and a limit all that keeps a timer from running out.
-        Some(Local::Timeout(_)) => Unheld::unknown("a timer fires more often than the specification check supports"),
-        _ => Unheld::Impossible { place: run.places[place].clone(), step },
+        // and only a limit on firings disables a timer.
+        Some(Local::Timeout(_)) => SpecError::unknown("a timer fires more often than the specification check supports"),
+        _ => SpecError::Impossible { place: run.places[place].clone(), step },
     })
 }
 
 fn by_itself<A: Module>(step: &Action<A>) -> Option<&LocalOf<A>> {
     if let Step::Act { local, .. } = step { Some(local) } else { None }
-}
-
-/// Makes conformance checks use the specifications that are compiled into this package.
-pub(crate) fn embed_specifications() {
-    conformance::embed(include!(concat!(env!("OUT_DIR"), "/tla.rs")));
 }

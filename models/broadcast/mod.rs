@@ -1,0 +1,46 @@
+//! Models of broadcast. The properties and workloads are those of [`synod_problems::broadcast`].
+
+pub mod agreed;
+pub mod best_effort;
+pub mod causal;
+#[cfg(test)]
+mod cost;
+pub mod delivery;
+pub mod eager;
+pub mod fifo;
+pub mod full_history;
+pub mod gossip;
+pub mod happens;
+pub mod logged;
+pub mod rounds;
+pub mod runs;
+pub mod sequencer;
+pub mod spec;
+pub mod stamped;
+pub mod uniform;
+
+pub use synod_problems::broadcast::{
+    BroadcastActor as Broadcasting, Deliveries, Messages, Order, Payload, RelayActor as Relaying, Sequence, agreement,
+    agreement_eventually, atomic_system as in_total_order, causal_system as ordered_system,
+    delivery_eventually as everything_arrives_eventually, fifo_order, script as broadcasting, system,
+    total_order_system as totally_ordered_system, uniform_agreement, uniform_agreement_eventually, validity,
+    validity_eventually,
+};
+
+/// Calls a macro with the names of all broadcasts that need no application snapshots, in the order of the library's
+/// table. Adding a name here is enough for its systems to be listed, checked, simulated, explored and benchmarked, and
+/// for its recordings to be checked.
+#[macro_export]
+macro_rules! broadcasts {
+    ($then:ident) => {
+        $then! { best_effort eager gossip uniform fifo causal sequencer stamped agreed rounds }
+    };
+}
+
+/// Returns the family's algorithms.
+pub fn algorithms() -> Vec<crate::Algorithm> {
+    macro_rules! algorithms {
+        ($($name:ident)*) => { vec![$($name::algorithm(),)* logged::algorithm(), full_history::algorithm()] };
+    }
+    broadcasts!(algorithms)
+}

@@ -1,0 +1,38 @@
+//! Models of consensus. The properties and workloads are those of [`synod_problems::consensus`].
+
+use synod::event::Data;
+
+pub mod arbiter;
+pub mod ben_or;
+pub mod first_delivered;
+pub mod multi_paxos;
+pub mod paxos;
+pub mod raft;
+pub mod runs;
+pub mod spec;
+
+pub use synod_problems::consensus::{ConsensusActor as Deciding, Decisions, Value, system};
+
+/// Returns the algorithms of this family.
+pub fn algorithms() -> Vec<crate::Algorithm> {
+    vec![
+        arbiter::algorithm(),
+        first_delivered::algorithm(),
+        paxos::algorithm(),
+        multi_paxos::algorithm(),
+        raft::algorithm(),
+        ben_or::algorithm(),
+    ]
+}
+
+/// A value that has a name in the specifications.
+pub trait Word: Data {
+    /// Returns the value's name.
+    fn word(&self) -> String;
+}
+
+impl Word for Value {
+    fn word(&self) -> String {
+        ["x", "y", "z"][usize::from(*self) - 1].to_string()
+    }
+}
