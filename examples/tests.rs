@@ -43,6 +43,22 @@ fn a_lease_outlives_its_holder_and_its_grantor_despite_wrong_clocks() {
 }
 
 #[test]
+fn a_users_tool_replays_recordings_with_a_specification_and_an_oracle() {
+    let (program, directory) = (env!("CARGO_BIN_EXE_problem"), tempfile::tempdir().expect("a directory"));
+    let path = directory.path().to_str().expect("text");
+    run_with(program, &["test", path]);
+    let text = run_with(program, &["replay", "mine", path]);
+    assert_eq!(text.matches("the replay matches").count(), 3, "{text}");
+    assert!(text.contains("with no crash: allowed\noracle: ") && text.ends_with(" events: accepted\n"), "{text}");
+    let json = run_with(program, &["replay", "mine", path, "--json"]);
+    assert!(json.lines().last().is_some_and(|line| line.starts_with("{\"oracle\":\"accepted\"")), "{json}");
+
+    fs::remove_file(directory.path().join("node-2.life-1.part-0.ndjson")).expect("it was recorded");
+    let exit = |name| Command::new(program).args(["replay", name, path]).output().expect("it starts").status.code();
+    assert_eq!([exit("mine"), exit("yours")], [Some(3), Some(2)]);
+}
+
+#[test]
 fn ntp_has_no_default_server() {
     let ended = Command::new(env!("CARGO_BIN_EXE_ntp")).output().expect("it starts");
     let error = String::from_utf8_lossy(&ended.stderr);

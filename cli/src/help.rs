@@ -96,4 +96,17 @@ Examples:
   synod simulate paxos/two_ballots --json
   synod simulate paxos --runs 1000 --shard 3/8 --json         the third of eight shards",
     ),
+    (
+        "replay",
+        "\
+Examples:
+  synod replay paxos /var/log/orders                every recording in a directory
+  synod replay paxos node-0.life-1.part-0.ndjson    the recording of one node
+  synod replay paxos node-*.ndjson --json           one line of JSON per node, and one for the spec
+
+A recording does not contain the actor's settings, so it is replayed with the actor from
+models/nodes/table.rs. An actor with other quorums, keys, shards or layers may differ for that
+reason alone: check it with your own program (synod_testkit::replay). No source checkout is needed,
+and a skipped specification check is not a failure.",
+    ),
 ];

@@ -6,12 +6,11 @@
 
 mod help;
 mod history;
-mod replay;
 
 use clap::Subcommand;
 use std::process::ExitCode;
 use synod_kv::{exit, output};
-use synod_tool::{Algorithms, Exit, Output, Refusal, Tool, amount, nearest, select, svg_file, text};
+use synod_tool::{Algorithms, Exit, Output, Refusal, Tool, amount, svg_file, text};
 
 /// Each mutant after its algorithm, whether or not it is compiled in.
 #[cfg_attr(feature = "mutants", allow(dead_code))]
@@ -21,8 +20,6 @@ const MUTANTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/variants.rs
 enum Command {
     #[command(flatten)]
     Store(synod_kv::Command),
-    /// Check node recordings against the actor and the TLA+ specification
-    Replay(replay::Replay),
     /// Check a client history against a consistency model
     #[command(name = "check-history", visible_alias = "judge")]
     Judge(history::Judge),
@@ -40,13 +37,12 @@ fn tool() -> Tool {
     let tool =
         Tool::new(synod_models::algorithms).external_mutants(MUTANTS, || synod_tool::complete::run_with("mutants"));
     let tool = tool.name("synod").version(env!("CARGO_PKG_VERSION")).about(help::ABOUT).after_help(help::AFTER);
-    tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).commands(run)
+    tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).commands(run).replay(synod_replay::judges)
 }
 
-fn run(command: Command, algorithms: Algorithms, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+fn run(command: Command, _: Algorithms, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     match command {
         Command::Store(command) => command.run(out),
-        Command::Replay(args) => replay::run(&args, &algorithms.build()?, out),
         Command::Judge(args) => history::run(&args, out),
     }
 }

@@ -13,20 +13,23 @@
 //! ```
 
 use super::{Linking, Messages, Payload, Traffic};
-use crate::broadcast::delivery::{Numbers, problem};
 use crate::conformance::Conformance;
 use crate::conformance::value::*;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use synod::event::processes;
 use synod::system::System;
+use synod_problems::broadcast::spec::Numbers;
 use tla_eval::{State, Value};
 
 /// Returns a check that `system` conforms to `Delivery`, with the delivery order of the TLC configuration `run`, in
 /// which processes recover. Each process must send its payloads in non-decreasing order.
 pub fn conformance<A: Linking>(run: &'static str, system: System<A, Traffic>) -> Conformance {
-    let receivers: Vec<_> = processes(system.process_count()).map(only).collect();
-    problem(run, system, receivers, |view| state(view.history))
+    let count = system.process_count();
+    Conformance::new("Delivery", run, system, |view| state(view.history))
+        .constant("N", number(count))
+        .constant("Receivers", set(processes(count).map(only)))
+        .constant("Messages", by_process(vec![number(u8::MAX); count]))
 }
 
 fn only(receiver: Id) -> Value {

@@ -5,6 +5,7 @@ use serde_json::value::RawValue;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
+use synod_problems::nodes::Numbered;
 
 /// A value of an application: a string, or whatever other JSON stands for a value in a record.
 ///
@@ -19,14 +20,22 @@ pub struct Payload {
 impl Payload {
     /// Creates a string that begins with a number, padded to `size` bytes.
     pub fn numbered(number: u64, size: usize) -> Self {
-        let digits = number.to_string();
-        let padding = ".".repeat(size.saturating_sub(digits.len()));
-        Payload { text: (digits + &padding).into(), is_json: false }
+        Payload { text: String::numbered(number, size).into(), is_json: false }
     }
 
     /// Returns the number with which the value begins; 0 if there is none.
     pub fn number(&self) -> u64 {
         self.text.split('.').next().and_then(|digits| digits.parse().ok()).unwrap_or_default()
+    }
+}
+
+impl Numbered for Payload {
+    fn numbered(number: u64, bytes: usize) -> Self {
+        Payload::numbered(number, bytes)
+    }
+
+    fn number(&self) -> u64 {
+        Payload::number(self)
     }
 }
 

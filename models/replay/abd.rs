@@ -1,9 +1,8 @@
 //! Checks recordings of the ABD register against `tla/register/Abd.tla`.
 
-use crate::either::Either;
+use crate::Either;
 use crate::lossy::without_timers;
-use crate::retold::Ordinal;
-use crate::specification::{crashes, follow};
+use synod_testkit::replay::{Ordinal, crashes, follow};
 use crate::{Actor, Held, Json, Unheld};
 use synod::consistency::Operation;
 use synod::quorum::Majority;

@@ -4,8 +4,7 @@
 //! its sender.
 
 use crate::lossy::{above_links, is_own_initiative};
-use crate::retold::Ordinal;
-use crate::specification::follow;
+use synod_testkit::replay::{Ordinal, follow};
 use crate::{Actor, Either, Held, Json, Judge, Unheld};
 use synod::broadcast::Broadcast;
 use synod::event::Module;

@@ -35,6 +35,7 @@ impl Judge for Deployed {
     }
 
     fn judge(&self, records: &Records, steps: usize) -> Result<Judgement, Error> {
+        embed_specifications();
         let Some(protocol) = &self.protocol else { return self.by_table(records, steps) };
         let first = protocol.judge(records, steps);
         if is_judged(&first) {
@@ -124,7 +125,6 @@ fn replay(row: &Deployment, links: Links, indications: bool, records: &Records) 
 
 /// Checks the first requests and indications against the specification of the problem.
 fn by_problem(problem: Problem, records: &Records, steps: usize) -> Verdict {
-    embed_specifications();
     let observations = match observe(records) {
         Ok(observations) => observations,
         Err(Unmerged::Incomplete(missing)) => return Verdict::NotJudged(missing),

@@ -6,7 +6,7 @@
 //! into this package, so no source checkout is needed.
 //!
 //! The table supplies the settings that a recording lacks: quorum systems, keys, shard placement and state machines. A
-//! recording made with other settings may differ from its replay; use [`Actor`] in your own program to check it.
+//! recording made with other settings may differ from its replay; check it with [`synod_testkit::replay`].
 //!
 //! For the following algorithms, messages are also checked, against the specification of the protocol. If a recording
 //! uses something that this specification does not model, it is checked against the problem's specification instead.
@@ -31,27 +31,22 @@
 //! values. Programs that only model-check systems need not compile it.
 
 pub mod abd;
-mod actor;
 pub mod broadcast;
 mod deployed;
-mod either;
 mod json;
-mod judgement;
 mod lossy;
 pub mod paxos;
 pub mod perfect;
 pub mod problem;
 pub mod raft;
-mod retold;
 mod specification;
 pub mod two_phase;
 
-pub use actor::Actor;
-pub use either::Either;
 pub use json::Json;
-pub use judgement::{Judge, Judgement, Verdict};
-pub use retold::Ordinal;
-pub use specification::{Held, Unheld};
+pub use synod_testkit::replay::{
+    Checker as Judge, Either, Ordinal, Outcome as Judgement, Replayer as Actor, SpecError as Unheld, SpecResult as Held,
+    Verdict,
+};
 
 use synod::quorum::Majority;
 use synod::service::key_value::{keyspace_server, paxos_server, replica};

@@ -1,6 +1,6 @@
 //! Checks recordings of Paxos against `tla/consensus/Paxos.tla`.
 
-use crate::specification::{follow, of_the_run};
+use synod_testkit::replay::{follow, system_of};
 use crate::{Actor, Held, Json, Unheld};
 use synod::consensus::Propose;
 use synod::consensus::paxos::Paxos;
@@ -42,7 +42,7 @@ pub fn hold<V: Word, A: Module<Request = Propose<V>>>(
     let processes = run.requests.len();
     let system = System::new((0..processes).map(|_| make(processes)));
     let asked = |requests: &Vec<A::Request>| tuple(requests.iter().map(|Propose(own)| value(Some(own.clone()))));
-    let conformance = in_the_words_of("MCPaxosOneCrash", of_the_run(system, run))
+    let conformance = in_the_words_of("MCPaxosOneCrash", system_of(system, run))
         .constant("N", number(processes))
         .constant("ReadQuorums", majorities(processes))
         .constant("WriteQuorums", majorities(processes))

@@ -1,7 +1,6 @@
 //! Checks recordings of perfect links, with no layer above them, against `tla/link/Perfect.tla`.
 
-use crate::retold::Ordinal;
-use crate::specification::{crashes, follow};
+use synod_testkit::replay::{Ordinal, crashes, follow};
 use crate::{Actor, Held, Json, Unheld};
 use stateright::actor::Id;
 use synod::link::Send;

@@ -1,7 +1,6 @@
 //! Checks recordings of Raft against `tla/consensus/Raft.tla`.
 
-use crate::retold::{Cluster, Ordinal};
-use crate::specification::{crashes, follow};
+use synod_testkit::replay::{Rerun, Ordinal, crashes, follow};
 use crate::{Actor, Either, Held, Json, Unheld};
 use synod::consensus::raft::{Configuration, Payload, Raft, Request, StateMachine};
 use synod::event::processes;
@@ -72,7 +71,7 @@ fn hold(run: &Merged<Server>) -> Result<Held, Unheld> {
     let servers = || (0..count).map(|_| servers::<Journal>(count)).collect();
     let held = follow(&replicating(servers(), &run.requests, crashes(run)), run)?;
     match &held.report.refusal {
-        Some(refusal) if takes_several(Cluster::start(servers())?, &run.steps[..=refusal.place])? => {
+        Some(refusal) if takes_several(Rerun::start(servers())?, &run.steps[..=refusal.place])? => {
             Err(Unheld::unknown("a leader appends a batch of commands, but the specification appends one at a time"))
         }
         _ => Ok(held),
@@ -80,7 +79,7 @@ fn hold(run: &Merged<Server>) -> Result<Held, Unheld> {
 }
 
 /// Whether a leader adds several commands to its log in the last of these steps.
-fn takes_several(mut cluster: Cluster<Server>, steps: &[Action<Server>]) -> Result<bool, Unheld> {
+fn takes_several(mut cluster: Rerun<Server>, steps: &[Action<Server>]) -> Result<bool, Unheld> {
     let commands =
         |server: &Known| server.durable.log.iter().filter(|entry| matches!(entry.payload, Payload::Command(_))).count();
     let mut before = Vec::new();
@@ -103,7 +102,7 @@ mod tests {
     use synod::system::{Envelope, Local, LocalOf, Step};
 
     /// Two servers, and what they have done so far.
-    struct Two(Cluster<Server>, Vec<Action<Server>>);
+    struct Two(Rerun<Server>, Vec<Action<Server>>);
 
     impl Two {
         fn take(&mut self, step: Action<Server>) {
@@ -129,7 +128,7 @@ mod tests {
     /// The spec's leaders would refuse that, though nothing is wrong.
     #[test]
     fn several_commands_at_once_are_unknown_to_the_spec() {
-        let mut two = Two(Cluster::start(vec![servers(2), servers(2)]).unwrap(), Vec::new());
+        let mut two = Two(Rerun::start(vec![servers(2), servers(2)]).unwrap(), Vec::new());
         two.act(0, Local::Timeout(Timer::Election));
         two.talk(0);
         let requests = [1, 2].map(|command| Request::Propose { number: command.into(), command });

@@ -1,6 +1,6 @@
 //! Checks recordings of two-phase commit, with all their transactions, against `tla/commit/TwoPhase.tla`.
 
-use crate::specification::{follow, of_the_run};
+use synod_testkit::replay::{follow, system_of};
 use crate::{Actor, Held, Unheld};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -36,7 +36,7 @@ pub fn hold<A: Committing>(committing: Words<A>, make: impl Fn(usize) -> A, run:
     let transactions = transactions(&run.requests).map_err(Unheld::Unknown)?;
     let processes = run.requests.len();
     let system = commit::system((0..processes).map(|_| make(processes)));
-    let conformance = committing(of_the_run(system, run), run.crashes, &transactions);
+    let conformance = committing(system_of(system, run), run.crashes, &transactions);
     follow(&conformance, run)
 }
 

@@ -7,8 +7,11 @@ mod explorable;
 pub mod live;
 mod mutant;
 mod names;
+pub mod replay;
 pub mod share;
 mod systems;
+#[doc(hidden)]
+pub mod text;
 
 pub use algorithm::Algorithm;
 pub use case::{Case, Expectation};

@@ -14,6 +14,7 @@ mod mutants;
 mod panics;
 mod program;
 mod progress;
+mod recordings;
 mod search;
 mod shard;
 mod simulate;

@@ -1,17 +1,6 @@
 //! Formats numbers and lists for display.
 
-/// Returns a number with its digits in groups of three: 1,234,567.
-pub fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::with_capacity(digits.len() + digits.len() / 3);
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
+pub use synod_testkit::text::{counted, grouped};
 
 /// Returns an amount of memory, in the largest unit of which there is at least one.
 pub fn memory(bytes: u64) -> String {
@@ -21,16 +10,6 @@ pub fn memory(bytes: u64) -> String {
         0x10_0000..0x4000_0000 => format!("{:.0} MiB", kib / 1024.0),
         _ => format!("{:.1} GiB", kib / 1024.0 / 1024.0),
     }
-}
-
-/// Returns a number with its noun: "1 step", "5 steps", "2 properties".
-pub fn counted(number: u64, thing: &str) -> String {
-    let things = match thing.strip_suffix('y') {
-        _ if number == 1 => thing.to_string(),
-        Some(stem) => format!("{stem}ies"),
-        None => format!("{thing}s"),
-    };
-    format!("{} {things}", grouped(number))
 }
 
 /// Returns "1 step", "5 steps".

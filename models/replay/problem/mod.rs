@@ -54,15 +54,7 @@ use synod_nodes::value::{Indication, Request};
 use tla_eval::{State, Value};
 
 /// An event of a history.
-#[derive(Clone, Debug)]
-pub struct Entry<R = Request, I = Indication> {
-    /// The event's index in the original history.
-    pub at: usize,
-    /// The node's id.
-    pub node: usize,
-    /// The event.
-    pub event: Observed<R, I>,
-}
+pub type Entry<R = Request, I = Indication> = synod_testkit::replay::Entry<R, I>;
 
 /// The reason why a history is not mapped to a specification.
 #[derive(Clone, Debug, PartialEq, Eq)]

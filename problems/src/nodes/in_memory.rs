@@ -9,17 +9,18 @@ use synod::runtime::{Handle, Node, Runnable};
 /// Starts nodes with an in-memory transport and in-memory storage, which record their steps to a directory.
 pub struct InMemory<A: Runnable> {
     name: String,
-    actors: Vec<A>,
+    make: Box<dyn Fn(usize) -> A + Send + Sync>,
     stores: Vec<Memory<A::Storage>>,
     hub: Hub<A::Wire>,
     directory: PathBuf,
 }
 
 impl<A: Runnable> InMemory<A> {
-    /// Creates a cluster with one node for each of `actors`. The recordings carry `name` as their algorithm.
-    pub fn new(name: impl Into<String>, actors: Vec<A>, directory: impl Into<PathBuf>) -> Self {
-        let stores = actors.iter().map(|_| Memory::new()).collect();
-        InMemory { name: name.into(), actors, stores, hub: Hub::new(), directory: directory.into() }
+    /// Creates a cluster of `nodes` nodes. `make` creates the actor for a given number of processes. The recordings
+    /// carry `name` as their algorithm.
+    pub fn new(name: impl Into<String>, nodes: usize, make: impl Fn(usize) -> A + Send + Sync + 'static, directory: impl Into<PathBuf>) -> Self {
+        let stores = (0..nodes).map(|_| Memory::new()).collect();
+        InMemory { name: name.into(), make: Box::new(make), stores, hub: Hub::new(), directory: directory.into() }
     }
 
     /// Starts `node`, or restarts it with what it has saved.
@@ -32,7 +33,8 @@ impl<A: Runnable> InMemory<A> {
     ///
     /// Panics if there is no such node.
     pub async fn start(&self, node: usize) -> Result<Handle<A::Request, A::Indication>, Error> {
-        let builder = Node::builder(self.actors[node].clone()).id(node).processes(self.actors.len());
+        let nodes = self.stores.len();
+        let builder = Node::builder((self.make)(nodes)).id(node).processes(nodes);
         let builder = builder.transport(self.hub.transport()).store(self.stores[node].clone());
         let started = builder.recorded_as(&self.name).record_in(&self.directory).start().await;
         started.map_err(|error| Error::Node { node, error })
@@ -45,7 +47,7 @@ impl<A: Runnable> InMemory<A> {
     /// Fails if a node cannot start.
     pub async fn start_all(&self) -> Result<Vec<Handle<A::Request, A::Indication>>, Error> {
         let mut handles = Vec::new();
-        for node in 0..self.actors.len() {
+        for node in 0..self.stores.len() {
             handles.push(self.start(node).await?);
         }
         Ok(handles)

@@ -12,7 +12,7 @@
 //! # #[tokio::main(flavor = "current_thread")]
 //! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! let directory = tempfile::tempdir()?;
-//! let cluster = InMemory::new("my_broadcast", vec![MyBroadcast::<u64>::new(3); 3], directory.path());
+//! let cluster = InMemory::new("my_broadcast", 3, MyBroadcast::<u64>::new, directory.path());
 //! let mut driver = Driver::new(cluster.start_all().await?, NodeWorkload::new(Reliability::Reliable));
 //! assert_eq!(driver.run(100).await?, 100);
 //! driver.shutdown().await?;

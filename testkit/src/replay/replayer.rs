@@ -103,6 +103,11 @@ impl<A: Runnable> Replayer<A> {
         self.with_spec(move |run| spec(&rerun(run, &make, number)?))
     }
 
+    /// Erases the type of the actor, for a list of checkers.
+    pub fn boxed(self) -> Box<dyn Checker> {
+        Box::new(self)
+    }
+
     /// Checks the recordings in `paths`, which are files or directories. The specification check covers the whole run,
     /// and each step takes longer than the previous one; [`replay`](super::replay) takes a limit.
     ///

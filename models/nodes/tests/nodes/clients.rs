@@ -2,111 +2,52 @@
 
 use crate::cluster::{Cluster, NODES};
 use serde::Serialize;
-use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::ops::{Deref, DerefMut};
+use std::time::Duration;
 use synod::event::Data;
-use synod::random::Random;
 use synod::runtime::replay::Observed;
 use synod_nodes::Payload;
 use synod_nodes::value::{Indication, Request};
+use synod_problems::nodes;
 use synod_replay::problem::Entry;
 
-/// The time for which a client waits after a refusal.
-const PAUSE: Duration = Duration::from_millis(20);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Status {
-    Up,
-    /// The node will restart.
-    Down,
-    Gone,
-}
-
-/// An operation that has begun at a node, and whose effect some nodes have yet to indicate.
-#[derive(Debug)]
-pub struct Operation {
-    origin: usize,
-    awaited: BTreeSet<usize>,
-}
+pub use synod_problems::nodes::Status;
 
 pub struct Clients {
     pub cluster: Cluster,
     /// A request is added before it is made and an indication after, so the order respects real time.
     pub history: Vec<Entry>,
-    pub status: [Status; NODES],
-    pub open: BTreeMap<u64, Operation>,
-    pub completed: usize,
-    /// The size of payloads.
-    pub bytes: usize,
     /// The largest number of open operations.
     pub in_flight: usize,
-    pub random: Random,
-    last: u64,
-    paused: [Option<Instant>; NODES],
+    operations: nodes::Clients,
+}
+
+impl Deref for Clients {
+    type Target = nodes::Clients;
+
+    fn deref(&self) -> &nodes::Clients {
+        &self.operations
+    }
+}
+
+impl DerefMut for Clients {
+    fn deref_mut(&mut self) -> &mut nodes::Clients {
+        &mut self.operations
+    }
 }
 
 impl Clients {
     pub fn new(cluster: Cluster) -> Self {
-        Clients {
-            cluster,
-            history: Vec::new(),
-            status: [Status::Up; NODES],
-            open: BTreeMap::new(),
-            completed: 0,
-            bytes: 16,
-            in_flight: 3,
-            random: Random::new(1),
-            last: 0,
-            paused: [None; NODES],
-        }
-    }
-
-    pub fn up(&self) -> Vec<usize> {
-        (0..NODES).filter(|node| self.status[*node] == Status::Up).collect()
-    }
-
-    /// Returns the other nodes that are up or will restart, in random order.
-    pub fn peers(&mut self, node: usize) -> Vec<usize> {
-        let mut peers: Vec<_> = (0..NODES).filter(|peer| *peer != node && self.status[*peer] != Status::Gone).collect();
-        self.random.shuffle(&mut peers);
-        peers
+        Clients { cluster, history: Vec::new(), in_flight: 3, operations: nodes::Clients::new(NODES) }
     }
 
     pub fn payload(&self, operation: u64) -> Payload {
-        Payload::numbered(operation, self.bytes)
+        self.value(operation)
     }
 
-    /// Opens an operation, and returns its number. It is given up if `origin` stops.
-    pub fn begin(&mut self, origin: usize, awaited: impl IntoIterator<Item = usize>) -> u64 {
-        self.last += 1;
-        self.open.insert(self.last, Operation { origin, awaited: awaited.into_iter().collect() });
-        self.last
-    }
-
-    /// Returns the first open operation that has begun at a node.
-    pub fn open_at(&self, node: usize) -> Option<u64> {
-        self.open.iter().find(|(_, operation)| operation.origin == node).map(|(number, _)| *number)
-    }
-
-    /// Notes that a node has indicated the effect of an operation.
-    pub fn reach(&mut self, number: u64, node: usize) {
-        let Some(operation) = self.open.get_mut(&number) else { return };
-        operation.awaited.remove(&node);
-        if operation.awaited.is_empty() {
-            self.open.remove(&number);
-            self.completed += 1;
-        }
-    }
-
-    /// Closes an operation that does not count as progress.
-    pub fn refuse(&mut self, number: u64) {
-        if let Some(operation) = self.open.remove(&number) {
-            self.paused[operation.origin] = Some(Instant::now() + PAUSE);
-        }
-    }
-
-    pub fn is_paused(&self, node: usize) -> bool {
-        self.paused[node].is_some_and(|until| Instant::now() < until)
+    /// Makes a request, if a workload has returned one. Returns whether it has.
+    pub fn request_any(&mut self, node: usize, request: Option<impl Data + Serialize>) -> bool {
+        request.map(|request| self.request(node, request)).is_some()
     }
 
     pub fn request(&mut self, node: usize, request: impl Data + Serialize) {
@@ -128,13 +69,9 @@ impl Clients {
     }
 
     pub fn kill(&mut self, node: usize, status: Status) {
-        self.status[node] = status;
+        self.stop(node, status);
         self.note(node, Observed::Stop);
         self.cluster.kill(node);
-        self.open.retain(|_, operation| {
-            operation.awaited.remove(&node);
-            operation.origin != node && !operation.awaited.is_empty()
-        });
     }
 
     pub fn restart(&mut self, nodes: &[usize]) {

@@ -158,7 +158,7 @@ impl Run {
             if self.clients.completed > completed {
                 (completed, progressed) = (self.clients.completed, Instant::now());
             } else if progressed.elapsed() > self.stall {
-                let Clients { open, .. } = &self.clients;
+                let open = &self.clients.open;
                 let (count, first) = (open.len(), open.iter().take(5).collect::<Vec<_>>());
                 let lag = self.workload.lag(&self.clients).unwrap_or_default();
                 return Err(format!(

@@ -1,14 +1,16 @@
-//! Links and broadcasts.
+//! Links, and broadcasts with the workload and the oracle of `synod-problems`.
 
-use super::{Checks, Workload, value};
+use super::{Checks, Workload, consult, converted, value};
 use crate::clients::Clients;
 use crate::cluster::NODES;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use synod::broadcast::{Broadcast, logged};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use synod::broadcast::{self, Broadcast, logged};
 use synod::link::{Deliver, Send};
-use synod::runtime::replay::Observed::{Indication, Request, Restart};
+use synod::runtime::replay::Observed::{Indication, Request};
 use synod_nodes::problem::{Order, Reach};
 use synod_nodes::{Payload, value};
+use synod_problems::broadcast::{DeliveryOrder, NodeWorkload, Oracle, Reliability};
+use synod_problems::nodes;
 use synod_replay::problem::Entry;
 use synod_replay::problem::delivery::{self, Delivered, Sent};
 
@@ -54,59 +56,43 @@ fn check_links(once: bool, order: Order, history: &[Entry<Sent, Delivered>]) -> 
 
 pub struct Broadcasts {
     order: Order,
-    reach: Reach,
     logged: bool,
-    /// The messages that the last incarnation of each node has delivered.
-    delivered: [HashSet<u64>; NODES],
+    workload: Box<dyn nodes::Workload<Broadcast<Payload>, broadcast::Deliver<Payload>>>,
 }
 
 impl Broadcasts {
     pub fn new(order: Order, reach: Reach, logged: bool) -> Self {
-        Broadcasts { order, reach, logged, delivered: Default::default() }
+        let reliability = match reach {
+            Reach::Probable => Reliability::Probabilistic,
+            Reach::Validity => Reliability::BestEffort,
+            Reach::Agreement => Reliability::Reliable,
+            Reach::Uniform => Reliability::Uniform,
+        };
+        Broadcasts { order, logged, workload: Box::new(NodeWorkload::new(reliability)) }
     }
 }
 
 impl Workload for Broadcasts {
     fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
-        let number = clients.begin(node, if self.reach == Reach::Probable { vec![node] } else { clients.up() });
-        let payload = clients.payload(number);
+        let request = self.workload.offer(clients, node);
         match self.logged {
-            true => clients.request(node, logged::Request::<_, Payload>::Broadcast(payload)),
-            false => clients.request(node, Broadcast(payload)),
+            true => clients.request_any(node, request.map(|it| logged::Request::<_, Payload>::Broadcast(it.0))),
+            false => clients.request_any(node, request),
         }
-        true
     }
 
     fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
-        for Delivered(_, payload) in delivery::deliveries(self.logged, indication) {
-            self.delivered[node].insert(payload.number());
-            clients.reach(payload.number(), node);
+        for delivered in delivery::deliveries(self.logged, indication) {
+            self.workload.on_indication(clients, node, &deliver(&delivered));
         }
     }
 
     fn on_restart(&mut self, _clients: &mut Clients, node: usize) {
-        // Both broadcasts that survive restarts deliver everything again, and keep what they had delivered.
-        self.delivered[node].clear();
+        self.workload.on_restart(node);
     }
 
     fn lag(&self, clients: &Clients) -> Option<String> {
-        let sources = match self.reach {
-            Reach::Probable => {
-                // Each sender has delivered its own, so more deliveries than operations show that gossip spreads.
-                let deliveries: usize = self.delivered.iter().map(HashSet::len).sum();
-                return (deliveries <= clients.completed).then(|| "no message has spread".to_string());
-            }
-            Reach::Validity => return None,
-            Reach::Agreement => clients.up(),
-            Reach::Uniform => (0..NODES).collect(),
-        };
-        let most = sources.iter().map(|source| self.delivered[*source].len()).max()?.max(clients.completed);
-        let lacks = |node: &usize| {
-            let own = &self.delivered[*node];
-            own.len() < most || sources.iter().any(|source| !self.delivered[*source].is_subset(own))
-        };
-        let node = clients.up().into_iter().min_by_key(|node| self.delivered[*node].len()).filter(lacks)?;
-        Some(format!("node {node} has delivered {} messages of {most}", self.delivered[node].len()))
+        self.workload.lag(clients)
     }
 
     fn check(&self, history: &[Entry]) -> Result<(), String> {
@@ -114,61 +100,20 @@ impl Workload for Broadcasts {
     }
 }
 
-/// The broadcasts of one incarnation of a node.
-type Stream = (usize, usize);
-
-struct Message<'h> {
-    payload: &'h Payload,
-    stream: Stream,
-    /// The number of earlier messages in its stream.
-    place: usize,
-    /// The number of messages of each stream that the sender had delivered.
-    past: Vec<(Stream, usize)>,
-}
-
-#[derive(Default)]
-struct Incarnation {
-    number: usize,
-    sent: usize,
-    delivered: HashSet<u64>,
-    counts: BTreeMap<Stream, usize>,
+fn deliver(Delivered(sender, payload): &Delivered) -> broadcast::Deliver<Payload> {
+    broadcast::Deliver { sender: (*sender).into(), payload: payload.clone() }
 }
 
 fn check_broadcast(order: Order, history: &[Entry<Sent, Delivered>]) -> Result<(), String> {
-    let is_causal = matches!(order, Order::Causal | Order::TotalCausal);
-    let is_total = matches!(order, Order::Total | Order::TotalCausal);
-    let (mut messages, mut sequence) = (HashMap::new(), Vec::new());
-    let mut nodes: [Incarnation; NODES] = Default::default();
-    for entry @ Entry { node, event, .. } in history {
-        let own = &mut nodes[*node];
-        match event {
-            Request(Sent(_, payload)) => {
-                let past = own.counts.iter().map(|(stream, count)| (*stream, *count)).collect();
-                messages
-                    .insert(payload.number(), Message { payload, stream: (*node, own.number), place: own.sent, past });
-                own.sent += 1;
-            }
-            Indication(Delivered(from, payload)) => {
-                let number = payload.number();
-                let sent = messages.get(&number).filter(|sent| sent.stream.0 == *from && sent.payload == payload);
-                let Some(message) = sent else { return Err(super::violated("no creation", entry)) };
-                require!(own.delivered.insert(number), entry, "no duplication");
-                let count = |stream| own.counts.get(stream).copied().unwrap_or_default();
-                let is_next = count(&message.stream) == message.place;
-                require!(is_next || !(is_causal || order == Order::Fifo), entry, "FIFO order");
-                let has_past = message.past.iter().all(|(stream, before)| count(stream) >= *before);
-                require!(has_past || !is_causal, entry, "causal order");
-                *own.counts.entry(message.stream).or_default() += 1;
-                if own.delivered.len() > sequence.len() {
-                    sequence.push(number);
-                }
-                require!(sequence[own.delivered.len() - 1] == number || !is_total, entry, "total order");
-            }
-            Restart => *own = Incarnation { number: own.number + 1, ..Default::default() },
-            _ => {}
-        }
-    }
-    Ok(())
+    let history = converted(history, |Sent(_, payload)| Some(Broadcast(payload.clone())), |it| Some(deliver(it)));
+    let orders: &[_] = match order {
+        Order::None => &[DeliveryOrder::Any],
+        Order::Fifo => &[DeliveryOrder::Fifo],
+        Order::Causal => &[DeliveryOrder::Causal],
+        Order::Total => &[DeliveryOrder::Total],
+        Order::TotalCausal => &[DeliveryOrder::Total, DeliveryOrder::Causal],
+    };
+    orders.iter().try_for_each(|order| consult(Oracle::new(*order), &history))
 }
 
 pub fn rejects_links() {

@@ -1,17 +1,18 @@
-//! Registers and shared memory.
+//! Registers and shared memory. The workload, and the oracle for each register, are those of `synod-problems`.
 
-use super::{Checks, Workload, value};
+use super::{Checks, Workload, consult, converted, value};
 use crate::clients::Clients;
 use crate::cluster::NODES;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use synod::consistency::models::{Model, POSITIONS, Recorded, satisfies};
-use synod::consistency::recorded::{self, Judgement, Outcome, Recorder};
-use synod::consistency::{self, Call, Judge, Object, Operation, Regular, Safe, linearizable};
+use synod::consistency::Object;
 use synod::register;
-use synod::runtime::replay::Observed::{Indication, Request, Stop};
+use synod::runtime::replay::Observed::{Indication, Request};
 use synod::stack::Keyed;
 use synod_nodes::problem::{Cells, Consistency, SERVER};
 use synod_nodes::{Payload, value};
+use synod_problems::nodes::{self, Workload as _};
+use synod_problems::register::{self as problem, NodeWorkload, Oracle};
 use synod_replay::problem::Entry;
 use synod_replay::problem::memory::{self, Access, Answer};
 
@@ -20,35 +21,34 @@ pub struct Accesses {
     pub consistency: Consistency,
 }
 
+impl Accesses {
+    fn workload(&self) -> impl nodes::Workload<register::Request<Payload>, register::Indication<Payload>> {
+        match self.cells {
+            Cells::OneWriter | Cells::Bits => NodeWorkload::single_writer(SERVER),
+            _ => NodeWorkload::multi_writer(),
+        }
+    }
+}
+
 impl Workload for Accesses {
     fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
-        if clients.open_at(node).is_some() {
-            return false;
-        }
-        let number = clients.begin(node, [node]);
-        let has_one_writer = matches!(self.cells, Cells::OneWriter | Cells::Bits);
-        let writes = if has_one_writer { node == SERVER } else { clients.random.below(2) == 0 };
-        let request = match writes {
-            true => register::Request::Write { number, value: clients.payload(number) },
-            false => register::Request::Read { number },
-        };
-        if self.cells == Cells::Keyed {
-            let key = value(clients.random.below(2) as u64);
-            clients.request(node, Keyed { key, what: request });
-        } else if self.cells == Cells::Bits {
-            let write = register::Request::Write { number, value: number as u8 };
-            clients.request(node, if writes { write } else { register::Request::Read { number } });
-        } else {
-            clients.request(node, request);
+        let Some(request) = self.workload().offer(clients, node) else { return false };
+        match (self.cells, request) {
+            (Cells::Keyed, what) => {
+                let key = value(clients.random.below(2) as u64);
+                clients.request(node, Keyed { key, what });
+            }
+            (Cells::Bits, register::Request::Write { number, .. }) => {
+                clients.request(node, register::Request::Write { number, value: number as u8 });
+            }
+            (Cells::Bits, read) => clients.request(node, register::Request::<u8>::Read { number: read.number() }),
+            (_, request) => clients.request(node, request),
         }
         true
     }
 
     fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
-        match memory::answer(self.cells, NODES, indication) {
-            Answer(number, Some(_)) => clients.reach(number, node),
-            Answer(number, None) => clients.refuse(number),
-        }
+        self.workload().on_indication(clients, node, &response(&memory::answer(self.cells, NODES, indication)));
     }
 
     fn check(&self, history: &[Entry]) -> Result<(), String> {
@@ -90,45 +90,43 @@ impl Object for Memory {
 
 /// If `mixes`, a read may return a value that was never written.
 fn check(consistency: Consistency, mixes: bool, history: &[Entry<Access, Answer>]) -> Result<(), String> {
-    match consistency {
-        Consistency::Safe => judged::<Safe<u64>>("safety", mixes, history),
-        Consistency::Regular => judged::<Regular<u64>>("regularity", mixes, history),
-        Consistency::Atomic if history.iter().any(is_scanned) => check_scans(history),
-        Consistency::Atomic => check_registers(history),
+    let oracle = Oracle::new(match consistency {
+        Consistency::Safe => problem::Consistency::Safe,
+        Consistency::Regular => problem::Consistency::Regular,
+        Consistency::Atomic if history.iter().any(is_scanned) => return check_scans(history),
+        Consistency::Atomic => problem::Consistency::Atomic,
+    });
+    let oracle = if mixes { oracle.allowing_creation() } else { oracle };
+    let key_of = |entry: &Entry<Access, Answer>| match &entry.event {
+        Request(access) => Some((access.number, access.key.clone())),
+        _ => None,
+    };
+    let keys: HashMap<_, _> = history.iter().filter_map(key_of).collect();
+    BTreeSet::from_iter(keys.values()).into_iter().try_for_each(|key| {
+        let is_concerned = |number| keys.get(&number).is_none_or(|own| own == key);
+        let requests = |access: &Access| is_concerned(access.number).then(|| request(access));
+        consult(oracle, &converted(history, requests, |answer| is_concerned(answer.0).then(|| response(answer))))
+    })
+}
+
+fn request(&Access { number, ref write, .. }: &Access) -> register::Request<Payload> {
+    match write {
+        Some((_, value)) => register::Request::Write { number, value: value.clone() },
+        None => register::Request::Read { number },
+    }
+}
+
+/// Of a scan, the response has only the first cell.
+fn response(&Answer(number, ref outcome): &Answer) -> register::Indication<Payload> {
+    match outcome.as_ref().map(|found| found.first()) {
+        None => register::Indication::Refused { number, reason: register::Refusal::Busy },
+        Some(None) => register::Indication::Written { number },
+        Some(Some(value)) => register::Indication::Value { number, value: value.clone() },
     }
 }
 
 fn is_scanned(entry: &Entry<Access, Answer>) -> bool {
     matches!(entry.event, Request(Access { cells: 2.., .. }))
-}
-
-/// Unlike a [`Judge`], the checker of recorded histories stays fast when crashes have left many writes open.
-fn check_registers(history: &[Entry<Access, Answer>]) -> Result<(), String> {
-    let (mut recorder, mut tickets) = (Recorder::<_, _>::default(), HashMap::new());
-    for entry in history {
-        match &entry.event {
-            Request(Access { number, key, write, .. }) => {
-                let access = write.as_ref().map_or(recorded::Access::Read, |(_, value)| recorded::Access::Write(value));
-                tickets.insert(*number, recorder.call(*number, key, access));
-            }
-            Indication(Answer(number, outcome)) => {
-                let Some(ticket) = tickets.remove(number) else {
-                    return Err(super::violated("no answer without a request", entry));
-                };
-                match outcome.as_ref().map(|found| found.first()) {
-                    None => recorder.refuse(ticket),
-                    Some(None) => recorder.answer(ticket, Outcome::Done { version: None }),
-                    Some(Some(None)) => recorder.answer(ticket, Outcome::Nothing),
-                    Some(Some(Some(value))) => recorder.answer(ticket, Outcome::Found { value, version: None }),
-                }
-            }
-            _ => {}
-        }
-    }
-    match linearizable(&recorder.records()) {
-        Ok(Judgement::Linearizable) => Ok(()),
-        other => Err(format!("atomicity is violated, or undecided: {other:?}")),
-    }
 }
 
 fn check_scans(history: &[Entry<Access, Answer>]) -> Result<(), String> {
@@ -182,45 +180,6 @@ fn are_scans_atomic(history: &[Entry<Access, Answer>]) -> Result<bool, String> {
     Ok(true)
 }
 
-fn judged<J>(property: &str, mixes: bool, history: &[Entry<Access, Answer>]) -> Result<(), String>
-where
-    J: Judge<Operation = Operation<u64>, Answer = consistency::Answer<u64>> + Default,
-{
-    let answer = |found: &[Option<Payload>]| {
-        found.first().map_or(consistency::Answer::Written, |value| consistency::Answer::Value(number_of(value)))
-    };
-    let (mut judges, mut keys, mut written) = (BTreeMap::<_, J>::new(), HashMap::new(), HashSet::new());
-    for entry @ Entry { node, event, .. } in history {
-        let process = (*node).into();
-        match event {
-            Request(Access { number, key, write, .. }) => {
-                keys.insert(*number, key);
-                written.extend(write.iter().map(|(_, value)| value));
-                let operation = write.as_ref().map_or(Operation::Read, |(_, value)| Operation::Write(value.number()));
-                judges.entry(key).or_default().call(Call { process, number: *number }, operation);
-            }
-            Indication(Answer(number, outcome)) => {
-                let is_written = outcome.iter().flatten().flatten().all(|value| written.contains(value));
-                require!(is_written || mixes, entry, "no creation");
-                let Some(judge) = keys.remove(number).and_then(|key| judges.get_mut(key)) else {
-                    return Err(super::violated("no answer without a request", entry));
-                };
-                let call = Call { process, number: *number };
-                match outcome {
-                    Some(found) => judge.answer(call, answer(found)),
-                    None => judge.refuse(call),
-                }
-                if !judge.is_satisfied() {
-                    return Err(super::violated(property, entry));
-                }
-            }
-            Stop => judges.values_mut().for_each(|judge| judge.crash(process)),
-            _ => {}
-        }
-    }
-    Ok(())
-}
-
 fn number_of(value: &Option<Payload>) -> Option<u64> {
     value.as_ref().map(Payload::number)
 }
@@ -246,7 +205,7 @@ fn find(node: usize, number: u64, found: &[Option<u64>]) -> Event {
 pub fn rejects_registers() {
     let (write, read) = (|number| access(0, number, 1, Some(0)), |number| access(1, number, 1, None));
     let written = |number| find(0, number, &[]);
-    reject(Consistency::Safe, "safety", &[write(1), written(1), read(2), find(1, 2, &[None])]);
+    reject(Consistency::Safe, "safeness", &[write(1), written(1), read(2), find(1, 2, &[None])]);
     reject(Consistency::Regular, "regularity", &[write(1), written(1), write(2), read(3), find(1, 3, &[None])]);
     reject(
         Consistency::Atomic,

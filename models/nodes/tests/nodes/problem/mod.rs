@@ -38,6 +38,7 @@ use synod_nodes::Payload;
 use synod_nodes::problem::Problem;
 use synod_nodes::value::Indication;
 use synod_replay::problem::{Entry, Mapped, Unmapped};
+use synod_testkit::replay::{Oracle, OracleError};
 
 /// The applications of a problem. A run checks progress by waiting for their operations, and safety by the oracle.
 pub trait Workload {
@@ -117,8 +118,31 @@ pub const ORACLES: [(&str, fn()); 23] = [
     ("batch", batch::rejects),
 ];
 
-fn violated(property: &str, Entry { at, node, event }: &Entry<impl Debug, impl Debug>) -> String {
-    format!("{property} is violated by event {at}, at node {node}: {:.500}", format!("{event:?}"))
+fn violated(property: &str, entry: &Entry<impl Debug, impl Debug>) -> String {
+    OracleError::violated(property, entry).to_string()
+}
+
+/// Checks a history with an oracle of `synod-problems`.
+fn consult<R, I>(oracle: impl Oracle<R, I>, history: &[Entry<R, I>]) -> Result<(), String> {
+    oracle.check(history).map_err(|error| error.to_string())
+}
+
+/// Converts the requests and indications of a history, and leaves out those for which there is no result.
+fn converted<R, I, S, J>(
+    history: &[Entry<R, I>],
+    request: impl Fn(&R) -> Option<S>,
+    indication: impl Fn(&I) -> Option<J>,
+) -> Vec<Entry<S, J>> {
+    let convert = |Entry { at, node, event }: &Entry<R, I>| {
+        let event = match event {
+            Observed::Request(asked) => Observed::Request(request(asked)?),
+            Observed::Indication(told) => Observed::Indication(indication(told)?),
+            Observed::Restart => Observed::Restart,
+            _ => Observed::Stop,
+        };
+        Some(Entry { at: *at, node: *node, event })
+    };
+    history.iter().filter_map(convert).collect()
 }
 
 fn value(number: u64) -> Payload {
