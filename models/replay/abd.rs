@@ -2,7 +2,6 @@
 
 use crate::Either;
 use crate::lossy::without_timers;
-use synod_testkit::replay::{Ordinal, crashes, follow};
 use crate::{Actor, Held, Json, Unheld};
 use synod::consistency::Operation;
 use synod::quorum::Majority;
@@ -12,6 +11,7 @@ use synod::runtime::replay::Merged;
 use synod_models::conformance::Conformance;
 use synod_models::register::abd::spec::sharing;
 use synod_models::register::{Keeping, Value};
+use synod_testkit::replay::{Ordinal, crashes, follow};
 
 /// Returns the checker for a multi-writer atomic register with majority quorums, with or without retransmission.
 pub fn judge() -> Either<Stubborn<Json, Majority>, Abd<Json, Majority>> {

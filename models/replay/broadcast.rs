@@ -4,7 +4,6 @@
 //! its sender.
 
 use crate::lossy::{above_links, is_own_initiative};
-use synod_testkit::replay::{Ordinal, follow};
 use crate::{Actor, Either, Held, Json, Judge, Unheld};
 use synod::broadcast::Broadcast;
 use synod::event::Module;
@@ -13,6 +12,7 @@ use synod::runtime::Runnable;
 use synod::runtime::replay::Merged;
 use synod_models::broadcast::{self as models, Broadcasting, Payload};
 use synod_models::conformance::Conformance;
+use synod_testkit::replay::{Ordinal, follow};
 
 /// Returns a checker for each broadcast algorithm.
 pub fn judges() -> Vec<Box<dyn Judge>> {

@@ -44,8 +44,8 @@ pub mod two_phase;
 
 pub use json::Json;
 pub use synod_testkit::replay::{
-    Checker as Judge, Either, Ordinal, Outcome as Judgement, Replayer as Actor, SpecError as Unheld, SpecResult as Held,
-    Verdict,
+    Checker as Judge, Either, Ordinal, Outcome as Judgement, Replayer as Actor, SpecError as Unheld,
+    SpecResult as Held, Verdict,
 };
 
 use synod::quorum::Majority;

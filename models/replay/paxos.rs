@@ -1,6 +1,5 @@
 //! Checks recordings of Paxos against `tla/consensus/Paxos.tla`.
 
-use synod_testkit::replay::{follow, system_of};
 use crate::{Actor, Held, Json, Unheld};
 use synod::consensus::Propose;
 use synod::consensus::paxos::Paxos;
@@ -12,6 +11,7 @@ use synod_models::conformance::Conformance;
 use synod_models::conformance::value::*;
 use synod_models::consensus::Word;
 use synod_models::consensus::paxos::spec::{in_the_words_of, value};
+use synod_testkit::replay::{follow, system_of};
 
 /// Returns the checker for Paxos with majority quorums and values of any type.
 pub fn judge() -> Actor<Paxos<Json, Majority>> {

@@ -1,6 +1,5 @@
 //! Checks recordings of perfect links, with no layer above them, against `tla/link/Perfect.tla`.
 
-use synod_testkit::replay::{Ordinal, crashes, follow};
 use crate::{Actor, Held, Json, Unheld};
 use stateright::actor::Id;
 use synod::link::Send;
@@ -9,6 +8,7 @@ use synod::runtime::replay::Merged;
 use synod_models::conformance::Conformance;
 use synod_models::link::perfect::spec::sending;
 use synod_models::link::{Linking, Payload};
+use synod_testkit::replay::{Ordinal, crashes, follow};
 
 /// Returns the checker for perfect links with the default window.
 pub fn judge() -> Actor<PerfectLinks<Json>> {

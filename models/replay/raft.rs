@@ -1,6 +1,5 @@
 //! Checks recordings of Raft against `tla/consensus/Raft.tla`.
 
-use synod_testkit::replay::{Rerun, Ordinal, crashes, follow};
 use crate::{Actor, Either, Held, Json, Unheld};
 use synod::consensus::raft::{Configuration, Payload, Raft, Request, StateMachine};
 use synod::event::processes;
@@ -8,6 +7,7 @@ use synod::runtime::replay::Merged;
 use synod::system::Action;
 use synod_models::consensus::raft::spec::replicating;
 use synod_models::consensus::raft::{Journal, Known, Server};
+use synod_testkit::replay::{Ordinal, Rerun, crashes, follow};
 
 /// Returns the checker for Raft with default settings, with or without `check_quorum`. The application's state machine
 /// is not available here, so indications are ignored.

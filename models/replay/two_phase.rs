@@ -1,6 +1,5 @@
 //! Checks recordings of two-phase commit, with all their transactions, against `tla/commit/TwoPhase.tla`.
 
-use synod_testkit::replay::{follow, system_of};
 use crate::{Actor, Held, Unheld};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -15,6 +14,7 @@ use synod_models::commit;
 use synod_models::commit::two_phase::spec::committing;
 use synod_models::commit::{Committing, Outcomes};
 use synod_models::conformance::Conformance;
+use synod_testkit::replay::{follow, system_of};
 
 /// Returns the checker for two-phase commit with any timeouts.
 pub fn judge() -> Actor<TwoPhase> {

@@ -19,4 +19,3 @@ pub mod commit;
 pub mod consensus;
 pub mod nodes;
 pub mod register;
-mod specification;

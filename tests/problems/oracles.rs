@@ -12,7 +12,10 @@ use synod_problems::register::Consistency;
 use synod_testkit::replay::{Entry, Oracle, OracleError};
 
 /// Returns "accepted", "undecided", or the property that the last event violates.
-fn verdict<R: Clone + Debug, I: Clone + Debug>(oracle: impl Oracle<R, I>, events: &[(usize, Observed<R, I>)]) -> String {
+fn verdict<R: Clone + Debug, I: Clone + Debug>(
+    oracle: impl Oracle<R, I>,
+    events: &[(usize, Observed<R, I>)],
+) -> String {
     let entries = events.iter().cloned().enumerate();
     match oracle.check(&Vec::from_iter(entries.map(|(at, (node, event))| Entry { at, node, event }))) {
         Ok(()) => "accepted".to_string(),
@@ -103,7 +106,8 @@ fn only_the_first_vote_of_an_incarnation_counts() {
     let begin = (0, Request(commit::Request::Commit { number: 1, participants: [1.into()].into_iter().collect() }));
     let vote = |vote| (1, Request(commit::Request::Vote { transaction, vote }));
     let commits = (0, Indication(commit::Indication::Decided { transaction, decision: Decision::Commit }));
-    let after = |events: &[_]| verdict(synod_problems::commit::Oracle, &[events, std::slice::from_ref(&commits)].concat());
+    let after =
+        |events: &[_]| verdict(synod_problems::commit::Oracle, &[events, std::slice::from_ref(&commits)].concat());
     assert_eq!(after(&[vote(Vote::Yes), begin.clone(), vote(Vote::No)]), "accepted");
     assert_eq!(after(&[vote(Vote::Yes)]), "validity");
     assert_eq!(after(&[begin.clone(), vote(Vote::No), vote(Vote::Yes)]), "validity");

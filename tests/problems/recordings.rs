@@ -34,7 +34,11 @@ async fn record<A: Runnable + Clone>(
     directory
 }
 
-fn replayed<A: Runnable + Clone>(actor: A, oracle: impl Oracle<A::Request, A::Indication> + 'static, from: &TempDir) -> Report {
+fn replayed<A: Runnable + Clone>(
+    actor: A,
+    oracle: impl Oracle<A::Request, A::Indication> + 'static,
+    from: &TempDir,
+) -> Report {
     Replayer::new("mine", move |_| actor.clone()).with_oracle(oracle).replay([from]).unwrap()
 }
 

@@ -109,7 +109,11 @@ fn run(
 }
 
 /// Returns the checker for `name`, which may be an alias of one of `algorithms`. A checker need not be among them.
-fn chosen<'a>(checkers: &'a [Box<dyn Checker>], algorithms: &[Algorithm], name: &str) -> Result<&'a dyn Checker, Refusal> {
+fn chosen<'a>(
+    checkers: &'a [Box<dyn Checker>],
+    algorithms: &[Algorithm],
+    name: &str,
+) -> Result<&'a dyn Checker, Refusal> {
     let named = |name: &str| checkers.iter().find(|checker| plain(checker.algorithm()) == plain(name));
     let checker = named(Algorithm::find(algorithms, name).map_or(name, |algorithm| algorithm.name));
     checker.map(Box::as_ref).ok_or_else(|| {

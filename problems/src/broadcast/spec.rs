@@ -5,7 +5,6 @@
 //! must be permanent.
 
 use super::{BroadcastActor, Deliveries, DeliveryOrder, Payload};
-use crate::specification::conformance_to;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -49,7 +48,11 @@ pub fn scripted<A: BroadcastActor>(actors: Vec<A>, network: Network, scripts: &[
     })
 }
 
-fn mapped<A: BroadcastActor, H: Data>(order: DeliveryOrder, system: System<A, H>, state: fn(&H) -> State) -> Conformance {
+fn mapped<A: BroadcastActor, H: Data>(
+    order: DeliveryOrder,
+    system: System<A, H>,
+    state: fn(&H) -> State,
+) -> Conformance {
     let (run, order) = match order {
         DeliveryOrder::Any => ("MCDelivery", "none"),
         DeliveryOrder::Fifo => ("MCDeliverySender", "sender"),
@@ -57,7 +60,8 @@ fn mapped<A: BroadcastActor, H: Data>(order: DeliveryOrder, system: System<A, H>
         DeliveryOrder::Total => ("MCDeliveryTotal", "total"),
     };
     let processes = system.process_count();
-    conformance_to("Delivery", SOURCE, run, system, move |view| state(view.history))
+    Conformance::from_modules("Delivery", &[("Delivery", SOURCE)], system, move |view| state(view.history))
+        .named(run)
         .constant("N", number(processes))
         .constant("Receivers", set([everybody(processes)]))
         .constant("Messages", by_process(vec![number(u8::MAX); processes]))
@@ -153,13 +157,13 @@ impl<'a, M: Ord> Numbers<'a, M> {
 mod tests {
     use super::super::{script, system};
     use super::*;
-    use synod_testkit::conformance::Report;
     use synod::broadcast::best_effort::BestEffort;
     use synod::broadcast::causal::{Causal, Clocked};
     use synod::broadcast::eager::Eager;
     use synod::broadcast::uniform::Uniform;
     use synod::quorum::Majority;
     use synod::stack::{Layer, Outputs, Stack};
+    use synod_testkit::conformance::Report;
 
     /// One of three processes broadcasts twice and another once, and any one stops.
     fn three_messages<A: BroadcastActor>(actors: Vec<A>) -> System<A, Deliveries> {
@@ -186,7 +190,8 @@ mod tests {
     fn broadcasts_without_an_order_conform() {
         let best_effort = conformance_of(DeliveryOrder::Any, three_messages(vec![BestEffort::new(3); 3])).explore();
         let eager = conformance_of(DeliveryOrder::Any, three_messages(vec![Eager::new(3); 3])).explore();
-        let uniform = conformance_of(DeliveryOrder::Any, three_messages(vec![Uniform::new(Majority::new(3)); 3])).explore();
+        let uniform =
+            conformance_of(DeliveryOrder::Any, three_messages(vec![Uniform::new(Majority::new(3)); 3])).explore();
         // Of k messages, those of others are delivered or not: 4^k, over all that may have been broadcast so far 105.
         // Or somebody has stopped: the one who only listens, or a sender, perhaps before it delivered what it broadcast
         // last.

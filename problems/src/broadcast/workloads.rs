@@ -4,11 +4,11 @@
 //! reachability properties.
 
 use super::{BroadcastActor, Deliveries, delivery_eventually, reachability, script};
-use synod_testkit::live;
 use synod::event::Module;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{self, Linked};
 use synod::system::{Faults, Network, System};
+use synod_testkit::live;
 
 /// Adds a workload for two processes: one broadcasts, and both may crash.
 pub fn pair<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
@@ -19,7 +19,8 @@ pub fn pair<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliv
 /// Adds a workload for three processes: two broadcast, and any `crashes` (one or two) may crash.
 pub fn two_senders<A: BroadcastActor>(system: System<A, Deliveries>, crashes: u8) -> System<A, Deliveries> {
     let system = script(script(system.crash_stop(crashes), 0, [1]), 1, [2]);
-    let system = reachability::sender_crashes(reachability::partial_broadcast(reachability::sender_crash(system)), crashes);
+    let system =
+        reachability::sender_crashes(reachability::partial_broadcast(reachability::sender_crash(system)), crashes);
     reachability::all_delivered(system, 2)
 }
 

@@ -1,11 +1,10 @@
 //! Conformance to `Commit.tla`, the abstract specification of atomic commit.
 
 use super::{CommitActor, Outcomes};
-use synod_testkit::conformance::Conformance;
-use synod_testkit::conformance::value::*;
-use crate::specification::conformance_to;
 use std::fmt::Debug;
 use synod::system::System;
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use tla_eval::{State, Value};
 
 /// The source of `Commit.tla`.
@@ -15,7 +14,8 @@ pub const SOURCE: &str = include_str!("../../tla/Commit.tla");
 /// [`voting`](super::workloads::voting). The specification describes a single transaction.
 pub fn conformance<A: CommitActor>(participants: &[usize], system: System<A, Outcomes>) -> Conformance {
     let processes = system.process_count();
-    conformance_to("Commit", SOURCE, "MCCommit", system, move |view| state(view.history, processes))
+    Conformance::from_modules("Commit", &[("Commit", SOURCE)], system, move |view| state(view.history, processes))
+        .named("MCCommit")
         .constant("N", number(processes))
         .constant("Participants", set(participants.iter().copied().map(number)))
 }

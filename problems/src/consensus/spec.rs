@@ -1,12 +1,11 @@
 //! Conformance to `Consensus.tla`, the abstract specification of consensus.
 
 use super::{ConsensusActor, Value};
-use synod_testkit::conformance::value::*;
-use synod_testkit::conformance::{Conformance, Suite};
-use crate::specification::conformance_to;
 use std::collections::BTreeSet;
 use synod::consensus::{Decide, Propose};
 use synod::system::{Life, Network, Observation, ObservationOf, Script, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
 
 /// The source of `Consensus.tla`.
@@ -37,7 +36,12 @@ impl Outcomes {
 ///
 /// `steps` is the number of distinct specification steps that the two-process system takes. `besides` describes the
 /// algorithm's stuttering steps.
-pub fn suite<A: ConsensusActor>(group: fn(usize) -> Vec<A>, network: Network, steps: u64, besides: &'static str) -> Suite {
+pub fn suite<A: ConsensusActor>(
+    group: fn(usize) -> Vec<A>,
+    network: Network,
+    steps: u64,
+    besides: &'static str,
+) -> Suite {
     let deciding = |processes: usize| {
         let system = System::new(group(processes)).network(network.clone()).crash_stop(processes as u8);
         conformance(system.script(0, Script::at_any_time([Propose(1)])).script(1, Script::at_any_time([Propose(2)])))
@@ -53,7 +57,8 @@ pub fn conformance<A: ConsensusActor>(system: System<A>) -> Conformance {
     let decided = vec![BTreeSet::new(); processes];
     let first = Outcomes { proposed: BTreeSet::new(), decided };
     let system = system.observing(first, |outcomes: &mut Outcomes, seen| outcomes.observe::<A>(seen));
-    conformance_to("Consensus", SOURCE, "MCConsensusTwo", system, state)
+    Conformance::from_modules("Consensus", &[("Consensus", SOURCE)], system, state)
+        .named("MCConsensusTwo")
         .constant("N", number(processes))
         .constant("Values", set((0..=Value::MAX).map(number)))
 }

@@ -18,7 +18,12 @@ pub struct InMemory<A: Runnable> {
 impl<A: Runnable> InMemory<A> {
     /// Creates a cluster of `nodes` nodes. `make` creates the actor for a given number of processes. The recordings
     /// carry `name` as their algorithm.
-    pub fn new(name: impl Into<String>, nodes: usize, make: impl Fn(usize) -> A + Send + Sync + 'static, directory: impl Into<PathBuf>) -> Self {
+    pub fn new(
+        name: impl Into<String>,
+        nodes: usize,
+        make: impl Fn(usize) -> A + Send + Sync + 'static,
+        directory: impl Into<PathBuf>,
+    ) -> Self {
         let stores = (0..nodes).map(|_| Memory::new()).collect();
         InMemory { name: name.into(), make: Box::new(make), stores, hub: Hub::new(), directory: directory.into() }
     }

@@ -56,7 +56,10 @@ impl<V: Eq + Hash + Debug> replay::Oracle<Request<V>, Indication<V>> for Oracle 
 
 impl Oracle {
     /// Pairs responses with requests, and leaves out the rejected operations, which must have no effect.
-    fn steps<'h, V: Eq + Hash + Debug>(&self, history: &'h [Event<V>]) -> Result<Vec<(Step, &'h Event<V>)>, OracleError> {
+    fn steps<'h, V: Eq + Hash + Debug>(
+        &self,
+        history: &'h [Event<V>],
+    ) -> Result<Vec<(Step, &'h Event<V>)>, OracleError> {
         let (mut values, mut written) = (HashMap::new(), HashSet::new());
         let mut index_of = |value: &'h V| {
             let next = values.len();

@@ -1,14 +1,13 @@
 //! Conformance to `Histories.tla`, the abstract specification of registers and snapshot objects.
 
 use super::{Consistency, RegisterActor, Value, numbered};
-use crate::specification::conformance_to;
-use synod::consistency::Operation;
-use synod_testkit::conformance::Conformance;
-use synod_testkit::conformance::value::*;
 use stateright::actor::Id;
+use synod::consistency::Operation;
 use synod::event::Module;
 use synod::register::{Indication, Request};
 use synod::system::{Observation, Script, System};
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use tla_eval::State;
 
 /// The source of `Histories.tla`.
@@ -111,7 +110,8 @@ pub fn conformance_of<A: Module>(consistency: Consistency, values: Value, system
         Consistency::Atomic => ("MCHistoriesAtomic", "atomic"),
     };
     let processes = system.process_count();
-    conformance_to("Histories", SOURCE, run, system, |view| view.history.state())
+    Conformance::from_modules("Histories", &[("Histories", SOURCE)], system, |view| view.history.state())
+        .named(run)
         .constant("N", number(processes))
         .constant("Writers", set((0..processes).map(number)))
         .constant("Cells", number(1))

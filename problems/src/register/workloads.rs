@@ -1,6 +1,6 @@
 //! Workloads for model checking and simulation.
 
-use super::{RegisterChecker, RegisterActor, Operations, Value, pipelined, sequential, termination};
+use super::{Operations, RegisterActor, RegisterChecker, Value, pipelined, sequential, termination};
 use synod::consistency::Operation::{self, Read, Write};
 use synod::system::{Faults, Limit, Network, System};
 
@@ -42,7 +42,9 @@ pub fn overlapping<A: RegisterActor, J: RegisterChecker>(system: System<A, Opera
 }
 
 /// Adds a workload in which the reader crashes, recovers and reads again, while messages are lost and duplicated.
-pub fn restarted_reader<A: RegisterActor, J: RegisterChecker>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
+pub fn restarted_reader<A: RegisterActor, J: RegisterChecker>(
+    system: System<A, Operations<J>>,
+) -> System<A, Operations<J>> {
     in_sequence(system, &[&[Write(1)], &[Read, Read]])
         .without_property("operations end")
         .network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited))

@@ -1,7 +1,7 @@
 //! The interface of recording checkers, and their results.
 
-use crate::conformance;
 use super::Report;
+use crate::conformance;
 use synod::runtime::replay::{Error, Place, Records, Replayed};
 
 /// The result of checking the recordings of a cluster against their actor and its specification.

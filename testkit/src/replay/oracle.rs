@@ -1,7 +1,7 @@
 //! Oracles: checks of the requests and indications of all nodes.
 
-use std::fmt::{self, Debug};
 use serde::de::DeserializeOwned;
+use std::fmt::{self, Debug};
 use synod::runtime::replay::{Observed, Place, Records, Unmerged, observe};
 
 /// An event of a history.
@@ -119,7 +119,9 @@ pub(super) fn consult<R: DeserializeOwned, I: DeserializeOwned>(
         Ok(()) if is_vacuous => OracleVerdict::Undecided("the recordings contain no indication".to_string()),
         Ok(()) => OracleVerdict::Accepted(history.len()),
         Err(OracleError::Undecided(why)) => OracleVerdict::Undecided(why),
-        Err(violation @ OracleError::Violated { at, .. }) => OracleVerdict::Violated(violation, places.get(at).cloned()),
+        Err(violation @ OracleError::Violated { at, .. }) => {
+            OracleVerdict::Violated(violation, places.get(at).cloned())
+        }
     };
     oracles.iter().map(|oracle| verdict(oracle.check(&history))).collect()
 }
