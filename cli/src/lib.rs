@@ -6,6 +6,8 @@
 
 mod help;
 mod history;
+#[cfg(test)]
+mod tests;
 
 use clap::Subcommand;
 use std::process::ExitCode;
@@ -15,6 +17,9 @@ use synod_tool::{Algorithms, Exit, Output, Refusal, Tool, amount, svg_file, text
 /// Each mutant after its algorithm, whether or not it is compiled in.
 #[cfg_attr(feature = "mutants", allow(dead_code))]
 const MUTANTS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/variants.rs"));
+
+/// The names of liveness properties had "some day" where they have "eventually" now.
+const RENAMED: &[(&str, &str)] = &[("some_day", "eventually"), ("some day", "eventually")];
 
 #[derive(Debug, Subcommand)]
 enum Command {
@@ -37,7 +42,11 @@ fn tool() -> Tool {
     let tool =
         Tool::new(synod_models::algorithms).external_mutants(MUTANTS, || synod_tool::complete::run_with("mutants"));
     let tool = tool.name("synod").version(env!("CARGO_PKG_VERSION")).about(help::ABOUT).after_help(help::AFTER);
-    tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).commands(run).replay(synod_replay::judges)
+    tool.examples(help::EXAMPLES)
+        .topics(synod_models::TOPICS)
+        .renamed(RENAMED)
+        .commands(run)
+        .replay(synod_replay::judges)
 }
 
 fn run(command: Command, _: Algorithms, out: &mut Output<'_>) -> Result<Exit, Refusal> {
