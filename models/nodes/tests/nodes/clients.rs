@@ -45,6 +45,12 @@ impl Clients {
         self.value(operation)
     }
 
+    /// Notes that a node has indicated the effect of its first open operation.
+    pub fn reach_first(&mut self, node: usize) {
+        let number = self.open_at(node).unwrap_or_default();
+        self.reach(number, node);
+    }
+
     /// Makes a request, if a workload has returned one. Returns whether it has.
     pub fn request_any(&mut self, node: usize, request: Option<impl Data + Serialize>) -> bool {
         request.map(|request| self.request(node, request)).is_some()

@@ -45,7 +45,8 @@ impl Workload for Edits {
             clients.request(node, Edit { number, edit });
         } else {
             // In a long run, enough keys that the map exceeds the transport's frames.
-            let key = value(clients.random.below(clients.in_flight.min(100)) as u64);
+            let keys = clients.in_flight.min(100);
+            let key = value(clients.random.below(keys) as u64);
             let value = (clients.random.below(5) > 0).then(|| clients.payload(number));
             clients.request(node, Edit { number, edit: Put { key, value } });
         }

@@ -24,7 +24,7 @@ impl Workload for Suspicions {
     }
 
     fn lag(&self, clients: &Clients) -> Option<String> {
-        let stopped = clients.status.map(|status| status != Status::Up);
+        let stopped: [_; NODES] = std::array::from_fn(|node| clients.status[node] != Status::Up);
         let node = clients.up().into_iter().find(|node| self.suspected[*node] != stopped)?;
         Some(format!("node {node} suspects {:?}, not {stopped:?}", self.suspected[node]))
     }

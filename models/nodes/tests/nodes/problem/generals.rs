@@ -16,7 +16,8 @@ impl Workload for Command {
         if self.0.is_some() || commander() != node.into() {
             return false;
         }
-        let operation = *self.0.insert(clients.begin(node, clients.up()));
+        let up = clients.up();
+        let operation = *self.0.insert(clients.begin(node, up));
         clients.request(node, Order(clients.payload(operation)));
         true
     }

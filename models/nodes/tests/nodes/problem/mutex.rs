@@ -29,7 +29,7 @@ impl Workload for Visits {
     fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
         match indication.get() {
             Entered { .. } => self.inside.push(node),
-            Left => clients.reach(clients.open_at(node).unwrap_or_default(), node),
+            Left => clients.reach_first(node),
         }
     }
 

@@ -43,7 +43,8 @@ impl Updates {
 
 impl Workload for Updates {
     fn offer(&mut self, clients: &mut Clients, node: usize) -> bool {
-        let (number, key) = (clients.begin(node, [node]), clients.random.below(clients.in_flight) as u64);
+        let keys = clients.in_flight;
+        let (number, key) = (clients.begin(node, [node]), clients.random.below(keys) as u64);
         self.keys.insert(number, key);
         clients.request(node, Request::Get { number, key: value(key) });
         true

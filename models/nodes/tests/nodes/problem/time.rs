@@ -44,7 +44,7 @@ impl Workload for Synchronizations {
 
     fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
         match indication.get::<Indication>() {
-            First(ntp::Indication::Time(Ok(_))) => clients.reach(clients.open_at(node).unwrap_or_default(), node),
+            First(ntp::Indication::Time(Ok(_))) => clients.reach_first(node),
             First(ntp::Indication::Arrived(arrival)) => {
                 clients.request(node, Request::First(ntp::Request::Timestamp(*arrival, self.clock(node))));
             }
@@ -122,7 +122,7 @@ impl Workload for Tenures {
 
     fn on_indication(&mut self, clients: &mut Clients, node: usize, indication: &value::Indication) {
         if let lease::Indication::Held(_) = indication.get() {
-            clients.reach(clients.open_at(node).unwrap_or_default(), node);
+            clients.reach_first(node);
             clients.request(node, lease::Request::Release);
         }
     }
