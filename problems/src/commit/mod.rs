@@ -7,10 +7,12 @@
 //! use synod::check::check;
 //! use synod_problems::commit::{spec, workloads};
 //! # let second = std::time::Duration::from_secs(1);
-//! # let my_commit = |_: usize| synod::commit::two_phase::TwoPhase::new(second, second);
+//! # let my_commit = move |_: usize| synod::commit::two_phase::TwoPhase::new(second, second);
 //!
 //! // Process 0 coordinates; processes 1 and 2 vote yes or no. Atomicity, stability and validity must hold.
-//! let system = workloads::voting(vec![my_commit(3); 3], 0, &[1, 2], workloads::ANY).crash_stop(1);
+//! let system = workloads::voting(vec![my_commit(3); 3], 0, &[1, 2], workloads::ANY);
+//! // Unlimited loss and duplication keep the state space finite although the actor retransmits.
+//! let system = system.network(synod_testkit::live::any_network());
 //! check(&system).verified();
 //! // Every step is allowed by Commit.tla.
 //! spec::conformance(&[1, 2], system).explore().is_not_refused();
@@ -20,7 +22,7 @@
 //!
 //! ```no_run
 //! # let second = std::time::Duration::from_secs(1);
-//! # let my_commit = |_: usize| synod::commit::two_phase::TwoPhase::new(second, second);
+//! # let my_commit = move |_: usize| synod::commit::two_phase::TwoPhase::new(second, second);
 //! use synod_testkit::replay::Replayer;
 //!
 //! let replayer = Replayer::new("my_commit", my_commit).with_oracle(synod_problems::commit::Oracle);
