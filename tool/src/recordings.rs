@@ -3,7 +3,7 @@
 use crate::nearest::{plain, unknown};
 use crate::replay::{Checker, OracleVerdict, Report, Verdict, replay};
 use crate::select::spellings;
-use crate::{Algorithm, Exit, Output, Refusal, Tool, amount};
+use crate::{Algorithm, Algorithms, Exit, Output, Refusal, Tool, amount};
 use serde::Serialize;
 use std::path::PathBuf;
 use synod::runtime::replay::Replayed;
@@ -21,9 +21,7 @@ impl Tool {
     /// }
     /// ```
     pub fn replay<I: IntoIterator<Item = Box<dyn Checker>>>(self, checkers: impl FnOnce() -> I + 'static) -> Self {
-        self.commands(|Command::Replay(args), algorithms, out| {
-            run(&args, &Vec::from_iter(checkers()), &algorithms.build()?, out)
-        })
+        self.commands(|Command::Replay(args), algorithms, out| run(&args, &Vec::from_iter(checkers()), algorithms, out))
     }
 }
 
@@ -93,7 +91,7 @@ struct Oracle {
 fn run(
     args: &Replay,
     checkers: &[Box<dyn Checker>],
-    algorithms: &[Algorithm],
+    algorithms: Algorithms,
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     let checker = chosen(checkers, algorithms, &args.name)?;
@@ -111,11 +109,16 @@ fn run(
 /// Returns the checker for `name`, which may be an alias of one of `algorithms`. A checker need not be among them.
 fn chosen<'a>(
     checkers: &'a [Box<dyn Checker>],
-    algorithms: &[Algorithm],
+    algorithms: Algorithms,
     name: &str,
 ) -> Result<&'a dyn Checker, Refusal> {
     let named = |name: &str| checkers.iter().find(|checker| plain(checker.algorithm()) == plain(name));
-    let checker = named(Algorithm::find(algorithms, name).map_or(name, |algorithm| algorithm.name));
+    if let Some(checker) = named(name) {
+        return Ok(checker.as_ref());
+    }
+    // The algorithms only supply aliases, and a program that only replays has none.
+    let algorithms = algorithms.build().unwrap_or_default();
+    let checker = Algorithm::find(&algorithms, name).and_then(|algorithm| named(algorithm.name));
     checker.map(Box::as_ref).ok_or_else(|| {
         let replayable = algorithms.iter().filter(|algorithm| named(algorithm.name).is_some());
         let mut names: Vec<&str> = checkers.iter().map(|checker| checker.algorithm()).collect();
