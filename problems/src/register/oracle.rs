@@ -116,8 +116,8 @@ fn check_with<V: Debug>(
         match step {
             Step::Call(index, operation) => {
                 if *operation != Operation::Read && writer.replace(process).is_some() {
-                    let why = format!("{property} needs a single writer, but a write at node {} overlaps", entry.node);
-                    return Err(OracleError::Undecided(why + " another"));
+                    let why = format!("{property} needs a single writer, but writes overlap at event {}", entry.at);
+                    return Err(OracleError::Undecided(why));
                 }
                 checker.call(call(index), operation.clone());
             }
