@@ -4,6 +4,7 @@ use super::*;
 use clap::ArgMatches;
 use synod_kv::usage;
 use synod_models::{Algorithm, algorithms};
+use synod_tool::select;
 
 #[test]
 fn the_command_line_is_well_formed() {

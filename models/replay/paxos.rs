@@ -1,6 +1,5 @@
 //! Checks recordings of Paxos against `tla/consensus/Paxos.tla`.
 
-use crate::specification::{follow, of_the_run};
 use crate::{Actor, Held, Json, Unheld};
 use synod::consensus::Propose;
 use synod::consensus::paxos::Paxos;
@@ -12,6 +11,7 @@ use synod_models::conformance::Conformance;
 use synod_models::conformance::value::*;
 use synod_models::consensus::Word;
 use synod_models::consensus::paxos::spec::{in_the_words_of, value};
+use synod_testkit::replay::{follow, system_of};
 
 /// Returns the checker for Paxos with majority quorums and values of any type.
 pub fn judge() -> Actor<Paxos<Json, Majority>> {
@@ -42,7 +42,7 @@ pub fn hold<V: Word, A: Module<Request = Propose<V>>>(
     let processes = run.requests.len();
     let system = System::new((0..processes).map(|_| make(processes)));
     let asked = |requests: &Vec<A::Request>| tuple(requests.iter().map(|Propose(own)| value(Some(own.clone()))));
-    let conformance = in_the_words_of("MCPaxosOneCrash", of_the_run(system, run))
+    let conformance = in_the_words_of("MCPaxosOneCrash", system_of(system, run))
         .constant("N", number(processes))
         .constant("ReadQuorums", majorities(processes))
         .constant("WriteQuorums", majorities(processes))
