@@ -166,6 +166,10 @@ impl Reduction<'_> {
         if let Some((one, other)) = renames.different_scripts() {
             return Some(format!("processes {one} and {other} are not interchangeable: their scripts differ"));
         }
+        if let Some((one, other)) = rules.network.distinguishes(renames.groups()) {
+            let why = "a one-way partition treats them differently; put them on the same side";
+            return Some(format!("processes {one} and {other} are not interchangeable: {why}"));
+        }
         let is_fair = |kind: &Kind| kind.is_liveness() && *kind != Kind::AlwaysPossibly;
         let why = "liveness under fairness cannot be checked with interchangeable processes, because renaming \
                    does not preserve fairness: remove .interchangeable";

@@ -66,7 +66,10 @@ impl Rules {
         if network.partitions.is_empty() {
             return None;
         }
-        let sides = network.partitions.iter().map(|cut| format!("{:?}", cut.sides));
+        let sides = network.partitions.iter().map(|cut| match &cut.sides {
+            [from, to] if cut.one_way => format!("one way from {from:?} to {to:?}"),
+            sides => format!("{sides:?}"),
+        });
         let sides: Vec<String> = sides.collect();
         let end = if network.lasting { "which may never heal" } else { "which heals eventually" };
         let cuts = counted(network.cuts.into(), "time");

@@ -5,6 +5,7 @@ use super::describe::counted;
 use super::fault::{CrashKind, Death, Spent};
 use super::global::{Global, Step};
 use super::local::Local;
+use super::network::Network;
 use super::process::{Cell, Envelope};
 use super::timing::Due;
 use super::words::{self, EnvelopeInWords, ProcessInWords, StepInWords, readable};
@@ -212,12 +213,12 @@ pub(super) fn kind(step: &StepInWords) -> &'static str {
 }
 
 /// Returns a step, in readable lines.
-pub(super) fn action(step: &StepInWords) -> String {
-    wrapped(&format!("{}: {}", kind(step), sentence(step)), 4)
+pub(super) fn action(step: &StepInWords, network: &Network) -> String {
+    wrapped(&format!("{}: {}", kind(step), sentence(step, network)), 4)
 }
 
 /// Returns a step, as a sentence.
-pub(super) fn sentence(step: &StepInWords) -> String {
+pub(super) fn sentence(step: &StepInWords, network: &Network) -> String {
     let number = |id: &stateright::actor::Id| usize::from(*id);
     match step {
         Step::Deliver { envelope: e, kept, death } => {
@@ -241,7 +242,10 @@ pub(super) fn sentence(step: &StepInWords) -> String {
         Step::Lie { envelope: e, death } => {
             format!("{}  is a Byzantine message{}", envelope(e), dying(*death))
         }
-        Step::Cut(partition) => format!("the network splits: partition {partition}"),
+        Step::Cut(partition) => {
+            let links = network.partitions[usize::from(*partition)].describe();
+            format!("the network splits: partition {partition}, {links}")
+        }
         Step::Heal => "the network heals".to_string(),
         Step::Stabilise => "the system becomes synchronous".to_string(),
         Step::Tick => "a unit of time passes".to_string(),

@@ -156,7 +156,7 @@ impl<A: Module, H: Data> Model for System<A, H> {
     }
 
     fn format_action(&self, action: &Self::Action) -> String {
-        format::action(&plain::in_words::<A>(action))
+        format::action(&plain::in_words::<A>(action), &self.rules.network)
     }
 
     fn format_step(&self, last_state: &Self::State, action: Self::Action) -> Option<String> {

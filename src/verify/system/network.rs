@@ -10,7 +10,7 @@ use stateright::actor::Id;
 /// - **Duplication** delivers a message and keeps it in flight. If it is unlimited, the messages in flight form a set
 ///   that only grows.
 /// - **Copies** caps identical messages in flight and drops the excess, so that retransmission stays finite.
-/// - **Partitions** delay messages between two sides until the network heals.
+/// - **Partitions** delay messages between two sides, in both directions or in one, until the network heals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Network {
     pub(super) fifo: bool,
@@ -27,12 +27,23 @@ pub struct Network {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Partition {
     pub(crate) sides: [Vec<usize>; 2],
+    /// Whether only the messages from the first side to the second are delayed.
+    pub(crate) one_way: bool,
 }
 
 impl Partition {
     pub(crate) fn separates(&self, from: usize, to: usize) -> bool {
         let [left, right] = &self.sides;
-        (left.contains(&from) && right.contains(&to)) || (right.contains(&from) && left.contains(&to))
+        (left.contains(&from) && right.contains(&to)) || (!self.one_way && right.contains(&from) && left.contains(&to))
+    }
+
+    /// Returns the links that the partition blocks, in words.
+    pub(super) fn describe(&self) -> String {
+        let [left, right] = self.sides.each_ref().map(|side| {
+            let names: Vec<String> = side.iter().map(|process| format!("p{process}")).collect();
+            format!("{{{}}}", names.join(", "))
+        });
+        if self.one_way { format!("one way, from {left} to {right}") } else { format!("between {left} and {right}") }
     }
 }
 
@@ -89,9 +100,21 @@ impl Network {
 
     /// Allows a partition between `left` and `right`, which delays their messages until it heals. You can declare
     /// several. One is active at a time, and at most [`Network::cuts`] occur in a run (one by default).
-    pub fn partition(mut self, left: impl IntoIterator<Item = usize>, right: impl IntoIterator<Item = usize>) -> Self {
-        let sides = [left.into_iter().collect(), right.into_iter().collect()];
-        self.partitions.push(Partition { sides });
+    pub fn partition(self, left: impl IntoIterator<Item = usize>, right: impl IntoIterator<Item = usize>) -> Self {
+        self.allowing(Partition { sides: [left.into_iter().collect(), right.into_iter().collect()], one_way: false })
+    }
+
+    /// Allows a partition that delays the messages from `from` to `to` until it heals. Messages in the other direction
+    /// still arrive. Otherwise it behaves like a [two-way partition](Network::partition), and shares the same budget.
+    ///
+    /// [Interchangeable](super::System::interchangeable) processes must be on the same side, or on neither.
+    #[doc(alias = "asymmetric partition")]
+    pub fn one_way_partition(self, from: impl IntoIterator<Item = usize>, to: impl IntoIterator<Item = usize>) -> Self {
+        self.allowing(Partition { sides: [from.into_iter().collect(), to.into_iter().collect()], one_way: true })
+    }
+
+    fn allowing(mut self, partition: Partition) -> Self {
+        self.partitions.push(partition);
         self.cuts = self.cuts.max(1);
         self
     }
@@ -128,6 +151,13 @@ impl Network {
     #[inline]
     pub(super) fn severed(&self, cut: Option<u8>, from: Id, to: Id) -> bool {
         cut.is_some_and(|cut| self.partitions[usize::from(cut)].separates(usize::from(from), usize::from(to)))
+    }
+
+    /// Returns two processes of one group that a one-way partition treats differently.
+    pub(crate) fn distinguishes(&self, groups: &[Vec<usize>]) -> Option<(usize, usize)> {
+        let sides = || self.partitions.iter().filter(|partition| partition.one_way).flat_map(|one_way| &one_way.sides);
+        let mut pairs = groups.iter().flat_map(|group| group.windows(2)).map(|pair| (pair[0], pair[1]));
+        pairs.find(|(one, other)| sides().any(|side| side.contains(one) != side.contains(other)))
     }
 
     pub(super) fn refuse_nonsense(&self, n: usize) {

@@ -113,7 +113,8 @@ impl<M: Cells> Follower<'_, M> {
     fn follow(&mut self, number: usize, step: &StepIn<M>) -> TraceStep {
         let in_words = step.map(&|envelope| self.words.envelope(envelope), &|local| self.words.local(local));
         let sent_in = self.leaves(step);
-        let (process, mut marks) = cause(&in_words, sent_in);
+        let sentence = format::sentence(&in_words, &self.rules.network);
+        let (process, mut marks) = cause(&in_words, &sentence, sent_in);
         let sent = self.outcome(number, step, &mut marks);
         let before = self.state.clone();
         self.rules.perform(self.cells, &mut self.state, step);
@@ -125,7 +126,7 @@ impl<M: Cells> Follower<'_, M> {
             }
             _ => String::new(),
         };
-        let text = format!("{time}{}{left}", format::sentence(&in_words));
+        let text = format!("{time}{sentence}{left}");
         TraceStep { number, process, kind: format::kind(&in_words), text, sent, marks }
     }
 
@@ -175,7 +176,7 @@ impl<M: Cells> Follower<'_, M> {
 }
 
 /// The process of a step, and what sets it off. `sent_in` says when the message was sent that arrives, or is lost.
-fn cause(step: &StepInWords, sent_in: Option<usize>) -> (Option<usize>, Vec<Mark>) {
+fn cause(step: &StepInWords, sentence: &str, sent_in: Option<usize>) -> (Option<usize>, Vec<Mark>) {
     match step {
         Step::Deliver { envelope, .. } | Step::Lie { envelope, .. } => {
             let arrival = Mark::Arrival { from: envelope.from.into(), sent_in, message: envelope.message.clone() };
@@ -200,7 +201,7 @@ fn cause(step: &StepInWords, sent_in: Option<usize>) -> (Option<usize>, Vec<Mark
             (Some((*process).into()), mark.into_iter().collect())
         }
         Step::Crash(process, _) | Step::Corrupt(process) => (Some((*process).into()), Vec::new()),
-        Step::Cut(_) | Step::Heal | Step::Stabilise | Step::Tick => (None, vec![Mark::Global(format::sentence(step))]),
+        Step::Cut(_) | Step::Heal | Step::Stabilise | Step::Tick => (None, vec![Mark::Global(sentence.to_string())]),
     }
 }
 

@@ -285,7 +285,7 @@ impl Model for AnySystem {
     }
 
     fn format_action(&self, action: &AnyStep) -> String {
-        format::action(&self.in_words(action))
+        format::action(&self.in_words(action), &self.system.rules().network)
     }
 
     fn format_step(&self, last_state: &AnyState, action: AnyStep) -> Option<String> {
