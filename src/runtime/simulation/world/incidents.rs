@@ -30,7 +30,9 @@ impl<A: Module, H: Data> World<'_, A, H> {
             let which = self.random.below(partitions.len());
             let [left, right] = &partitions[which].sides;
             self.links.sever(left, right);
-            self.links.sever(right, left);
+            if !partitions[which].one_way {
+                self.links.sever(right, left);
+            }
             self.cuts += 1;
             self.declared_cut = true;
             self.unsaid_cut = Some(which as u8);
