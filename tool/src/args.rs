@@ -1,0 +1,296 @@
+//! The commands and options of the command line, with their help.
+//!
+//! In the help, `synod` stands for the name of the running program.
+
+use crate::amount;
+use crate::former;
+use crate::shard::Sharding;
+use clap::Subcommand;
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::time::Duration;
+use synod::check::Walks;
+
+/// What can be done.
+#[derive(Debug, Subcommand)]
+pub enum Command {
+    /// List the algorithms and their systems
+    List(List),
+    /// Model-check systems and compare each result with the expected one
+    Check(Check),
+    /// Run mutation tests
+    Mutants(Mutants),
+    /// Explore the algorithms and their states in a browser
+    Explore(Explore),
+    /// Print a shortest run that violates or reaches a property
+    Trace(Trace),
+    /// Simulate systems with random faults, checking every step
+    Simulate(Simulate),
+    /// Merge the results of sharded runs
+    Join(Join),
+}
+
+/// `synod list`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod list         the algorithms
+  synod list NAME    the systems of one algorithm
+  synod list --all   every system
+
+State counts are pinned: 'synod check' fails if it finds a different number.")]
+pub struct List {
+    /// Algorithms or families whose systems to list
+    #[arg(value_name = "NAME")]
+    pub names: Vec<String>,
+    /// List the systems of every algorithm
+    #[arg(long)]
+    pub all: bool,
+    /// Print one line of JSON per system
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// `synod check`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod check                                   every system that is not slow
+  synod check NAME/SYSTEM                       one system, with its properties
+  synod check NAME --max-memory 2GiB --json     with a memory limit, as JSON
+  synod check NAME/SYSTEM --walks 50 --seed 7   reproducible random walks
+
+A system is as expected if it has its pinned number of states, and either all its properties hold or
+the violation it declares is found first, at the declared number of steps.
+A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
+are always incomplete, but can find violations in systems too large to check exhaustively.")]
+pub struct Check {
+    /// Algorithms, systems or topics [default: all]
+    #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
+    pub names: Vec<String>,
+    /// Include slow systems, which are otherwise checked only when named
+    #[arg(long)]
+    pub slow: bool,
+    /// Print one line of JSON per system
+    #[arg(long)]
+    pub json: bool,
+    /// Whether to explore at random.
+    #[command(flatten)]
+    pub walking: Walking,
+    /// How much may be spent.
+    #[command(flatten)]
+    pub effort: Effort,
+}
+
+/// `synod mutants`.
+#[derive(Debug, Default, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod mutants                    every mutant of every algorithm
+  synod mutants NAME/MUTANT        one mutant
+  synod mutants --generated NAME   generated mutants of one algorithm
+
+A mutant is caught if its property is violated first, at the expected number of steps and with the
+expected last step. To see the run: synod trace NAME/SYSTEM --mutant MUTANT
+
+--generated mutates the source automatically: it makes a condition always true or false, shifts a
+comparison by one, deletes a statement or swaps two arguments. It then checks the algorithm's
+systems, except slow ones. Each mutant has one of these outcomes:
+
+  caught     a property is violated, which is the goal
+  counted    only a state count differs from the pinned one
+  tested     no system detects it, but one of the algorithm's unit tests does
+  harmless   models/FAMILY/NAME/harmless.txt explains why it may survive
+  open       harmless.txt describes the check that would detect it
+  missed     nothing detects it: a system or property is missing, and the exit code is 1
+
+The exit code is also 1 if harmless.txt lists a mutant that is caught or does not exist.")]
+pub struct Mutants {
+    /// Algorithms or mutants [default: all]
+    #[arg(value_name = "NAME[/MUTANT]", value_parser = former::renamed)]
+    pub names: Vec<String>,
+    /// Generate mutants from the source and report survivors
+    #[arg(long, conflicts_with_all = ["max_memory", "max_depth", "max_time"])]
+    pub generated: bool,
+    /// Print one line of JSON per mutant
+    #[arg(long)]
+    pub json: bool,
+    /// Whether to do a share alone.
+    #[command(flatten)]
+    pub sharding: Sharding,
+    /// How much may be spent.
+    #[command(flatten)]
+    pub effort: Effort,
+}
+
+/// `synod explore`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod explore                         all algorithms
+  synod explore NAME/SYSTEM             start at this system
+  synod explore --addr 127.0.0.1:8080   another port; port 0 picks a free one
+
+Prints the URL once the server is ready; press Ctrl-C to stop. There is no authentication, so keep
+the address on 127.0.0.1 unless others should have access.")]
+pub struct Explore {
+    /// System to start at; an algorithm's name selects its first system
+    #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
+    pub name: Option<String>,
+    /// Serve stateright's own Explorer on that system instead
+    #[arg(long, requires = "name")]
+    pub stateright: bool,
+    /// Address to listen on
+    #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:3000")]
+    pub addr: String,
+}
+
+/// `synod trace`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod trace NAME/SYSTEM                 a counterexample
+  synod trace NAME/SYSTEM --property P    a run that violates or reaches this property
+  synod trace NAME/SYSTEM --svg run.svg   with a sequence diagram
+
+The default is the first violated property, or else the first 'sometimes' property. The run is a
+shortest one.")]
+pub struct Trace {
+    /// System to trace, or a topic
+    #[arg(value_name = "NAME/SYSTEM", value_parser = former::renamed)]
+    pub name: String,
+    /// Property to violate or, for a 'sometimes' property, to reach
+    #[arg(long, value_name = "P", value_parser = former::renamed, conflicts_with = "mutant")]
+    pub property: Option<String>,
+    /// Trace this mutant's counterexample
+    #[arg(long, value_name = "M")]
+    pub mutant: Option<String>,
+    /// Also write a sequence diagram to this SVG file
+    #[arg(long, value_name = "FILE")]
+    pub svg: Option<PathBuf>,
+    /// Print one line of JSON
+    #[arg(long)]
+    pub json: bool,
+    /// How much may be spent.
+    #[command(flatten)]
+    pub effort: Effort,
+}
+
+/// `synod simulate`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod simulate NAME                                    all its systems
+  synod simulate NAME/SYSTEM --seed 7 --events 1000000   one system, for longer
+  synod simulate NAME --runs 1000 --shard 3/8 --json     the third of eight shards
+
+Runs the model-checked actors in virtual time, on one thread. The seed determines delays, losses,
+duplicates, mid-step crashes and slow disks, within the system's fault model. A run that violates a
+property is shrunk and printed, and its seed reproduces it. Simulation can find violations, but it
+cannot prove their absence.")]
+pub struct Simulate {
+    /// Algorithms, systems or topics [default: all]
+    #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
+    pub names: Vec<String>,
+    /// Random seed; the same seed gives the same runs
+    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, default_value = "1")]
+    pub seed: u64,
+    /// Events (deliveries, timers, requests, faults) per system
+    #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
+    #[arg(default_value = "100000")]
+    pub events: u64,
+    /// Runs per system, of at most 10,000 events each; replaces --events
+    #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
+    #[arg(conflicts_with = "events")]
+    pub runs: Option<u64>,
+    /// Print one line of JSON per system
+    #[arg(long)]
+    pub json: bool,
+    /// Which of the runs are to be made here.
+    #[command(flatten)]
+    pub sharding: Sharding,
+}
+
+/// `synod join`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  synod join shard-1.json shard-2.json shard-3.json shard-4.json
+  synod join < all.json
+
+Each input is the output of 'synod simulate' or 'synod check --walks' with --shard and --json. The
+result is what one machine would have printed, one line of JSON per system, with the same exit code.
+Nothing is printed if a shard is missing, interrupted, duplicated, or from another command, seed or
+version. Shards may visit the same states, so for random walks \"unique\" is a lower bound.")]
+pub struct Join {
+    /// Output of every shard, in any order [default: standard input]
+    #[arg(value_name = "FILE")]
+    pub files: Vec<PathBuf>,
+}
+
+/// Random walks instead of a search.
+#[derive(Debug, Default, clap::Args)]
+#[command(next_help_heading = "Random walks")]
+pub struct Walking {
+    /// Run COUNT random walks per system instead of an exhaustive search
+    #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
+    #[arg(conflicts_with_all = ["threads", "max_depth"])]
+    pub walks: Option<u64>,
+    /// Maximum steps per random walk [default: 1000]
+    #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, requires = "walks")]
+    pub steps: Option<usize>,
+    /// Random seed; the same seed gives the same walks [default: 1]
+    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "walks")]
+    pub seed: Option<u64>,
+    /// Which of the walks are to be made here.
+    #[command(flatten)]
+    pub sharding: Sharding,
+}
+
+impl Walking {
+    /// The walks that are to be made here.
+    pub fn walks(&self) -> Option<Walks> {
+        let part = self.sharding.part(self.walks?);
+        let seed = self.first_seed().wrapping_add(part.start);
+        Some(Walks { seed, count: part.end - part.start, steps: self.most_steps() })
+    }
+
+    /// The options that ask for all of them.
+    pub fn whole(&self) -> String {
+        let (count, steps, seed) = (self.walks.unwrap_or_default(), self.most_steps(), self.first_seed());
+        format!("--walks {count} --steps {steps} --seed {seed}")
+    }
+
+    fn first_seed(&self) -> u64 {
+        self.seed.unwrap_or(1)
+    }
+
+    fn most_steps(&self) -> usize {
+        self.steps.unwrap_or(1_000)
+    }
+}
+
+/// How much a search may spend.
+#[derive(Clone, Debug, Default, clap::Args)]
+#[command(next_help_heading = "Limits")]
+pub struct Effort {
+    /// Number of threads [default: one per core]
+    #[arg(long, value_name = "N", value_parser = amount::threads, allow_hyphen_values = true)]
+    pub threads: Option<NonZeroUsize>,
+    /// Maximum states per search
+    #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
+    pub max_states: Option<u64>,
+    /// Memory limit, in KiB, MiB or GiB [default: 3/4 of free memory]
+    #[arg(long, value_name = "SIZE", value_parser = amount::memory, allow_hyphen_values = true)]
+    pub max_memory: Option<u64>,
+    /// Explore only runs of at most N steps
+    #[arg(long, value_name = "N", value_parser = amount::reach, allow_hyphen_values = true)]
+    #[arg(conflicts_with = "max_depth")]
+    pub max_steps: Option<usize>,
+    /// The former name of --max-steps, which is one less: this counts states, the initial one too
+    #[arg(long, value_name = "N", value_parser = amount::depth, allow_hyphen_values = true, hide = true)]
+    pub max_depth: Option<usize>,
+    /// Time limit per search, in ms, s (the default unit), min or h
+    #[arg(long, value_name = "TIME", value_parser = amount::time, allow_hyphen_values = true)]
+    pub max_time: Option<Duration>,
+}

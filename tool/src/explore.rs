@@ -1,0 +1,121 @@
+//! `synod explore`: serves the Explorer, a site with every algorithm and the states of its systems.
+//! With `--stateright`, serves stateright's Explorer on one system instead.
+
+mod change;
+mod frame;
+mod index;
+mod page;
+mod searches;
+mod site;
+mod standing;
+mod state;
+mod stateright;
+mod value;
+mod walk;
+
+use crate::args;
+use crate::exit::{Exit, Refusal};
+use crate::interrupt::Interrupt;
+use crate::output::Output;
+use crate::select::{self, Chosen};
+use site::Site;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
+use std::thread;
+use std::time::Duration;
+use synod_testkit::Algorithm;
+use tokio::runtime::Builder;
+
+/// Serves the Explorer until Ctrl-C. A system that is named is the first page.
+pub fn run(args: &args::Explore, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    let start = args.name.as_deref().map(|name| select::first_system(algorithms, name)).transpose()?;
+    let listener = listen(parse(&args.addr)?)?;
+    let address = listener.local_addr().map_err(|error| Refusal(format!("cannot listen: {error}")))?;
+    Interrupt::ends_the_program()?;
+    if let Some(chosen) = start.filter(|_| args.stateright) {
+        // stateright binds the address itself. The listener has shown that it is free, and has chosen the port.
+        drop(listener);
+        return serve_stateright(chosen, address, out);
+    }
+    let start = start.map(|chosen| chosen.name());
+    announce(start.as_deref().unwrap_or("the Explorer"), address, out);
+    let site = Site::new(algorithms, start);
+    let runtime = Builder::new_multi_thread().enable_all().build();
+    let served = runtime
+        .and_then(|runtime| runtime.block_on(async { site.serve(tokio::net::TcpListener::from_std(listener)?).await }));
+    served.map_err(|error| Refusal(format!("the server on {address} failed: {error}")))?;
+    Ok(Exit::Fine)
+}
+
+/// Serves stateright's Explorer. It runs on the type-erased system, so it is compiled only once.
+fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_>) -> Result<Exit, Refusal> {
+    let system = chosen.case.system.clone();
+    let server = thread::spawn(move || system.serve(address));
+    while !server.is_finished() {
+        if TcpStream::connect(reachable(address)).is_ok() {
+            announce(&format!("{} in stateright's Explorer", chosen.name()), address, out);
+            break;
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    server.join().map_err(|_| Refusal(format!("the server on {address} failed: stateright's Explorer panicked")))?;
+    Ok(Exit::Fine)
+}
+
+fn announce(title: &str, address: SocketAddr, out: &mut Output<'_>) {
+    out.line(format_args!("{title} is at http://{}/ (press Ctrl-C to stop)", reachable(address)));
+}
+
+/// Parses an address to listen on: numbers, or "localhost". Other names would have to be looked up, and may have
+/// several addresses.
+fn parse(text: &str) -> Result<SocketAddr, Refusal> {
+    let local = text.strip_prefix("localhost:").map(|port| format!("{}:{port}", Ipv4Addr::LOCALHOST));
+    let rule = "expected IP:PORT or localhost:PORT, such as 127.0.0.1:3000";
+    let refusal = || Refusal(format!("invalid --addr \"{}\": {rule}", text.escape_debug()));
+    local.as_deref().unwrap_or(text).parse().map_err(|_| refusal())
+}
+
+/// Listens on the address. Port 0 stands for any free port.
+fn listen(address: SocketAddr) -> Result<TcpListener, Refusal> {
+    let listener = TcpListener::bind(address);
+    let listener = listener.and_then(|listener| listener.set_nonblocking(true).map(|()| listener));
+    listener.map_err(|error| Refusal(format!("cannot listen on {address}: {error}; choose another with --addr")))
+}
+
+/// Returns the address at which a browser on this machine reaches a listener on `address`.
+fn reachable(address: SocketAddr) -> SocketAddr {
+    let ip: IpAddr = match address.ip() {
+        IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
+        IpAddr::V6(ip) if ip.is_unspecified() => Ipv6Addr::LOCALHOST.into(),
+        ip => ip,
+    };
+    SocketAddr::new(ip, address.port())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_are_read() {
+        assert_eq!(parse("127.0.0.1:3000"), Ok(([127, 0, 0, 1], 3000).into()));
+        assert_eq!(parse("localhost:80"), Ok(([127, 0, 0, 1], 80).into()));
+        assert!(parse("[::1]:80").is_ok());
+        for text in ["", "3000", "127.0.0.1", "127.0.0.1:99999", "localhost:", "example.org:80", "a\nb:1"] {
+            assert!(parse(text).is_err_and(|refusal| !refusal.0.contains('\n')), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_port_in_use_is_refused_and_port_zero_is_any() {
+        let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
+        let address = taken.local_addr().expect("it is bound");
+        assert!(listen(address).is_err_and(|refusal| refusal.0.starts_with(&format!("cannot listen on {address}: "))));
+        assert!(listen(([127, 0, 0, 1], 0).into()).is_ok());
+    }
+
+    #[test]
+    fn an_address_that_means_all_is_reached_as_this_machine() {
+        assert_eq!(reachable(([0, 0, 0, 0], 80).into()), ([127, 0, 0, 1], 80).into());
+        assert_eq!(reachable(([10, 0, 0, 1], 80).into()), ([10, 0, 0, 1], 80).into());
+    }
+}
