@@ -13,7 +13,7 @@
 //! - [`Verdict::Verified`]: every reachable state was explored, every property holds and nothing panicked. Nothing
 //!   holds vacuously: some state satisfies each premise, and some state is quiescent if there is a `finally`.
 //! - [`Verdict::Violated`]: a property has a shortest counterexample (for liveness, a short run that ends in a cycle or
-//!   stays in its last state), or no state satisfies a `sometimes` or the premise of an `always`.
+//!   stays in its last state), no state satisfies a `sometimes`, or a property is [vacuous](Vacuity).
 //! - [`Verdict::Incomplete`]: the search reached a limit, or a liveness property is [undecided](Undecided). This proves
 //!   nothing, and [`Check::verified`] fails.
 //!
@@ -52,6 +52,7 @@ mod arena;
 mod claims;
 mod common;
 mod conditions;
+mod cover;
 mod direct;
 mod doubt;
 mod expander;
@@ -80,15 +81,18 @@ mod state;
 mod stateright;
 mod subject;
 mod told;
+mod vacuity;
 mod visited;
 mod walk;
 
+pub use cover::Cover;
 pub use memory::{available as available_memory, resident as resident_memory};
 pub use options::{Options, Progress};
 pub use refused::Refused;
 pub use report::{Limit, PropertyReport, Report, Undecided, Verdict, Walked, Walks};
 pub use stateright::{History, Shareable};
 pub use subject::{Inside, Subject};
+pub use vacuity::Vacuity;
 
 use crate::system::{Kind, NO_PANIC, Reads, Trace, last_panic};
 use common::Common;
@@ -341,19 +345,25 @@ fn assert_counts(report: &Report, unique: Option<u64>, generated: Option<u64>) {
 }
 
 fn explore(source: &dyn Source, options: &Options) -> Report {
+    search_then(source, options, |_, _, report| report)
+}
+
+/// Searches, and passes the states and the report to `then`.
+fn search_then<T>(source: &dyn Source, options: &Options, then: impl FnOnce(&Common<'_>, &Explored, Report) -> T) -> T {
     refuse_nonsense(source);
     let started = Instant::now();
     let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     let threads = options.threads.unwrap_or_else(cores).get().min(THREADS_MAX);
     let common = Common::new(source, options, threads);
     let explored = common.explore();
-    report(&common, &explored, started)
+    then(&common, &explored, report(&common, &explored, started))
 }
 
 fn explore_at_random(source: &dyn Source, options: &Options, walks: Walks) -> Report {
     refuse_nonsense(source);
     let started = Instant::now();
-    let common = Common::new(source, options, 1);
+    let mut common = Common::new(source, options, 1);
+    common.remarks.looks_for_growth = false;
     let (explored, walked) = walk::walk(&common, walks);
     Report { walked: Some(walked), ..report(&common, &explored, started) }
 }

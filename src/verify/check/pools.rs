@@ -224,6 +224,10 @@ impl Source for Pools<'_> {
 }
 
 impl Values for Pools<'_> {
+    fn process(&self, process: u32) -> crate::system::ProcessInWords {
+        self.system.process_in_words(&self.processes.get(process))
+    }
+
     fn envelope(&self, envelope: u32) -> EnvelopeInWords {
         self.system.envelope_in_words(&self.envelopes.get(envelope))
     }

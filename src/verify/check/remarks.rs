@@ -38,12 +38,15 @@ pub(super) struct Remarks {
     due: AtomicU64,
     /// The largest number of equal messages in flight in one state.
     copies: AtomicUsize,
+    /// Whether values are found in breadth-first order, where steady growth suggests an infinite system. Along a random
+    /// walk, values grow in a finite system too.
+    pub looks_for_growth: bool,
 }
 
 impl Remarks {
     pub fn new(options: &Options) -> Self {
         let due = if options.progress.is_some() { u64::MAX } else { LONG };
-        Remarks { due: AtomicU64::new(due), copies: AtomicUsize::new(0) }
+        Remarks { due: AtomicU64::new(due), copies: AtomicUsize::new(0), looks_for_growth: true }
     }
 
     /// Takes note of the messages in flight in a state, in which equal ones stand beside one another.
@@ -76,7 +79,9 @@ impl Remarks {
 
     fn remark(&self, source: &dyn Source, seconds: u64, states: usize, depth: usize) -> String {
         let mut text = format!("synod: still searching after {seconds} s: {states} states found, depth {depth}\n");
-        if let Some(what) = self.growing(source) {
+        if self.looks_for_growth
+            && let Some(what) = self.growing(source)
+        {
             let _ = writeln!(
                 text,
                 "  {what}\n  if this is unbounded, limit it with {}, or check only short runs with `.max_steps(…)`",

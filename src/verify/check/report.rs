@@ -9,7 +9,7 @@ use std::time::Duration;
 pub enum Verdict {
     /// The property, or every property of the system, holds under the stated assumptions.
     Verified,
-    /// A property is violated.
+    /// A property is violated or [vacuous](PropertyReport::vacuity).
     Violated,
     /// The search reached a limit or left a property undecided. This proves nothing.
     Incomplete,
@@ -249,11 +249,9 @@ impl fmt::Display for Report {
             let word = match (property.kind, property.verdict) {
                 (Kind::Sometimes, Verdict::Verified) => "reached",
                 (Kind::Sometimes, Verdict::Violated) => "never reached",
-                (Kind::Always, Verdict::Violated) if property.steps.is_none() => {
-                    "vacuous, because its premise never holds"
-                }
                 (_, verdict) => verdict.name(),
             };
+            let word = property.vacuity().map_or(word.to_string(), |vacuity| vacuity.to_string());
             let why = property.undecided.map_or(String::new(), |why| format!(", because {why}"));
             let found = property.probability.map_or(String::new(), |found| format!(", the minimum is {found}"));
             writeln!(f, "  {:<9} {}: {word}{steps}{found}{why}", property.kind, property.name)?;

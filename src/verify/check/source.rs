@@ -109,6 +109,7 @@ pub(super) enum Part {
 
 /// Puts the values behind the numbers into words.
 pub(super) trait Values: Source {
+    fn process(&self, process: u32) -> system::ProcessInWords;
     fn envelope(&self, envelope: u32) -> EnvelopeInWords;
     fn local(&self, local: u32) -> LocalInWords;
     /// Returns the observations of a step.

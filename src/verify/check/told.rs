@@ -2,7 +2,7 @@
 
 use super::interned::Interned;
 use super::source::{NumberedStep, Source, Values};
-use crate::system::{EnvelopeInWords, LocalInWords, Mark, StateIn, Trace, Words, trace};
+use crate::system::{EnvelopeInWords, LocalInWords, Mark, ProcessInWords, StateIn, Trace, Words, trace};
 
 /// Returns the trace of a run from the initial state.
 pub(super) fn told(source: &dyn Source, values: &dyn Values, run: &[NumberedStep]) -> Trace {
@@ -12,6 +12,10 @@ pub(super) fn told(source: &dyn Source, values: &dyn Values, run: &[NumberedStep
 struct Told<'s>(&'s dyn Values);
 
 impl<'s> Words<Interned<'s>> for Told<'s> {
+    fn process(&self, process: &u32) -> ProcessInWords {
+        self.0.process(*process)
+    }
+
     fn envelope(&self, envelope: &u32) -> EnvelopeInWords {
         self.0.envelope(*envelope)
     }

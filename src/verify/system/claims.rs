@@ -21,7 +21,8 @@ impl<A: Module, H: Data> System<A, H> {
         Claim::new(self, name, Some(Kind::Sometimes))
     }
 
-    /// Adds a property that must hold in every quiescent state. At least one such state must exist.
+    /// Adds a property that must hold in every quiescent state. At least one such state must exist, or the property
+    /// is [vacuous](crate::check::Vacuity) and fails.
     ///
     /// A state is quiescent if no step changes it, apart from faults, recoveries that are not fair, and deliveries that
     /// are not guaranteed. On [fair-loss](super::Network::fair_loss) links, delivery is guaranteed for messages that
@@ -124,6 +125,7 @@ impl<A: Module, H: Data> System<A, H> {
     }
 
     /// Adds a liveness property: in every fair run, whenever `premise` holds, `conclusion` must hold then or later.
+    /// Some state must satisfy the premise, or the property is [vacuous](crate::check::Vacuity) and fails.
     ///
     /// # Panics
     ///

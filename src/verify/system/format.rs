@@ -55,6 +55,13 @@ fn line(f: &mut String, label: &str, text: &str) {
     f.push('\n');
 }
 
+/// Returns whether a line of a state continues the value of the line before, rather than starting a message.
+pub(super) fn continues_a_value(line: &str) -> bool {
+    let is_process = |word: &str| word.strip_prefix('p').is_some_and(|id| id.parse::<u8>().is_ok());
+    let is_message = |text: &str| text.split_once(" → ").is_some_and(|(from, _)| is_process(from));
+    line.strip_prefix("           ").is_some_and(|text| !is_message(text))
+}
+
 impl<S, D, T, X, W, H> Debug for Global<Arc<Cell<S, D, T, X>>, Arc<Envelope<W>>, Arc<H>>
 where
     S: Data,
@@ -189,7 +196,7 @@ pub(super) fn panicked(panic: &str) -> String {
 }
 
 /// Returns the kind of a step, in one word.
-pub(super) fn kind(step: &StepInWords) -> &'static str {
+pub(crate) fn kind(step: &StepInWords) -> &'static str {
     match step {
         Step::Deliver { kept: true, .. } => "duplicate",
         Step::Deliver { .. } => "deliver",
@@ -283,6 +290,7 @@ mod tests {
         #[allow(dead_code)]
         struct TaskId(u8);
         assert_eq!(readable(&TaskId(4)), "TaskId(4)");
+        assert_eq!(readable(&('"', Id::from(1), "Id(2)")), "('\"', p1, \"Id(2)\")");
     }
 
     #[test]

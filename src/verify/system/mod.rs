@@ -34,11 +34,13 @@
 mod aged;
 mod any;
 mod caught;
+mod changes;
 mod claim;
 mod claims;
 mod clock;
 mod describe;
 mod diagram;
+mod effects;
 mod enabled;
 mod fairness;
 mod fault;
@@ -61,6 +63,8 @@ mod rules;
 mod script;
 mod small_map;
 mod snapshot;
+#[doc(hidden)]
+pub mod structure;
 mod timing;
 mod trace;
 pub(crate) mod words;
@@ -99,8 +103,10 @@ pub(crate) use aged::Aged;
 pub(crate) use any::{Behaviour, Chosen, Content, Item, Reduced, Seen, Untyped, in_words};
 pub(crate) use caught::{caught, last_panic};
 pub(crate) use describe::counted;
+pub(crate) use effects::Effects;
 pub(crate) use fairness::FairAction;
 pub(crate) use fault::Obituaries;
+pub(crate) use format::kind as step_kind;
 pub(crate) use global::{Cells, Duty, Enabled, Outlook, Standing, StateIn};
 pub(crate) use local::{Cause, Outcome, Sort};
 #[cfg(feature = "runtime")]
@@ -109,7 +115,7 @@ pub(crate) use reduction::Reduction;
 pub(crate) use rules::Rules;
 pub(crate) use timing::Tick;
 pub(crate) use trace::trace;
-pub(crate) use words::{EnvelopeInWords, LocalInWords, Words};
+pub(crate) use words::{EnvelopeInWords, LocalInWords, ProcessInWords, Words};
 
 use crate::event::{Data, Module};
 use crate::step::MayPrecedeSave;

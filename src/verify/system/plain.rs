@@ -8,7 +8,7 @@ use super::observe::ObservationOf;
 use super::process::{Cell, EnvelopeOf, Life, Process};
 use super::timing::Tick;
 use super::trace::{Trace, trace};
-use super::words::{self, EnvelopeInWords, LocalInWords, Mark, StepInWords, Words};
+use super::words::{self, EnvelopeInWords, LocalInWords, Mark, ProcessInWords, StepInWords, Words};
 use crate::event::{Data, Module};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -94,6 +94,10 @@ impl<A: Module, H: Data> Cells for Plain<'_, A, H> {
 }
 
 impl<A: Module, H: Data> Words<Self> for Plain<'_, A, H> {
+    fn process(&self, process: &Arc<Process<A>>) -> ProcessInWords {
+        words::process(process)
+    }
+
     fn envelope(&self, envelope: &Arc<EnvelopeOf<A>>) -> EnvelopeInWords {
         words::envelope(envelope)
     }

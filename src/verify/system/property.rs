@@ -24,7 +24,8 @@ pub enum Kind {
     Finally,
     /// In every fair run, the condition eventually holds.
     Eventually,
-    /// In every fair run, whenever the premise holds, the condition holds then or later.
+    /// In every fair run, whenever the premise holds, the condition holds then or later. Some state satisfies the
+    /// premise.
     LeadsTo,
     /// In every fair run, the condition holds from some point on.
     EventuallyAlways,

@@ -3,6 +3,7 @@
 use super::caught::last_panic;
 use super::clock::Clock;
 use super::describe::counted;
+use super::effects::{Effects, elided};
 use super::fault::Death;
 use super::format;
 use super::global::{Cells, StateIn, Step, StepIn};
@@ -11,6 +12,9 @@ use super::process::Envelope;
 use super::rules::Rules;
 use super::words::{Mark, StepInWords, Words};
 use std::fmt;
+
+/// The largest number of lines that a printed trace spends on one value of the final state.
+const LINES_MAX: usize = 30;
 
 /// A readable record of a run from the initial state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,7 +63,7 @@ pub struct TraceStep {
     pub text: String,
     /// The messages sent, in order, each with its receiver.
     pub sent: Vec<(usize, String)>,
-    /// The events to draw, in order.
+    /// The events to draw, in order, followed by the data behind [`TraceStep::effects`].
     pub marks: Vec<Mark>,
 }
 
@@ -83,7 +87,8 @@ pub(crate) fn trace<M: Cells>(rules: &Rules, cells: &mut M, words: &dyn Words<M>
     let state = rules.initial(cells);
     let sent = words.in_order(&state).into_iter().map(|envelope| (envelope, 0)).collect();
     let clock = Clock::new(rules, cells, &state);
-    let mut follower = Follower { rules, cells, words, state, sent, clock };
+    let effects = Effects::new(state.processes.iter().map(|process| words.process(process)));
+    let mut follower = Follower { rules, cells, words, state, sent, clock, effects };
     let steps: Vec<TraceStep> = (1..).zip(steps).map(|(number, step)| follower.follow(number, step)).collect();
     let mut trace = Trace {
         processes: rules.processes,
@@ -107,6 +112,7 @@ struct Follower<'a, M: Cells> {
     /// For each message in flight, the step in which it was sent.
     sent: Vec<(M::Envelope, usize)>,
     clock: Clock<M>,
+    effects: Effects,
 }
 
 impl<M: Cells> Follower<'_, M> {
@@ -118,6 +124,14 @@ impl<M: Cells> Follower<'_, M> {
         let sent = self.outcome(number, step, &mut marks);
         let before = self.state.clone();
         self.rules.perform(self.cells, &mut self.state, step);
+        if let Some(id) = process {
+            let [before, after] = [&before, &self.state].map(|state| self.words.process(&state.processes[id]));
+            let fired = match in_words.local() {
+                Some(Local::Timeout(timer)) => Some(timer.as_str()),
+                _ => None,
+            };
+            marks.extend(self.effects.of(id, &before, &after, fired));
+        }
         self.clock.follow(self.rules, self.cells, &before, step, &self.state);
         let time = self.clock.shown(self.rules, &self.state).map_or(String::new(), |time| format!("{time}  "));
         let left = match step.death() {
@@ -155,6 +169,8 @@ impl<M: Cells> Follower<'_, M> {
                 self.sent.push((envelope, number));
             }
             marks.extend(self.words.seen(self.cells, &reaction, which));
+            let is_ignored = self.cells.outcome(&reaction, which).is_some_and(|outcome| outcome.ignored);
+            marks.extend((is_ignored && step.envelope().is_some()).then(Effects::ignored));
         }
         sent
     }
@@ -206,25 +222,43 @@ fn cause(step: &StepInWords, sentence: &str, sent_in: Option<usize>) -> (Option<
 }
 
 impl fmt::Display for Trace {
-    /// The steps with their numbers, and the state at the end.
+    /// Writes the numbered steps, each with its [effects](TraceStep::effects), and the final state. Long values are
+    /// elided.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for step in &self.steps {
-            let numbered = format!("{:>4}  {:<10}{}", step.number, step.kind, step.text);
-            writeln!(f, "{}", format::wrapped(&numbered, 16))?;
-            for mark in &step.marks {
-                if let Mark::Indication(indication) = mark {
-                    let told = format!("{:16}⇒ indicates {indication}", "");
-                    writeln!(f, "{}", format::wrapped(&told, 18))?;
-                }
-            }
+            write_step(f, step)?;
         }
         if let Some(continuation) = self.continuation() {
             writeln!(f, "      {continuation}")?;
         }
         writeln!(f, "      final state:")?;
-        for line in self.state.lines() {
-            writeln!(f, "      {line}")?;
+        let lines: Vec<&str> = self.state.lines().collect();
+        for value in lines.chunk_by(|_, next| format::continues_a_value(next)) {
+            for line in value.iter().take(LINES_MAX) {
+                writeln!(f, "      {line}")?;
+            }
+            if value.len() > LINES_MAX {
+                writeln!(f, "{:17}… {}", "", counted(value.len() - LINES_MAX, "more line"))?;
+            }
         }
         Ok(())
     }
+}
+
+fn write_step(f: &mut fmt::Formatter<'_>, step: &TraceStep) -> fmt::Result {
+    let text = match step.marks.first() {
+        Some(Mark::Arrival { message: value, .. } | Mark::Loss { message: value, .. } | Mark::Request(value)) => {
+            step.text.replacen(value, &elided(value), 1)
+        }
+        _ => step.text.clone(),
+    };
+    writeln!(f, "{}", format::wrapped(&format!("{:>4}  {:<10}{text}", step.number, step.kind), 16))?;
+    for (kind, text) in step.effects() {
+        let line = match kind {
+            "indicates" => format::wrapped(&format!("{:16}⇒ indicates {text}", ""), 18),
+            _ => format::wrapped(&format!("{:18}{kind:<7} {text}", ""), 26),
+        };
+        writeln!(f, "{line}")?;
+    }
+    Ok(())
 }

@@ -4,6 +4,7 @@ use super::global::{Cells, StateIn, Step};
 use super::local::Local;
 use super::observe::Observation;
 use super::process::{Cell, Envelope, Life};
+use super::structure::quoted;
 use super::timing::Due;
 use crate::event::Data;
 use std::fmt::Debug;
@@ -19,6 +20,7 @@ pub(crate) type StepInWords = Step<EnvelopeInWords, LocalInWords>;
 
 /// The translation of the cells of `M` into words.
 pub(crate) trait Words<M: Cells> {
+    fn process(&self, process: &M::Process) -> ProcessInWords;
     fn envelope(&self, envelope: &M::Envelope) -> EnvelopeInWords;
     fn local(&self, local: &M::Local) -> LocalInWords;
     /// Returns the observations of an outcome.
@@ -119,7 +121,8 @@ pub enum Mark {
     Request(String),
     /// The application receives an indication.
     Indication(String),
-    /// A timer fires, or a choice is made.
+    /// A timer fires, or a choice is made. A text that starts with `Δ` is not drawn: it stores one of the step's
+    /// [effects](super::TraceStep::effects).
     Local(String),
     /// The process crashes.
     Crash,
@@ -134,11 +137,19 @@ pub fn readable(value: &dyn Debug) -> String {
     let text = format!("{value:?}");
     let mut readable = String::with_capacity(text.len());
     let mut rest = text.as_str();
-    while let Some(place) = rest.find("Id(") {
+    while let Some(place) = rest.find(['I', '"', '\'']) {
         let (before, id) = rest.split_at(place);
         readable.push_str(before);
+        if !id.starts_with("Id(") {
+            // A quotation is the user's text, and stays as it is.
+            let quote = id.chars().next().filter(|first| *first != 'I');
+            let (kept, after) = id.split_at(quote.and_then(|quote| quoted(id, quote)).unwrap_or(1));
+            readable.push_str(kept);
+            rest = after;
+            continue;
+        }
         let digits = id[3..].find(')').map(|end| &id[3..3 + end]);
-        let inside_a_word = before.ends_with(|c: char| c.is_alphanumeric() || c == '_');
+        let inside_a_word = readable.ends_with(|c: char| c.is_alphanumeric() || c == '_');
         match digits {
             Some(digits) if !inside_a_word && !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()) => {
                 readable.push('p');

@@ -25,6 +25,9 @@
 //! If the search or this check reaches a limit, nothing is proven. If a state constraint has excluded states, a lasso
 //! is still a run of the system, but the absence of one proves nothing, and the verdict is `Incomplete`.
 //!
+//! Only a state constraint can leave a system without a fair run, because a fair action is required only where it is
+//! enabled. So a property is never verified for lack of fair runs.
+//!
 //! The limits with [normal forms](crate::system::System::normalise) are described in `unrolled`.
 
 mod bits;
@@ -81,6 +84,10 @@ impl Finding {
         Finding { verdict: Verdict::Verified, undecided: None, probability: None, run: None }
     }
 
+    fn vacuous() -> Self {
+        Finding { verdict: Verdict::Violated, undecided: None, probability: None, run: None }
+    }
+
     fn open(why: Undecided) -> Self {
         Finding { verdict: Verdict::Incomplete, undecided: Some(why), probability: None, run: None }
     }
@@ -122,6 +129,7 @@ pub(super) fn judge(common: &Common<'_>, explored: &Explored) -> Vec<Option<Find
             let premise = conditions.premises.iter().find(|(of, _)| *of == property).map(|(_, index)| holds(*index));
             match answer(&mut graph, &facts, kind, premise, holds(property)) {
                 Answer::Violated(run) => Finding::violated(run),
+                _ if premise.is_some_and(Bits::is_empty) => Finding::vacuous(),
                 Answer::Holds if facts.left_out.is_empty() => Finding::verified(),
                 Answer::Holds => Finding::open(Undecided::Cut),
                 Answer::Open => Finding::open(Undecided::NormalForm),

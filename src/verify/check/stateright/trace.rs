@@ -1,11 +1,15 @@
 //! The trace of a run of a model, performed and described by stateright.
 
-use super::cell::{Cell, CellOf, LocalOf, step};
+use super::cell::{Cell, CellOf, Life, LocalOf, step};
 use super::network::messages;
 use super::{History, Shareable};
-use crate::system::{Cause, CrashKind, InFlight, Local, Mark, Trace, TraceStep, caught, last_panic, readable};
+use crate::system::{
+    Cause, CrashKind, Due, Effects, InFlight, Local, Mark, ProcessInWords, Trace, TraceStep, caught, last_panic,
+    readable,
+};
 use stateright::Model;
 use stateright::actor::{ActorModel, ActorModelAction, ActorModelState, Envelope, Id, Network};
+use std::collections::BTreeMap;
 
 type ActionOf<A> = ActorModelAction<
     <A as stateright::actor::Actor>::Msg,
@@ -21,13 +25,32 @@ pub(super) fn trace<A: Shareable, C: Clone + Sync, H: History>(
     // A panic that was caught before belongs to another run.
     last_panic();
     let mut follower = Follower::new(model);
-    let steps = (1..).zip(run).map(|(number, action)| follower.follow(number, &action)).collect();
+    let mut effects = Effects::new(follower.cells.iter().map(in_words::<A>));
+    let steps = (1..).zip(run).map(|(number, action)| follower.follow(number, &action, &mut effects)).collect();
     Trace {
         processes: model.actors.len(),
         steps,
         in_flight: follower.in_flight(),
         state: follower.end(),
         loop_start: None,
+    }
+}
+
+fn in_words<A: Shareable>(cell: &CellOf<A>) -> ProcessInWords {
+    let (standing, state) = match &cell.life {
+        Life::Up(state) => ("up", readable(state)),
+        Life::Unborn | Life::Crashed(_) | Life::Panicked(_) => ("down", String::new()),
+    };
+    let mut timers: Vec<_> = cell.timers.iter().collect();
+    timers.sort_unstable();
+    let choices: BTreeMap<_, _> = cell.choices.map.iter().collect();
+    ProcessInWords {
+        standing,
+        state,
+        stored: cell.storage.as_ref().map(|storage| readable(storage)),
+        timers: timers.into_iter().map(|timer| (readable(timer), Due::default())).collect(),
+        choices: (!choices.is_empty()).then(|| readable(&choices)),
+        waits: false,
     }
 }
 
@@ -56,10 +79,16 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Follower<'a, A, C, H> {
         follower
     }
 
-    fn follow(&mut self, number: usize, action: &ActionOf<A>) -> TraceStep {
+    fn follow(&mut self, number: usize, action: &ActionOf<A>, effects: &mut Effects) -> TraceStep {
         let model = self.model;
-        let (process, kind, marks) = self.describe(action);
+        let (process, kind, mut marks) = self.describe(action);
+        let before = process.map(|id| (id, self.cells[id].clone()));
         let sent = self.sent_in_step(number, action);
+        if let Some((id, before)) = before {
+            let fired = if let ActorModelAction::Timeout(_, timer) = action { Some(readable(timer)) } else { None };
+            marks.extend(effects.of(id, &in_words::<A>(&before), &in_words::<A>(&self.cells[id]), fired.as_deref()));
+            marks.extend((kind == "deliver" && sent.is_empty() && before == self.cells[id]).then(Effects::ignored));
+        }
         if let Ok(state) = &self.state {
             let next = caught(|| model.next_state(state, action.clone()));
             self.state = next.map(|next| next.expect("what the engine takes for a step is one"));

@@ -9,7 +9,7 @@ use crate::system::format;
 use crate::system::global::{Cells, Outlook, Standing};
 use crate::system::local::{Cause, Outcome, Sort};
 use crate::system::timing::Tick;
-use crate::system::words::{EnvelopeInWords, LocalInWords, Words};
+use crate::system::words::{EnvelopeInWords, LocalInWords, ProcessInWords, Words};
 use std::sync::Arc;
 
 /// The cells of a system, whatever its types.
@@ -135,6 +135,10 @@ impl<T> Cause<T, T> {
 }
 
 impl Words<Self> for AnyCells<'_> {
+    fn process(&self, process: &Digested) -> ProcessInWords {
+        self.system.process_in_words(&process.value)
+    }
+
     fn envelope(&self, envelope: &Digested) -> EnvelopeInWords {
         self.system.envelope_in_words(&envelope.value)
     }

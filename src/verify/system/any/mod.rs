@@ -12,8 +12,10 @@ mod behaviour;
 mod cells;
 mod checkers;
 mod digested;
+mod itf;
 mod model;
 mod recent;
+mod retrace;
 mod scoped;
 mod value;
 

@@ -102,7 +102,7 @@ impl AnySystem {
         trace(self.system.rules(), &mut self.cells(), &self.cells(), &kept)
     }
 
-    fn cells(&self) -> AnyCells<'_> {
+    pub(super) fn cells(&self) -> AnyCells<'_> {
         AnyCells { system: &*self.system, lately: &self.lately }
     }
 
@@ -150,7 +150,7 @@ impl AnySystem {
         state.kept.spent.observer_panicked || state.kept.processes.iter().any(panicked)
     }
 
-    fn in_words(&self, step: &AnyStep) -> StepInWords {
+    pub(super) fn in_words(&self, step: &AnyStep) -> StepInWords {
         let cells = self.cells();
         step.0.map(&|envelope| cells.envelope(envelope), &|local| cells.local(local))
     }
@@ -160,7 +160,7 @@ impl AnySystem {
 #[derive(Clone)]
 pub struct AnyState {
     system: Arc<dyn Behaviour>,
-    kept: Kept,
+    pub(super) kept: Kept,
 }
 
 impl AnyState {

@@ -20,6 +20,8 @@ mod words;
 #[cfg(test)]
 mod tests;
 
+pub(super) use words::receivers;
+
 use super::trace::Trace;
 
 /// Returns the space-time diagram of a run as a standalone SVG document, without scripts or external references.

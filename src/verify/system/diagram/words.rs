@@ -26,8 +26,13 @@ fn unboxed(mark: &Mark) -> Option<&str> {
 
 /// What a step sends: a line for each message, with all of its receivers.
 fn sends(step: &TraceStep) -> impl Iterator<Item = String> {
-    let sent = step.sent.iter().map(|(to, message)| (message, *to));
-    grouped(sent).into_iter().map(|(message, to)| format!("sends {message} to {}", names(&to)))
+    receivers(step).map(|(message, to)| format!("sends {message} to {to}"))
+}
+
+/// Returns each distinct message that a step sends, with the names of its receivers.
+pub(crate) fn receivers(step: &TraceStep) -> impl Iterator<Item = (&str, String)> {
+    let sent = step.sent.iter().map(|(to, message)| (message.as_str(), *to));
+    grouped(sent).into_iter().map(|(message, to)| (message, names(&to)))
 }
 
 /// The box of a mark, if it has one.
@@ -35,7 +40,7 @@ pub(super) fn boxed<'a>(step: &TraceStep, mark: &'a Mark) -> Option<(Style, &'a 
     match mark {
         Mark::Request(text) => Some((Style::Request, text)),
         Mark::Indication(text) => Some((Style::Indication, text)),
-        Mark::Local(text) => match step.kind {
+        Mark::Local(text) if mark.effect().is_none() => match step.kind {
             "corrupt" => Some((Style::Corruption, text)),
             "choose" => Some((Style::Choice, text)),
             _ => Some((Style::Timer, text)),
