@@ -152,6 +152,8 @@ Examples:
   synod trace NAME/SYSTEM                 a counterexample
   synod trace NAME/SYSTEM --property P    a run that violates or reaches this property
   synod trace NAME/SYSTEM --svg run.svg   with a sequence diagram
+  synod trace NAME/SYSTEM --itf run.json  with a copy in the Informal Trace Format
+  synod trace NAME/SYSTEM --cover runs    ITF files that together take every kind of step
 
 The default is the first violated property, or else the first 'sometimes' property. The run is a
 shortest one.")]
@@ -168,6 +170,12 @@ pub struct Trace {
     /// Also write a sequence diagram to this SVG file
     #[arg(long, value_name = "FILE")]
     pub svg: Option<PathBuf>,
+    /// Also write the run to this file, in the Informal Trace Format (ITF)
+    #[arg(long, value_name = "FILE")]
+    pub itf: Option<PathBuf>,
+    /// Write runs that cover every kind of step to DIR/run-N.itf.json
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["property", "mutant", "svg", "itf"])]
+    pub cover: Option<PathBuf>,
     /// Print one line of JSON
     #[arg(long)]
     pub json: bool,

@@ -10,7 +10,6 @@ mod site;
 mod standing;
 mod state;
 mod stateright;
-mod value;
 mod walk;
 
 use crate::args;

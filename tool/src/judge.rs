@@ -3,7 +3,6 @@
 use crate::exit::Exit;
 use crate::text;
 use synod::check::{Limit, PropertyReport, Report, Undecided, Verdict};
-use synod::system::Kind;
 use synod_testkit::{Case, Expectation};
 
 /// The verdict on a system, compared with the expected one.
@@ -85,11 +84,10 @@ pub fn undecided(property: &PropertyReport, why: Undecided) -> String {
 /// Returns the way in which a property is violated.
 pub fn violation(property: &PropertyReport) -> String {
     let name = property.name;
-    match (property.kind, property.steps) {
-        (_, Some(steps)) => format!("{name} in {}{}", text::steps(steps), least(property)),
-        (Kind::Finally, None) => format!("{name}, because no state is quiescent"),
-        (Kind::Always, None) => format!("{name} is vacuous, because its premise never holds"),
-        (_, None) => format!("{name} is never reached"),
+    match (property.steps, property.vacuity()) {
+        (Some(steps), _) => format!("{name} in {}{}", text::steps(steps), least(property)),
+        (None, Some(vacuity)) => format!("{name} is {vacuity}"),
+        (None, None) => format!("{name} is never reached"),
     }
 }
 
@@ -115,6 +113,7 @@ mod tests {
     use super::*;
     use crate::samples;
     use synod::check::Options;
+    use synod::system::Kind;
 
     fn judged(system: &str, options: Options) -> (Exit, String) {
         let algorithms = samples::algorithms();
@@ -142,7 +141,7 @@ mod tests {
         assert_eq!(not_so("miscounted"), "verified, but it has 3 states; expected 1,004");
         assert_eq!(not_so("broken"), "violated: delivered at most once in 2 steps");
         assert_eq!(not_so("vacuous"), "violated: delivered thrice is never reached");
-        assert_eq!(not_so("restless"), "violated: at rest, because no state is quiescent");
+        assert_eq!(not_so("restless"), "violated: at rest is vacuous, because no state is quiescent");
         assert_eq!(not_so("too_good"), "verified; expected: violated, delivered at most twice in 2 steps");
         assert_eq!(
             not_so("too_early"),
@@ -165,6 +164,7 @@ mod tests {
             })
         };
         assert_eq!(words(Kind::Always), "a reply is true is vacuous, because its premise never holds");
+        assert_eq!(words(Kind::LeadsTo), words(Kind::Always));
         assert_eq!(words(Kind::Sometimes), "a reply is true is never reached");
     }
 

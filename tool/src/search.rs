@@ -8,7 +8,7 @@ use crate::{progress, text};
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::thread::available_parallelism;
-use synod::check::{Options, Progress, Refused, Report, available_memory};
+use synod::check::{Options, Progress, Refused, available_memory};
 
 /// The options for all searches of a command.
 pub struct Search {
@@ -35,12 +35,12 @@ impl Search {
 
     /// Runs one search. `states` is the expected number of states, where that is known. Refuses a system that cannot be
     /// checked.
-    pub fn run(
+    pub fn run<T>(
         &self,
         title: &str,
         states: Option<u64>,
-        search: impl FnOnce(&Options) -> Result<Report, Refused>,
-    ) -> Result<Report, Refusal> {
+        search: impl FnOnce(&Options) -> Result<T, Refused>,
+    ) -> Result<T, Refusal> {
         let progress = Arc::new(Progress::default());
         let options = Options { progress: Some(progress.clone()), ..self.options.clone() };
         let found = progress::show_while(title, states, &progress, || search(&options));

@@ -1,5 +1,7 @@
 //! `synod trace`: prints a shortest run that violates a property, or that reaches a state.
 
+mod cover;
+
 use crate::args;
 use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
@@ -31,6 +33,13 @@ struct StepRow<'a> {
     process: Option<usize>,
     kind: &'a str,
     text: &'a str,
+    effects: Vec<EffectRow>,
+}
+
+#[derive(Serialize)]
+struct EffectRow {
+    kind: &'static str,
+    text: String,
 }
 
 /// The system or mutant whose run is wanted.
@@ -48,6 +57,13 @@ struct Subject<'a> {
     was_asked_for: bool,
 }
 
+impl Subject<'_> {
+    fn itf(&self, trace: &Trace) -> Result<String, Refusal> {
+        let why = "it cannot be replayed; handlers and `Debug` output must be deterministic";
+        self.searched.itf(trace).ok_or_else(|| Refusal(format!("cannot export the run of {}: {why}", self.title)))
+    }
+}
+
 /// Prints the requested run.
 pub fn run(
     args: &args::Trace,
@@ -57,7 +73,14 @@ pub fn run(
 ) -> Result<Exit, Refusal> {
     let subject = subject(args, algorithms)?;
     let search = Search::new(&args.effort, interrupt, out)?;
+    if let Some(directory) = &args.cover {
+        return cover::write(&subject, directory, &search, args.json, out);
+    }
+    if args.itf.is_some() && args.itf == args.svg {
+        return Err(Refusal("--itf and --svg name the same file; choose two files".to_string()));
+    }
     let diagram = args.svg.as_deref().map(SvgFile::open).transpose()?;
+    let export = args.itf.as_deref().map(SvgFile::open).transpose()?;
     let report = search.run(&subject.title, subject.states, |options| {
         subject.searched.try_check(&Options { trace: subject.property.clone(), ..options.clone() })
     })?;
@@ -66,6 +89,9 @@ pub fn run(
         print(&subject, property, trace, args.json, out);
         if let Some(file) = diagram {
             file.write(&svg(trace))?;
+        }
+        if let Some(file) = export {
+            file.write(&subject.itf(trace)?)?;
         }
     } else {
         out.remark(format_args!("{}: {}", subject.title, why_not(&report, &subject)));
@@ -159,7 +185,8 @@ fn print(subject: &Subject<'_>, property: &PropertyReport, trace: &Trace, json: 
 }
 
 fn step(step: &TraceStep) -> StepRow<'_> {
-    StepRow { number: step.number, process: step.process, kind: step.kind, text: &step.text }
+    let effects = step.effects().into_iter().map(|(kind, text)| EffectRow { kind, text }).collect();
+    StepRow { number: step.number, process: step.process, kind: step.kind, text: &step.text, effects }
 }
 
 /// Returns the reason why there is no run to show.
@@ -189,12 +216,7 @@ fn why_not(report: &Report, subject: &Subject<'_>) -> String {
 
 /// Returns the description of a violation that no single run shows.
 fn no_run(property: &PropertyReport) -> String {
-    let why = match property.kind {
-        Kind::Sometimes => "is never reached",
-        Kind::Always => "is vacuous, because its premise never holds",
-        _ => "is violated because no state is quiescent",
-    };
-    format!("{} {why}: there is no run to show", property.name)
+    format!("{}: there is no run to show", violation(property))
 }
 
 fn undecided(limit: Limit) -> String {

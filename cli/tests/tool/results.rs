@@ -206,7 +206,7 @@ fn trace_has_one_line_of_json() {
         assert_eq!(Some(row["system"].as_str().expect("a system")), choice.split(' ').next());
         assert!(row["state"].as_str().is_some_and(|state| state.starts_with("p0 ")));
         for (index, step) in row["steps"].as_array().expect("steps").iter().enumerate() {
-            assert_fields(step, &["number", "process", "kind", "text"]);
+            assert_fields(step, &["number", "process", "kind", "text", "effects"]);
             assert_eq!(step["number"], index as u64 + 1);
         }
     }

@@ -56,6 +56,9 @@ pub struct PropertyRow {
     /// The probability that was found, where one is claimed: "8/9".
     #[serde(skip_serializing_if = "Option::is_none")]
     pub probability: Option<String>,
+    /// Why the property is vacuous, if it is: "premise" or "quiescence".
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub vacuous: Option<String>,
 }
 
 impl Row {
@@ -101,5 +104,6 @@ fn property(report: &PropertyReport) -> PropertyRow {
         undecided: report.undecided.map(|why| why.name().to_string()),
         steps: report.steps,
         probability: report.probability.map(|found| found.to_string()),
+        vacuous: report.vacuity().map(|why| why.name().to_string()),
     }
 }

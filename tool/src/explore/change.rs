@@ -1,7 +1,7 @@
 //! Renders values as lists of fields, and highlights the fields that the last step changed.
 
-use super::value::{Part, Value};
 use maud::{Markup, html};
+use synod::system::structure::{Part, Value};
 
 /// The length up to which a nested value is shown on one line.
 const SHORT: usize = 30;
@@ -56,12 +56,13 @@ fn parts(now: &Value<'_>, before: Before<'_>) -> Markup {
     };
     // Of a value that is new, or had another name, the name is marked; without a name, each part.
     let is_other = matches!(before, Before::Absent) || was.is_some_and(|was| was.head != now.head);
-    let before = |place: usize| match was {
+    let matched = was.filter(|_| !is_other).map(|was| (&was.parts, now.matching(was)));
+    let before = |place: usize| match &matched {
         _ if is_other && now.head.is_empty() => Before::Absent,
-        Some(was) if !is_other => now.counterpart(place, was).map_or(Before::Absent, Before::Was),
-        _ => Before::Nothing,
+        Some((was, matching)) => matching.origins[place].map_or(Before::Absent, |at| Before::Was(&was[at].value)),
+        None => Before::Nothing,
     };
-    let gone = was.filter(|_| !is_other).map(|was| gone(now, was)).unwrap_or_default();
+    let gone = matched.iter().flat_map(|(was, matching)| matching.removed.iter().map(|at| &was[*at]));
     html! {
         @if is_other { mark { (now.head) } } @else { span.type { (now.head) } }
         @if let Some(was) = was.filter(|_| is_other) { " " small { "was " code { (shortened(was.text)) } } }
@@ -74,12 +75,6 @@ fn parts(now: &Value<'_>, before: Before<'_>) -> Markup {
             }
         }
     }
-}
-
-/// The parts of the former value that the new one lacks.
-fn gone<'a>(now: &Value<'_>, was: &'a Value<'a>) -> Vec<&'a Part<'a>> {
-    let parts = was.parts.iter().enumerate();
-    parts.filter(|(place, _)| was.counterpart(*place, now).is_none()).map(|(_, part)| part).collect()
 }
 
 fn label(part: &Part<'_>) -> Markup {

@@ -4,14 +4,14 @@ use super::change::{self, Before};
 use super::searches::{Known, Run, properties};
 use super::standing;
 use super::state::{self, Process, State};
-use super::value::Value;
 use super::walk::{self, Walk};
 use super::{frame, index};
 use crate::text;
 use maud::{Markup, PreEscaped, html};
 use synod::check::Verdict;
 use synod::stateright::{Expectation, Model};
-use synod::system::{Kind, Mark, Trace, svg};
+use synod::system::structure::Value;
+use synod::system::{Kind, Trace, svg};
 use synod_testkit::Case;
 
 /// A state in a run of a system, and what is known of the system.
@@ -134,8 +134,9 @@ impl Scene<'_> {
                 @for step in &all.steps {
                     li {
                         (self.link_to(step.number, &format!("{}: {}", step.kind, step.text)))
-                        @for mark in &step.marks {
-                            @if let Mark::Indication(told) = mark { div.told { "⇒ indicates " code { (told) } } }
+                        @for (kind, text) in step.effects() {
+                            @let arrow = if kind == "indicates" { "⇒ " } else { "" };
+                            div.told { (arrow) (kind) " " code { (text) } }
                         }
                     }
                 }

@@ -105,9 +105,7 @@ fn found(property: &PropertyReport) -> Standing {
         (Kind::Sometimes, Verdict::Verified, Some(steps)) => format!("reached in {steps}"),
         (_, Verdict::Verified, _) => format!("holds{}", judge::least(property)),
         (_, Verdict::Violated, Some(steps)) => format!("violated in {steps}{}", judge::least(property)),
-        (Kind::Sometimes, Verdict::Violated, None) => "never reached".to_string(),
-        (Kind::Always, Verdict::Violated, None) => "vacuous: its premise never holds".to_string(),
-        (_, Verdict::Violated, None) => "violated: no state is quiescent".to_string(),
+        (_, Verdict::Violated, None) => property.vacuity().map_or("never reached".to_string(), |why| why.to_string()),
     };
     let has_run =
         property.steps.is_some() && (property.kind == Kind::Sometimes || property.verdict == Verdict::Violated);
@@ -155,7 +153,7 @@ mod tests {
     #[test]
     fn what_no_single_run_shows_has_none() {
         assert_eq!(standings("vacuous")[1][1], "✗ never reached");
-        assert_eq!(standings("restless")[1][1], "✗ violated: no state is quiescent");
+        assert_eq!(standings("restless")[1][1], "✗ vacuous, because no state is quiescent");
         assert_eq!(standings("endless")[0][..2], ["○ too large to check exhaustively", "○ unknown"]);
     }
 }

@@ -1,8 +1,7 @@
 //! Runs of a system, identified by the index of each step among the enabled steps.
 
-use super::state;
 use synod::stateright::Model;
-use synod::system::{AnyState, AnyStep, AnySystem, Trace, TraceStep};
+use synod::system::{AnyState, AnyStep, AnySystem, Trace};
 
 /// A run from an initial state.
 #[derive(Clone)]
@@ -54,37 +53,12 @@ pub fn possible(system: &AnySystem, state: &AnyState) -> Vec<AnyStep> {
 
 /// The places of the run that a trace describes; `None` if the system has no such run.
 pub fn places(system: &AnySystem, trace: &Trace) -> Option<Vec<usize>> {
-    system.init_states().iter().enumerate().find_map(|(place, state)| {
-        let mut places = vec![place];
-        follow(system, state, &trace.steps, &trace.state, &mut places).then_some(places)
-    })
-}
-
-/// Follows the steps to the state `end`. Of several steps with the same words, each is tried.
-fn follow(system: &AnySystem, state: &AnyState, steps: &[TraceStep], end: &str, places: &mut Vec<usize>) -> bool {
-    // What has panicked stands behind the last state.
-    let Some((step, rest)) = steps.split_first() else { return end.starts_with(&format!("{state:?}")) };
-    let told = |text: &str| format!("{}: {text}", step.kind);
-    // In a synchronous system the time stands before the sentence.
-    let sentences = [told(&step.text), told(step.text.split_once("  ").map_or("", |(_, sentence)| sentence))];
-    for (place, possible) in possible(system, state).into_iter().enumerate() {
-        let words = state::step(&system.format_action(&possible));
-        if sentences.iter().any(|sentence| same(&words, sentence))
-            && let Some(next) = system.next_state(state, possible)
-        {
-            places.push(place);
-            if follow(system, &next, rest, end, places) {
-                return true;
-            }
-            places.pop();
-        }
+    let (mut state, mut places) = (system.init_states().into_iter().next()?, vec![0]);
+    for step in system.steps(trace)? {
+        places.push(possible(system, &state).iter().position(|possible| *possible == step)?);
+        state = system.next_state(&state, step)?;
     }
-    false
-}
-
-/// Whether two texts are equal except for blanks, at which lines may have been broken.
-fn same(one: &str, other: &str) -> bool {
-    one.split_whitespace().eq(other.split_whitespace())
+    Some(places)
 }
 
 #[cfg(test)]

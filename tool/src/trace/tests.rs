@@ -11,6 +11,8 @@ fn args(name: &str) -> args::Trace {
         property: None,
         mutant: None,
         svg: None,
+        itf: None,
+        cover: None,
         json: false,
         effort: Effort::default(),
     }
@@ -65,7 +67,7 @@ fn where_there_is_no_run_the_reason_is_remarked() {
     reason(
         &args("flood/restless"),
         Exit::NotSo,
-        "at rest is violated because no state is quiescent: there is no run to show",
+        "at rest is vacuous, because no state is quiescent: there is no run to show",
     );
     let falls_before =
         "no panic was not decided, because another was violated first: delivered at most once in 2 steps";
@@ -102,6 +104,7 @@ fn a_line_of_json_has_the_fields_that_are_promised() {
     let step = &row["steps"][0];
     assert_eq!((&step["number"], &step["process"], &step["kind"]), (&1.into(), &0.into(), &"request".into()));
     assert!(step["text"].is_string() && row["state"].is_string() && row["loop_start"].is_null());
+    assert_eq!(step["effects"][0], serde_json::json!({ "kind": "sends", "text": "Message(7) to p1" }));
 }
 
 /// A file of this test alone.
@@ -130,4 +133,48 @@ fn without_a_run_the_files_are_as_they_were() {
     assert_eq!(std::fs::read_to_string(&old).expect("a file"), "as it was");
     assert!(!new.exists());
     std::fs::remove_file(&old).expect("it is there");
+}
+
+fn actions(path: PathBuf) -> Vec<String> {
+    let itf: serde_json::Value = serde_json::from_slice(&std::fs::read(path).expect("a file")).expect("JSON");
+    let states = itf["states"].as_array().expect("states");
+    states.iter().map(|state| state["mbt::actionTaken"].as_str().expect("an action").to_string()).collect()
+}
+
+#[test]
+fn a_run_is_exported() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let path = directory.path().join("run.itf.json");
+    let export = args::Trace { itf: Some(path.clone()), ..with_mutant("flood", "deaf") };
+    assert_eq!(traced(&export).expect("a run").0, Exit::Fine);
+    let both = traced(&args::Trace { svg: Some(path.clone()), ..export });
+    assert!(both.is_err_and(|why| why.0.contains("the same file")));
+    assert_eq!(actions(path), ["init", "request", "deliver"]);
+}
+
+#[test]
+fn covering_runs_replace_only_earlier_runs() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let path = |name: &str| directory.path().join(name);
+    for name in ["run-1.itf.json", "run-2.itf.json", "notes"] {
+        std::fs::write(path(name), "old").expect("a file");
+    }
+    let (exit, text) = traced(&args::Trace { cover: Some(path("")), ..args("flood/holds") }).expect("runs");
+    assert_eq!(exit, Exit::Fine);
+    assert!(text.starts_with("flood/holds: 2 kinds of step in 1 run\n"), "{text}");
+    assert!(text.ends_with("run-1.itf.json (2 steps): request Broadcast, deliver Message\n"), "{text}");
+    assert_eq!(actions(path("run-1.itf.json")), ["init", "request", "deliver"]);
+    assert!(!path("run-2.itf.json").exists() && path("notes").exists());
+    let not_a_directory = traced(&args::Trace { cover: Some(path("notes")), ..args("flood/holds") });
+    assert!(not_a_directory.is_err_and(|why| why.0.starts_with("cannot create directory ")));
+}
+
+#[test]
+fn a_cover_from_an_unfinished_search_is_incomplete() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let args = args::Trace { cover: Some(directory.path().into()), json: true, ..args("flood/wrong_at_once") };
+    let (exit, text, remarks) = Output::of(|out| run(&args, &samples::algorithms(), &Interrupt::default(), out));
+    assert_eq!(exit, Ok(Exit::Incomplete));
+    assert!(text.contains(r#""complete":false"#), "{text}");
+    assert!(remarks.contains("other kinds of step may exist: the search stopped at a violation"), "{remarks}");
 }
