@@ -362,8 +362,7 @@ fn search_then<T>(source: &dyn Source, options: &Options, then: impl FnOnce(&Com
 fn explore_at_random(source: &dyn Source, options: &Options, walks: Walks) -> Report {
     refuse_nonsense(source);
     let started = Instant::now();
-    let mut common = Common::new(source, options, 1);
-    common.remarks.looks_for_growth = false;
+    let common = Common::new(source, options, 1);
     let (explored, walked) = walk::walk(&common, walks);
     Report { walked: Some(walked), ..report(&common, &explored, started) }
 }

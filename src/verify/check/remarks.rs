@@ -38,15 +38,19 @@ pub(super) struct Remarks {
     due: AtomicU64,
     /// The largest number of equal messages in flight in one state.
     copies: AtomicUsize,
-    /// Whether values are found in breadth-first order, where steady growth suggests an infinite system. Along a random
-    /// walk, values grow in a finite system too.
-    pub looks_for_growth: bool,
+    ignores_growth: AtomicBool,
 }
 
 impl Remarks {
     pub fn new(options: &Options) -> Self {
         let due = if options.progress.is_some() { u64::MAX } else { LONG };
-        Remarks { due: AtomicU64::new(due), copies: AtomicUsize::new(0), looks_for_growth: true }
+        Remarks { due: AtomicU64::new(due), copies: AtomicUsize::new(0), ignores_growth: AtomicBool::new(false) }
+    }
+
+    /// Turns off the hint on unbounded values. Steady growth suggests an infinite system only in breadth-first order:
+    /// along a random walk, values grow in a finite system too.
+    pub fn ignore_growth(&self) {
+        self.ignores_growth.store(true, Ordering::Relaxed);
     }
 
     /// Takes note of the messages in flight in a state, in which equal ones stand beside one another.
@@ -79,7 +83,7 @@ impl Remarks {
 
     fn remark(&self, source: &dyn Source, seconds: u64, states: usize, depth: usize) -> String {
         let mut text = format!("synod: still searching after {seconds} s: {states} states found, depth {depth}\n");
-        if self.looks_for_growth
+        if !self.ignores_growth.load(Ordering::Relaxed)
             && let Some(what) = self.growing(source)
         {
             let _ = writeln!(
@@ -180,6 +184,16 @@ mod tests {
         let sending = System::new(vec![Ticking { counts: false }; 2]);
         assert!(remark(&sending).contains(" identical messages are in flight"), "{}", remark(&sending));
         assert_eq!(remark(&sending.network(Network::unordered().copies(2))).lines().count(), 1);
+    }
+
+    #[test]
+    fn random_walks_do_not_warn_of_growth() {
+        let (system, options) = (System::new([Ticking { counts: true }]).firings(200), Options::default());
+        let inside = system.inside();
+        let common = Common::new(&*inside.0, &options, 1);
+        crate::check::walk::walk(&common, crate::check::Walks { seed: 0, count: 1, steps: 1000 });
+        assert!(common.remarks.growing(&*inside.0).is_some(), "the counter grows along the walk");
+        assert_eq!(common.remarks.remark(&*inside.0, 10, 201, 201).lines().count(), 1);
     }
 
     #[test]
