@@ -64,7 +64,7 @@ fn crashes_and_recoveries_are_drawn() {
     let report = check(&model).violates("no message twice", 2);
     let trace = report.property("no message twice").trace.as_ref().expect("a run");
     assert_eq!(trace.steps.iter().map(|step| step.kind).collect::<Vec<_>>(), ["crash", "recover"]);
-    assert_eq!(trace.steps[1].marks, [Mark::Recovery]);
+    assert_eq!(trace.steps[1].marks[0], Mark::Recovery);
     assert!(svg(trace).starts_with("<svg"));
 }
 
@@ -78,5 +78,6 @@ fn a_message_from_nobody_is_a_mark_at_its_receiver() {
     );
     let report = check(&model).violates("nothing is heard", 1);
     let trace = report.property("nothing is heard").trace.as_ref().expect("a run");
-    assert_eq!(trace.steps[0].marks, [Mark::Local("p7 sends 1".to_string())]);
+    assert_eq!(trace.steps[0].marks[0], Mark::Local("p7 sends 1".to_string()));
+    assert_eq!(trace.steps[0].effects(), [("state", "[] → [1]".to_string())]);
 }

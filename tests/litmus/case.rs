@@ -71,7 +71,7 @@ impl Case {
         self.claim(name, Verdict::Violated, Some(steps))
     }
 
-    /// No state satisfies a `sometimes`, or none is quiescent where a `finally` speaks of such states.
+    /// No state satisfies a `sometimes` or a premise, or none is quiescent where a `finally` speaks of such states.
     pub fn nowhere(self, name: &'static str) -> Self {
         self.claim(name, Verdict::Violated, None)
     }

@@ -43,7 +43,7 @@ fn kinds() -> Vec<Case> {
         case("eventually, violated by a circle", restless().eventually("3").that(keeps(3)), 2, 3).lasso("3", 2),
         case("leads to", asked(&[1, 2]).leads_to("1 to 2", keeps(1), keeps(2)), 3, 3).holds("1 to 2"),
         case("leads to, without the premise", asked(&[1, 2]).leads_to("3 to 4", keeps(3), keeps(4)), 3, 3)
-            .holds("3 to 4"),
+            .nowhere("3 to 4"),
         case("leads to, violated", asked(&[1, 2]).leads_to("1 to 3", keeps(1), keeps(3)), 3, 3).lasso("1 to 3", 2),
         case("leads to, again and again", restless().leads_to("1 to none", keeps(1), nothing()), 2, 3)
             .holds("1 to none"),

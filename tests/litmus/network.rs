@@ -1,7 +1,9 @@
 //! What the network may do.
 
 use crate::case::{Case, case};
-use synod::system::{Limit, Network, System};
+use std::time::Duration;
+use synod::check::check;
+use synod::system::{Limit, Network, System, Timing};
 use synod_tests::{Toy, is_in};
 
 /// Process 0 sends these messages to process 1, which keeps them in their order.
@@ -24,7 +26,7 @@ fn repeated(network: Network) -> System<Toy> {
 }
 
 pub fn cases() -> Vec<Case> {
-    [order(), loss(), duplication(), partitions()].into_iter().flatten().collect()
+    [order(), loss(), duplication(), partitions(), one_way_partitions()].into_iter().flatten().collect()
 }
 
 fn order() -> Vec<Case> {
@@ -178,4 +180,57 @@ fn partitions() -> Vec<Case> {
         )
         .holds("arrives"),
     ]
+}
+
+/// A leader sends a heartbeat every second. Its follower forwards one write to it, and serves the write itself after
+/// two seconds without a heartbeat. The bug: hearing the leader does not show that the leader hears the follower.
+fn failover(network: Network) -> System<Toy> {
+    let leader = Toy::keeping().on_start(|it, _| it.arm(0, 1..1)).on_timeout(|it, timer| {
+        it.send(1, 0);
+        it.arm(timer, 1..1);
+    });
+    let follower = Toy::new()
+        .on_start(|it, _| {
+            it.send(0, 7);
+            it.arm(0, 2..2);
+        })
+        .on_message(|it, _, _| it.arm(0, 2..2))
+        .on_timeout(|it, _| it.keep_once(7));
+    System::new([leader, follower])
+        .network(network.lasting().copies(1))
+        .timing(Timing::Synchronous { unit: Duration::from_secs(1) })
+        .eventually("served")
+        .processes(|p| p.states().any(|(_, served)| served.contains(&7)))
+}
+
+fn one_way_partitions() -> Vec<Case> {
+    let crossing = |network: Network| {
+        let process = |other| Toy::sending([(other, 1)]).on_message(|it, _, message| it.keep_once(message));
+        System::new([process(1), process(0)]).network(network).finally("arrives").that(is_in(0, [1]))
+    };
+    let one_way = |from, to| Network::unordered().one_way_partition([from], [to]);
+    vec![
+        // Each of two messages is in flight or has arrived, before, during or after the partition: 12 states. Steps:
+        // 4 deliveries and 4 cuts before, 4 heals during, and 4 deliveries after it.
+        case("two ways", crossing(Network::unordered().partition([0], [1])), 12, 17).holds("arrives"),
+        // During the partition, the message to process 0 can arrive in 2 states.
+        case("one way", crossing(one_way(0, 1)), 12, 19).holds("arrives"),
+        case("one way, lasting", crossing(one_way(0, 1).lasting()), 12, 19).holds("arrives"),
+        // A heartbeat is in flight or not, before, during or after the partition, and the write has arrived or not.
+        // But before the partition, no time passes until the write has arrived: 11 states. The 3 states before it have
+        // a cut, and the 4 during it a heal. Each of the 5 heartbeats arrives, and the write arrives in 3 states. The
+        // leader's timer fires in the 4 states in which nothing can arrive: 19 steps.
+        case("a deaf leader", failover(one_way(1, 0)), 11, 20).lasso("served", 3).by(&[
+            "0s  the network splits: partition 0, one way, from {p1} to {p0}",
+            "1s  p0 times out: 0",
+            "1s  p0 → p1  0",
+        ]),
+    ]
+}
+
+#[test]
+fn only_a_one_way_partition_prevents_the_failover() {
+    check(&failover(Network::unordered().partition([0], [1]))).verified();
+    check(&failover(Network::unordered().one_way_partition([0], [1]))).verified();
+    check(&failover(Network::unordered().one_way_partition([1], [0]))).violates("served", 3);
 }

@@ -3,7 +3,7 @@
 use crate::{AT_REST, fails, holds, judged, keeps};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
-use synod::check::{Verdict, check};
+use synod::check::{Vacuity, Verdict, check};
 use synod::system::{Fair, Fairness, Faults, Kind, Limit, NO_PANIC, Network, Property, Script, System, Timing};
 use synod_tests::{Toy, is_in, processes};
 
@@ -91,8 +91,9 @@ fn what_can_always_come_to_pass_needs_no_fairness_and_no_trap() {
 }
 
 #[test]
-fn a_premise_that_never_holds_leads_anywhere() {
-    holds(flips().leads_to("vacuous", is_in(0, [7]), is_in(0, [8])));
+fn a_premise_must_hold_somewhere() {
+    let report = judged(&flips().leads_to("never", is_in(0, [7]), is_in(0, [8])));
+    assert_eq!((report.verdict, report.property("never").vacuity()), (Verdict::Violated, Some(Vacuity::Premise)));
     // A premise that holds together with its conclusion leads there at once.
     holds(flips().leads_to("at once", is_in(0, [1]), is_in(0, [1])));
     fails(

@@ -25,8 +25,8 @@ fn it_says_where_it_goes_back_to() {
         "violated: 4 states",
         "eventually four: violated (4 steps)",
         "four is violated by:\n   1  timeout   p0 times out: 1",
-        "   4  timeout   p0 times out: 1\n      the run repeats forever from step \
-         3\n      final state:\n      p0 up      [1, 1]",
+        "   4  timeout   p0 times out: 1\n",
+        "timers  sets 1\n      the run repeats forever from step 3\n      final state:\n      p0 up      [1, 1]",
     ] {
         assert!(text.contains(line), "{line:?} is missing in\n{text}");
     }
@@ -40,7 +40,7 @@ fn it_says_that_nothing_has_to_happen() {
     let idle = System::new([Toy::with_timers([(1, 1..1)])]).eventually("two").that(is_in(0, [2]));
     let report = check(&idle).violates("two", 1);
     let text = report.to_string();
-    let end = "   1  timeout   p0 times out: 1\n      the run can stay in this state forever\n      final state:";
+    let end = "state   [] → [1]\n      the run can stay in this state forever\n      final state:";
     assert!(text.contains(end), "{text}");
     let trace = report.property("two").trace.as_ref().expect("the run");
     assert_eq!(trace.loop_start, Some(2));

@@ -199,7 +199,12 @@ fn one_message_does_not_starve_behind_another() {
 fn a_partition_that_heals_only_delays() {
     let network = || Network::unordered().partition([0], [1]);
     holds(received(once(network())));
-    fails(received(once(network().lasting())), "received", &["the network splits: partition 0"], AT_REST);
+    fails(
+        received(once(network().lasting())),
+        "received",
+        &["the network splits: partition 0, between {p0} and {p1}"],
+        AT_REST,
+    );
 }
 
 #[test]
