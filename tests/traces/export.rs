@@ -182,7 +182,12 @@ fn covering_runs_drive_a_second_implementation() {
 #[test]
 fn a_cover_is_incomplete_after_a_limit() {
     let cover = check(&system()).max_steps(1).cover().expect("a valid system");
-    assert!(!cover.complete && !cover.runs.is_empty());
+    let lengths: Vec<usize> = cover.runs.iter().map(|(trace, _)| trace.steps.len()).collect();
+    // The request, the request with a crash, a crash and the partition.
+    assert_eq!((cover.complete, lengths), (false, vec![1; 4]));
+    for states in [0, 1, 50] {
+        assert!(!check(&system()).threads(2).max_states(states).cover().expect("a valid system").complete);
+    }
 }
 
 #[test]
@@ -201,7 +206,7 @@ fn a_lasso_ends_in_the_state_where_its_loop_starts() {
     let system = system().eventually("acknowledged").processes(|p| p.states().any(|(_, it)| !it.acks.is_empty()));
     let without_crashes = system.clone().crash_recovery(0).network(Network::unordered().fair_loss().copies(1));
     let cycling = without_crashes.fairness(Fair::Deliveries, Fairness::Weak);
-    for (system, rests) in [(system, true), (cycling, false)] {
+    for (system, rests) in [(system.fairness(Fair::Timers, Fairness::None), true), (cycling, false)] {
         let report = check(&system).violated("acknowledged");
         let run = read(&system, report.property("acknowledged").trace.as_ref().expect("a run"));
         let (start, end) = (run.loop_index.expect("a loop") as usize, run.states.len() - 1);

@@ -13,7 +13,7 @@ use super::visited::Place;
 use super::{Check, Options, search_then};
 use crate::event::{Data, Module};
 use crate::system::structure::Value;
-use crate::system::{AnySystem, Behaviour, CrashKind, Death, Local, Step, System, Trace, step_kind};
+use crate::system::{AnySystem, Behaviour, CrashKind, Death, Local, NO_PANIC, Step, System, Trace, step_kind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::atomic::Ordering;
@@ -64,9 +64,10 @@ fn cover(system: &dyn Behaviour, options: &Options) -> Result<Cover, Refused> {
     let pools = Pools::new(system);
     unless_refused(|| {
         search_then(&pools, options, |common, explored, report| {
-            let mut finder = Finder { pools: &pools, common, explored, kinds: Map::default() };
-            let (runs, has_all) = finder.runs();
-            let stopped = report.properties.last().is_some_and(|no_panic| no_panic.verdict != Verdict::Verified);
+            let stopped = report.property(NO_PANIC).verdict != Verdict::Verified;
+            // The last level of a search that stopped may include states of the next one.
+            let levels = explored.shares[0].levels.len() - usize::from(stopped);
+            let (runs, has_all) = Finder { pools: &pools, common, explored, levels, kinds: Map::default() }.runs();
             Cover { runs, complete: has_all && !stopped, report: Report { limit: common.limit(), ..report } }
         })
     })
@@ -79,6 +80,8 @@ struct Finder<'a> {
     pools: &'a Pools<'a>,
     common: &'a Common<'a>,
     explored: &'a Explored,
+    /// The number of levels to examine.
+    levels: usize,
     kinds: Map<NumberedStep, Rc<str>>,
 }
 
@@ -102,9 +105,9 @@ impl Finder<'_> {
     }
 
     fn nearest(&mut self) -> BTreeMap<Rc<str>, Nearest> {
-        let Explored { visited, shares } = self.explored;
+        let visited = &self.explored.visited;
         let (mut nearest, mut expander) = (BTreeMap::<_, Nearest>::new(), Expander::new(self.pools));
-        for level in 0..shares[0].levels.len() {
+        for level in 0..self.levels {
             for place in self.explored.level(level).flat_map(|rows| visited.places(rows)) {
                 if self.is_interrupted() {
                     return nearest;

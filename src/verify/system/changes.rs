@@ -56,7 +56,7 @@ impl Changes {
                 continue;
             };
             let (old, new) = (&before.parts[origin].value, &after.parts[index].value);
-            if old.text != new.text {
+            if old.text != new.text && !is_copy_of_storage(after, index) {
                 self.compare(&path_of(path, after, index), old, new);
             }
         }
@@ -86,6 +86,13 @@ impl Changes {
 
 fn is_record(value: &Value<'_>) -> bool {
     value.bracket == Some('{') && !value.head.is_empty()
+}
+
+/// Returns `true` for the field in which a `Stack` or a `Both` keeps what its parts have saved. A step shows those
+/// changes as saves.
+fn is_copy_of_storage(value: &Value<'_>, index: usize) -> bool {
+    let has = |fields: [&str; 3]| value.parts.iter().map(|part| part.label).eq(fields.map(Some));
+    index == 2 && (has(["layer", "below", "saved"]) || has(["first", "second", "saved"]))
 }
 
 /// Returns the path of a part of `value`. The content of an option or a newtype has the path of its wrapper.
@@ -128,6 +135,13 @@ mod tests {
         assert_eq!(shown(before, after), expected);
         assert_eq!(shown("1", "2"), ["1 → 2"]);
         assert!(shown(before, before).is_empty());
+    }
+
+    #[test]
+    fn the_storage_of_a_composition_is_not_repeated() {
+        use crate::stack::BothState;
+        let [before, after] = [1, 2].map(|value| format!("{:?}", BothState { first: value, second: 0, saved: value }));
+        assert_eq!(shown(&before, &after), ["first: 1 → 2"]);
     }
 
     #[test]

@@ -49,7 +49,7 @@ impl Mark {
 
 /// Returns a message, a request or an indication, elided if it would fill more than a few lines.
 pub(super) fn elided(text: &str) -> String {
-    Value::of(text).elided(2 * WIDTH)
+    Value::of(text).elided(3 * WIDTH)
 }
 
 fn mark(kind: &str, text: impl std::fmt::Display) -> Mark {

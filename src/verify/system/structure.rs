@@ -273,7 +273,8 @@ mod tests {
     #[test]
     fn long_values_keep_their_structure() {
         let text = format!("Put {{ value: {:?}, key: {:?}, version: 7 }}", vec![0; 65_536], "é".repeat(999));
-        let expected = "Put { value: [0, 0, 0, 0, 0, 0, 0, … 65529 more], key: \"éééééééééééééééééééééé…, version: 7 }";
+        let expected =
+            "Put { value: [0, 0, 0, 0, 0, 0, 0, 0, … 65528 more], key: \"ééééééééééééééééééééééé…, version: 7 }";
         assert_eq!(Value::of(&text).elided(80), expected);
         assert_eq!(Value::of(&text).elided(NARROW), "Put { … }");
     }
