@@ -1,12 +1,12 @@
 //! Liveness under synchrony: eventually there is a leader, every request gets a response, and the leader's entries are
 //! applied everywhere.
 
-use super::asked::answered_eventually;
+use super::asked::{Asking, answered_eventually};
 use super::*;
 use crate::live::over_unfair_links;
 use std::ops::Range;
 use std::time::Duration;
-use synod::system::{Fair, Fairness, Processes, Timing, processes};
+use synod::system::{Fair, Fairness, Processes, Timing, history, processes};
 
 /// What a message takes at most.
 pub(super) const DELAY: Duration = Duration::from_millis(1);
@@ -52,7 +52,13 @@ fn patient(server: Server, delays: Range<u32>) -> Server {
 /// A cluster of one elects itself, and applies what it is asked for then.
 fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(answered(servers), 0, [1]).explore_while("one term").processes(first_terms(1));
-    answered_eventually(eventually_a_leader(system))
+    // A single leader responds in the step of the request. So the premise is that a request was made, not that one is
+    // pending, which might never hold.
+    eventually_a_leader(system).leads_to(
+        "what is asked is answered",
+        processes(|p: Processes<'_, Server>| p.iter().any(|(_, server)| server.asked > 0)),
+        history(|history: &Answers| history.asked().waiting.is_empty()),
+    )
 }
 
 /// Two servers, of which none stops.
