@@ -92,8 +92,8 @@ fn what_can_always_come_to_pass_needs_no_fairness_and_no_trap() {
 
 #[test]
 fn a_premise_must_hold_somewhere() {
-    let report = judged(&flips().leads_to("never", is_in(0, [7]), is_in(0, [8])));
-    assert_eq!((report.verdict, report.property("never").vacuity()), (Verdict::Violated, Some(Vacuity::Premise)));
+    let report = judged(&flips().leads_to("vacuous", is_in(0, [7]), is_in(0, [8])));
+    assert_eq!((report.verdict, report.property("vacuous").vacuity()), (Verdict::Violated, Some(Vacuity::Premise)));
     // A premise that holds together with its conclusion leads there at once.
     holds(flips().leads_to("at once", is_in(0, [1]), is_in(0, [1])));
     fails(

@@ -41,6 +41,11 @@ impl Asked {
         }
     }
 
+    /// Returns `true` if no request is pending.
+    pub fn is_answered(&self) -> bool {
+        self.waiting.is_empty()
+    }
+
     fn by(&self, process: Id) -> usize {
         self.waiting.iter().filter(|(other, _)| *other == process).count()
     }
@@ -81,7 +86,7 @@ pub fn answered_once<H: Asking>(system: System<Server, H>) -> System<Server, H> 
 pub fn answered_eventually<H: Asking>(system: System<Server, H>) -> System<Server, H> {
     system.leads_to(
         "what is asked is answered",
-        history(|history: &H| !history.asked().waiting.is_empty()),
-        history(|history: &H| history.asked().waiting.is_empty()),
+        history(|history: &H| !history.asked().is_answered()),
+        history(|history: &H| history.asked().is_answered()),
     )
 }

@@ -57,7 +57,7 @@ fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     eventually_a_leader(system).leads_to(
         "what is asked is answered",
         processes(|p: Processes<'_, Server>| p.iter().any(|(_, server)| server.asked > 0)),
-        history(|history: &Answers| history.asked().waiting.is_empty()),
+        history(|history: &Answers| history.asked().is_answered()),
     )
 }
 
