@@ -1,4 +1,4 @@
-//! The SVG output file for a diagram.
+//! The output file for a diagram or an exported run.
 
 use crate::exit::Refusal;
 use std::fmt::Display;
@@ -6,8 +6,8 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-/// A file that is known to be writable. Its content is unchanged until the diagram is written. If none ever is, a file
-/// that was created for it is removed.
+/// A file that is known to be writable. Its content is unchanged until it is written. If it never is, a file that was
+/// created for it is removed.
 pub struct SvgFile {
     path: PathBuf,
     file: File,
@@ -27,7 +27,7 @@ impl SvgFile {
         Ok(SvgFile { path: path.to_path_buf(), file, is_new })
     }
 
-    /// Writes the diagram.
+    /// Replaces the content.
     pub fn write(mut self, svg: &str) -> Result<(), Refusal> {
         let written = self.empty().and_then(|()| self.file.write_all(svg.as_bytes()));
         match written {
