@@ -109,6 +109,7 @@ pub(super) enum Part {
 
 /// Puts the values behind the numbers into words.
 pub(super) trait Values: Source {
+    fn process(&self, process: u32) -> system::ProcessInWords;
     fn envelope(&self, envelope: u32) -> EnvelopeInWords;
     fn local(&self, local: u32) -> LocalInWords;
     /// Returns the observations of a step.
@@ -165,6 +166,10 @@ impl Reduction<'_> {
         let Reduction::Symmetry(renames) = self else { return None };
         if let Some((one, other)) = renames.different_scripts() {
             return Some(format!("processes {one} and {other} are not interchangeable: their scripts differ"));
+        }
+        if let Some((one, other)) = rules.network.distinguishes(renames.groups()) {
+            let why = "a one-way partition treats them differently; put them on the same side";
+            return Some(format!("processes {one} and {other} are not interchangeable: {why}"));
         }
         let is_fair = |kind: &Kind| kind.is_liveness() && *kind != Kind::AlwaysPossibly;
         let why = "liveness under fairness cannot be checked with interchangeable processes, because renaming \

@@ -5,6 +5,7 @@ use super::describe::counted;
 use super::fault::{CrashKind, Death, Spent};
 use super::global::{Global, Step};
 use super::local::Local;
+use super::network::Network;
 use super::process::{Cell, Envelope};
 use super::timing::Due;
 use super::words::{self, EnvelopeInWords, ProcessInWords, StepInWords, readable};
@@ -52,6 +53,13 @@ fn break_line(lines: &mut String, indent: usize) {
 fn line(f: &mut String, label: &str, text: &str) {
     f.push_str(&wrapped(&format!("{label:<10} {text}"), 11));
     f.push('\n');
+}
+
+/// Returns whether a line of a state continues the value of the line before, rather than starting a message.
+pub(super) fn continues_a_value(line: &str) -> bool {
+    let is_process = |word: &str| word.strip_prefix('p').is_some_and(|id| id.parse::<u8>().is_ok());
+    let is_message = |text: &str| text.split_once(" → ").is_some_and(|(from, _)| is_process(from));
+    line.strip_prefix("           ").is_some_and(|text| !is_message(text))
 }
 
 impl<S, D, T, X, W, H> Debug for Global<Arc<Cell<S, D, T, X>>, Arc<Envelope<W>>, Arc<H>>
@@ -188,7 +196,7 @@ pub(super) fn panicked(panic: &str) -> String {
 }
 
 /// Returns the kind of a step, in one word.
-pub(super) fn kind(step: &StepInWords) -> &'static str {
+pub(crate) fn kind(step: &StepInWords) -> &'static str {
     match step {
         Step::Deliver { kept: true, .. } => "duplicate",
         Step::Deliver { .. } => "deliver",
@@ -212,12 +220,12 @@ pub(super) fn kind(step: &StepInWords) -> &'static str {
 }
 
 /// Returns a step, in readable lines.
-pub(super) fn action(step: &StepInWords) -> String {
-    wrapped(&format!("{}: {}", kind(step), sentence(step)), 4)
+pub(super) fn action(step: &StepInWords, network: &Network) -> String {
+    wrapped(&format!("{}: {}", kind(step), sentence(step, network)), 4)
 }
 
 /// Returns a step, as a sentence.
-pub(super) fn sentence(step: &StepInWords) -> String {
+pub(super) fn sentence(step: &StepInWords, network: &Network) -> String {
     let number = |id: &stateright::actor::Id| usize::from(*id);
     match step {
         Step::Deliver { envelope: e, kept, death } => {
@@ -241,7 +249,10 @@ pub(super) fn sentence(step: &StepInWords) -> String {
         Step::Lie { envelope: e, death } => {
             format!("{}  is a Byzantine message{}", envelope(e), dying(*death))
         }
-        Step::Cut(partition) => format!("the network splits: partition {partition}"),
+        Step::Cut(partition) => {
+            let links = network.partitions[usize::from(*partition)].describe();
+            format!("the network splits: partition {partition}, {links}")
+        }
         Step::Heal => "the network heals".to_string(),
         Step::Stabilise => "the system becomes synchronous".to_string(),
         Step::Tick => "a unit of time passes".to_string(),
@@ -279,6 +290,7 @@ mod tests {
         #[allow(dead_code)]
         struct TaskId(u8);
         assert_eq!(readable(&TaskId(4)), "TaskId(4)");
+        assert_eq!(readable(&('"', Id::from(1), "Id(2)")), "('\"', p1, \"Id(2)\")");
     }
 
     #[test]
