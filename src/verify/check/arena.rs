@@ -49,6 +49,7 @@ impl Arena {
     /// # Panics
     ///
     /// When the rows of one thread take more than 128 GiB.
+    #[inline]
     pub fn append(&self, row: &[Quad]) -> u64 {
         let mut place = self.end();
         let left = BLOCK - place % BLOCK;
@@ -80,17 +81,14 @@ impl Arena {
     /// Returns whether this row stands at a place.
     #[inline]
     pub fn is_at(&self, place: u64, row: &[Quad]) -> bool {
-        // The first quad contains the length of the row.
-        self.chunk(place).iter().zip(row).all(|(quad, other)| quad.load(Ordering::Relaxed) == *other)
-    }
-
-    /// Reads the first quad of a row, so that the row is in the cache when it is needed.
-    #[inline]
-    pub fn touch(&self, place: u64) -> Quad {
-        first(self.chunk(place))
+        // The first quad contains the length of the row. No branch depends on a single quad, so that the cache misses
+        // of successive comparisons overlap.
+        let Some(stored) = self.chunk(place).get(..row.len()) else { return false };
+        stored.iter().zip(row).fold(0, |bits, (quad, other)| bits | (quad.load(Ordering::Relaxed) ^ other)) == 0
     }
 
     /// Returns the first place of a row from `place` on and before `end`.
+    #[inline]
     pub fn next(&self, place: u64, end: u64) -> Option<u64> {
         if place >= end || first(self.chunk(place)) != 0 {
             return (place < end).then_some(place);
@@ -100,12 +98,13 @@ impl Arena {
     }
 
     /// Returns the place behind the row at `place`.
+    #[inline]
     pub fn behind(&self, place: u64) -> u64 {
         place + length(first(self.chunk(place))) as u64
     }
 
     /// Returns the quads from a place on, at least to the end of its block.
-    #[inline]
+    #[inline(always)]
     fn chunk(&self, place: u64) -> &[AtomicU64] {
         let (chunk, start, _) = locate(place);
         let chunk = self.chunks[chunk].get().expect("what is read was written");

@@ -1,190 +1,347 @@
-//! The fast path for fault-free systems: computes successor rows directly from a state's row.
+//! The fast path: writes the rows of a state's successors directly from its row, by applying cached
+//! [moves](super::moves).
 //!
-//! If the network is unordered, timing is asynchronous, and neither processes nor links fail, every step is
-//! [ordinary](super::ordinary), so no state needs to be decoded, copied and re-encoded. Most fault-free systems
-//! qualify, as do stateright's own examples.
-//!
-//! [`system`](crate::system) defines the semantics of all steps; this module duplicates it for ordinary steps.
-//! Individual exceptions (a number wider than a word, a panic) fall back to the general code. With debug assertions, as
-//! in all tests, some states are expanded both ways and the results are compared.
+//! It applies to unordered networks with asynchronous timing, with any faults. A state with a panic, or with a number
+//! that takes several words, is left to the general code. Steps come in the same order as there. With debug assertions,
+//! as in all tests, a sample of the states is expanded both ways and the results are compared.
 
 use super::interned::Interned;
-use super::ordinary::{BITS, Ordinary, Taken};
-use super::rows::{Row, Word};
-use super::source::NumberedStep;
-use super::state::has_large;
-use crate::system::{Cause, Cells, Duty, Rules, Step};
-use stateright::actor::Id;
+use super::moves::{Context, Move, Moves, Owner};
+use super::rows::{Mail, Row, Word};
+use super::state::{LARGE, SpentWords, has_large};
+use crate::system::{Cells, Rules, Standing};
 
-/// Expands rows of a system without faults.
-pub(super) struct Direct {
+/// The number of messages of a set in a word.
+const BITS: usize = Word::BITS as usize;
+/// The number of words that are copied or compared at once. Buffers have this many spare words, so that a loop needs no
+/// remainder, whose length the processor could not predict.
+const CHUNK: usize = 16;
+/// The largest number of processes: a context has two bits for each.
+const PROCESSES_MAX: usize = 64;
+
+/// Expands rows without decoding them.
+pub(super) struct Direct<'a> {
+    moves: Moves<'a>,
     processes: usize,
-    ordinary: Ordinary,
-    /// Whether sent messages have to arrive eventually.
-    duty: Duty,
-    /// For each process, the messages of a set network that are addressed to it, as bits.
-    addressed: Vec<Vec<Word>>,
+    /// Whether the messages in flight are a set, written as bits.
+    is_set: bool,
+    /// The largest number of equal copies of a message in flight.
+    copies: Option<usize>,
+    /// The current row, padded with zeros behind a set and with `LARGE` behind a list.
+    words: Vec<Word>,
+    /// The place of the messages in `words`, and their number of words.
+    first: usize,
+    flying: usize,
+    planned: Vec<Planned>,
+    /// For each 64 messages of a set and each process, the messages that are addressed to it.
+    addressed: Vec<u64>,
     /// The number of messages that `addressed` covers.
     known: u32,
-    /// The steps that are not ordinary.
-    unusual: Vec<(NumberedStep, Duty)>,
 }
 
-/// A successor in the making.
-struct Successor<'r, F> {
-    /// The row of the state.
-    here: &'r Row,
-    /// The row of the successor.
-    row: &'r mut Row,
-    taken: u64,
-    quiescent: bool,
-    found: F,
+/// A move that is enabled in the current state.
+#[derive(Clone, Copy)]
+struct Planned {
+    index: u32,
+    /// The place of the move's message in the list or the set.
+    place: u32,
+    /// The next history.
+    history: Word,
 }
 
-impl Direct {
-    /// Returns `None` if faults are possible in a system with these rules.
-    pub fn new(rules: &Rules) -> Option<Self> {
-        let network = &rules.network;
-        rules.nothing_goes_wrong().then(|| Direct {
+impl<'a> Direct<'a> {
+    /// Returns `None` if the steps of a system with these rules are not local.
+    pub fn new(rules: &'a Rules) -> Option<Self> {
+        (rules.has_local_steps() && rules.processes <= PROCESSES_MAX).then(|| Direct {
+            moves: Moves::new(rules),
             processes: rules.processes,
-            ordinary: Ordinary::new(rules).expect("where nothing goes wrong every step is ordinary"),
-            duty: if network.may_lose_all() { Duty::Free } else { Duty::Due },
-            addressed: vec![Vec::new(); rules.processes],
+            is_set: rules.network.is_set(),
+            copies: rules.network.copies.map(usize::from),
+            words: Vec::new(),
+            first: 0,
+            flying: 0,
+            planned: Vec::new(),
+            addressed: Vec::new(),
             known: 0,
-            unusual: Vec::new(),
         })
     }
 
-    /// Returns whether a row can be expanded here: each of its numbers takes one word, and no process has panicked.
-    pub fn applies(&self, cells: &mut Interned<'_>, row: &[Word]) -> bool {
-        let (processes, rest) = row.split_at(self.processes);
-        let in_words = if self.ordinary.set { &row[..self.processes + 1] } else { row };
-        // A number that takes several words moves the numbers behind it, so this is tested first.
-        !has_large(in_words) && rest[1] == 0 && cells.know_nobody_panicked(processes)
-    }
+    /// Finds the steps of a state and returns their number, or `None` if the state needs the general code.
+    pub fn plan(&mut self, cells: &mut Interned<'a>, row: &Row) -> Option<usize> {
+        let row: &[Word] = row;
+        let (mut standings, mut up, mut liars) = (0_u128, 0_u64, 0_u64);
+        for (id, process) in row[..self.processes].iter().enumerate() {
+            if *process == LARGE {
+                return None;
+            }
+            let standing = cells.standing(&u32::from(*process));
+            if standing == Standing::Panicked {
+                return None;
+            }
+            standings = standings << 2 | standing as u128;
+            up |= u64::from(standing == Standing::Up) << id;
+            liars |= u64::from(standing == Standing::Byzantine) << id;
+        }
+        let history = Some(row[self.processes]).filter(|history| *history != LARGE)?;
+        let spent = self.load(row)?;
+        let context = self.moves.enter(row, spent, standings);
 
-    /// Performs the steps of a state to which this [applies](Direct::applies), and writes each successor into `next`.
-    /// Returns the number of steps performed, whether the state is quiescent as far as these steps tell, and the steps
-    /// that are left to the general code.
-    pub fn expand(
-        &mut self,
-        cells: &mut Interned<'_>,
-        here: &Row,
-        next: &mut Row,
-        found: impl FnMut(&NumberedStep, &Row),
-    ) -> (u64, bool, &[(NumberedStep, Duty)]) {
-        self.unusual.clear();
-        let mut successor = Successor { here, row: next, taken: 0, quiescent: true, found };
-        if self.ordinary.set {
-            self.deliver_of_a_set(cells, &mut successor);
+        self.planned.clear();
+        if self.is_set {
+            self.plan_set(cells, row, context, up);
         } else {
-            self.deliver(cells, &mut successor);
+            self.plan_list(cells, row, context);
         }
-        self.act(cells, &mut successor);
-        (successor.taken, successor.quiescent, &self.unusual)
-    }
-
-    fn deliver<F: FnMut(&NumberedStep, &Row)>(&mut self, cells: &mut Interned<'_>, successor: &mut Successor<'_, F>) {
-        let here = successor.here;
-        let first = self.processes + 2;
-        let mut last = None;
-        for (place, envelope) in here[first..].iter().enumerate() {
-            // Equal copies stand side by side.
-            if last.replace(envelope) == Some(envelope) {
+        for (id, process) in row[..self.processes].iter().enumerate() {
+            if liars >> id & 1 == 0 {
+                self.add(cells, row, context, (Owner::Process(id), *process), 0);
                 continue;
             }
-            let envelope = u32::from(*envelope);
-            let (from, to) = cells.ends(&envelope);
-            if to >= self.processes || cells.surely_ignores(&here[to].into(), &envelope) {
+            for lie in cells.lies(id, &history.into()).iter() {
+                let receiver = self.receiver(cells, row, *lie).unwrap_or(0);
+                Moves::admits(*lie).then(|| self.add(cells, row, context, (Owner::Lie(*lie), receiver), 0))?;
+            }
+        }
+        self.add(cells, row, context, (Owner::Network, 0), 0);
+
+        for planned in &mut self.planned {
+            let planned_move = self.moves.get(planned.index);
+            let next = cells.history_after(history.into(), planned_move.seen)?;
+            if planned_move.is_wide || next >= u32::from(LARGE) {
+                return None;
+            }
+            planned.history = next as Word;
+        }
+        Some(self.planned.len())
+    }
+
+    /// Copies a row whose processes and history take one word each, and returns its faults. Returns `None` if a message
+    /// takes several words, or the observer has panicked.
+    fn load(&mut self, row: &[Word]) -> Option<SpentWords> {
+        if self.words.len() < row.len() + CHUNK {
+            self.words.resize(row.len() + CHUNK, 0);
+        }
+        self.words[..row.len()].copy_from_slice(row);
+        *chunk_mut(&mut self.words, row.len()) = [if self.is_set { 0 } else { LARGE }; CHUNK];
+        let spent = SpentWords::read(&row[self.processes + 1..]);
+        self.first = self.processes + 1 + spent.count();
+        self.flying = row.len() - self.first;
+        let is_wide = !self.is_set && has_large(&row[self.first..]);
+        (!is_wide && !spent.observer_panicked()).then_some(spent)
+    }
+
+    /// Returns the number of the process that a message is addressed to, if that process exists.
+    #[inline]
+    fn receiver(&self, cells: &mut Interned<'a>, row: &[Word], envelope: u32) -> Option<Word> {
+        row[..self.processes].get(cells.ends(&envelope).1).copied()
+    }
+
+    #[inline(always)]
+    fn add(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context, of: (Owner, Word), place: u32) {
+        for index in self.moves.of(cells, row, context, of.0, of.1) {
+            self.planned.push(Planned { index, place, history: 0 });
+        }
+    }
+
+    fn plan_list(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context) {
+        let mut last = LARGE;
+        for (place, word) in row[self.first..].iter().enumerate() {
+            // Equal copies are adjacent.
+            if std::mem::replace(&mut last, *word) == *word {
                 continue;
             }
-            if let Some(reaction) = cells.notice(to, &here[to].into(), &envelope) {
-                let step = Step::Deliver { envelope, kept: false, death: None };
-                self.step(cells, successor, to, reaction, Taken::At(place), (step, self.duty(from)));
+            let envelope = u32::from(*word);
+            let receiver = self.receiver(cells, row, envelope);
+            let is_ignored = |receiver: Word| cells.surely_ignores(&receiver.into(), &envelope);
+            if !(context.only_reactions && receiver.is_some_and(is_ignored)) {
+                self.add(cells, row, context, (Owner::Message(envelope), receiver.unwrap_or(0)), place as u32);
             }
         }
     }
 
-    /// Returns whether a message of this sender has to arrive. An initial message may have a sender that is no process.
-    fn duty(&self, from: usize) -> Duty {
-        if from < self.processes { self.duty } else { Duty::Free }
-    }
-
-    /// Does the same as [`Direct::deliver`], word by word: most messages of a set have been received long ago.
-    fn deliver_of_a_set<F: FnMut(&NumberedStep, &Row)>(
-        &mut self,
-        cells: &mut Interned<'_>,
-        successor: &mut Successor<'_, F>,
-    ) {
-        let here = successor.here;
-        let flying = &here[self.processes + 2..];
-        self.learn_addresses(cells, flying);
-        for (to, process) in here[..self.processes].iter().enumerate() {
-            let process = u32::from(*process);
-            for (index, word) in flying.iter().enumerate() {
-                let mut noted = word & self.addressed[to][index];
-                if noted != 0 {
-                    noted &= !cells.surely_ignored(process, index);
-                }
-                while noted != 0 {
-                    let envelope = (index * BITS) as u32 + noted.trailing_zeros();
-                    noted &= noted - 1;
-                    if let Some(reaction) = cells.notice(to, &process, &envelope) {
-                        let step = Step::Deliver { envelope, kept: false, death: None };
-                        let duty = self.duty(cells.ends(&envelope).0);
-                        self.step(cells, successor, to, reaction, Taken::Nothing, (step, duty));
+    /// Looks at 64 messages at a time, because most messages of a set were received long ago and are ignored now.
+    fn plan_set(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context, up: u64) {
+        const WORDS: usize = u64::BITS as usize / BITS;
+        self.learn_addresses(cells, &row[self.first..]);
+        for index in 0..self.flying.div_ceil(WORDS) {
+            let words = &chunk(&self.words, self.first + index * WORDS)[..WORDS];
+            let mut bits = words.iter().rev().fold(0, |bits, word| bits << BITS | u64::from(*word));
+            if context.only_reactions {
+                let mut noticed = 0;
+                let addressed = &self.addressed[index * self.processes..][..self.processes];
+                for (id, (process, addressed)) in row.iter().zip(addressed).enumerate() {
+                    if up >> id & 1 == 1 {
+                        noticed |= addressed & !cells.surely_ignored((*process).into(), index);
                     }
                 }
+                bits &= noticed;
+            }
+            while bits != 0 {
+                let envelope = index as u32 * u64::BITS + bits.trailing_zeros();
+                bits &= bits - 1;
+                let receiver = self.receiver(cells, row, envelope).unwrap_or(0);
+                self.add(cells, row, context, (Owner::Message(envelope), receiver), envelope);
             }
         }
     }
 
-    fn learn_addresses(&mut self, cells: &mut Interned<'_>, flying: &[Word]) {
+    fn learn_addresses(&mut self, cells: &mut Interned<'a>, flying: &[Word]) {
         let Some(word) = flying.last() else { return };
         let messages = flying.len() * BITS - word.leading_zeros() as usize;
         while (self.known as usize) < messages {
             let (_, to) = cells.ends(&self.known);
-            for (id, addressed) in self.addressed.iter_mut().enumerate() {
-                addressed.resize(messages.div_ceil(BITS).max(addressed.len()), 0);
-                addressed[self.known as usize / BITS] |= Word::from(id == to) << (self.known as usize % BITS);
+            let begin = (self.known / u64::BITS) as usize * self.processes;
+            self.addressed.resize(begin + self.processes, 0);
+            if to < self.processes {
+                self.addressed[begin + to] |= 1 << (self.known % u64::BITS);
             }
             self.known += 1;
         }
     }
 
-    fn act<F: FnMut(&NumberedStep, &Row)>(&mut self, cells: &mut Interned<'_>, successor: &mut Successor<'_, F>) {
-        for id in 0..self.processes {
-            let process = u32::from(successor.here[id]);
-            let offers = cells.offers(id, &process);
-            let mut place = 0;
-            while let Some((local, _)) = cells.offer(&offers, place) {
-                place += 1;
-                let reaction = cells.react(id, &process, Cause::Local(&local));
-                let step = Step::Act { process: Id::from(id), local, death: None };
-                self.step(cells, successor, id, reaction, Taken::Nothing, (step, Duty::Due));
-            }
+    /// Performs step `which` of the [planned](Direct::plan) ones, and adds its successor to `mail` unless that is the
+    /// state itself. Returns the move, and whether it changed the state.
+    #[inline(always)]
+    pub fn perform(&self, cells: &mut Interned<'a>, which: usize, mail: &mut Mail) -> (&Move, bool) {
+        let Planned { index, place, history } = self.planned[which];
+        let taken = self.moves.get(index);
+        let (sent, processes) = (self.moves.sent(taken), self.processes);
+        let added = if self.is_set { sent.last().map_or(0, |last| *last as usize / BITS + 1) } else { sent.len() };
+        let first = processes + 1 + taken.spent.count();
+        let row = mail.room(first + self.flying + added + CHUNK);
+
+        copy(row, 0, &self.words, 0, processes);
+        if let Some((id, process)) = taken.process {
+            row[usize::from(id)] = process;
         }
+        row[processes] = history;
+        taken.spent.write(&mut row[processes + 1..]);
+        let place = taken.takes.then_some(place as usize);
+        let messages = &mut row[first..];
+        let (mut count, has_added) =
+            if self.is_set { self.write_set(messages, place, sent) } else { self.write_list(messages, place, sent) };
+        if let (true, Some((id, _))) = (taken.discards, taken.process) {
+            count = discard(cells, &mut messages[..count], id.into());
+        }
+        let has_changed = taken.changes | has_added | (history != self.words[processes]);
+        if has_changed {
+            mail.keep(first + count);
+        }
+        (taken, has_changed)
     }
 
-    /// Writes the successor for this reaction of process `id`, with a message taken out of flight.
-    fn step<F: FnMut(&NumberedStep, &Row)>(
-        &mut self,
-        cells: &mut Interned<'_>,
-        successor: &mut Successor<'_, F>,
-        id: usize,
-        reaction: u32,
-        taken: Taken,
-        (step, duty): (NumberedStep, Duty),
-    ) {
-        let (here, first) = (successor.here, self.processes + 2);
-        if !self.ordinary.write((here, first), cells, id, reaction, taken, successor.row) {
-            return self.unusual.push((step, duty));
+    /// Writes the current set without `taken` and with `sent`. Returns its number of words, and whether a message is
+    /// new.
+    #[inline(always)]
+    fn write_set(&self, out: &mut [Word], taken: Option<usize>, sent: &[u32]) -> (usize, bool) {
+        copy(out, 0, &self.words, self.first, self.flying);
+        let (mut count, mut has_added) = (self.flying, false);
+        for envelope in sent {
+            let (word, bit) = (*envelope as usize / BITS, 1 << (*envelope as usize % BITS));
+            while count <= word {
+                out[count] = 0;
+                count += 1;
+            }
+            has_added |= out[word] & bit == 0;
+            out[word] |= bit;
         }
-        let changed = successor.row[id] != here[id] || *successor.row != *here;
-        successor.taken += 1;
-        successor.quiescent &= !(changed && duty == Duty::Due);
-        if changed {
-            (successor.found)(&step, successor.row);
+        if let Some(envelope) = taken {
+            out[envelope / BITS] &= !(1 << (envelope % BITS));
+            count = out[..count].iter().rposition(|word| *word != 0).map_or(0, |last| last + 1);
         }
+        (count, has_added)
     }
+
+    /// Writes the current list without the message at `taken` and with `sent`. Returns its length, and whether a
+    /// message was added.
+    #[inline(always)]
+    fn write_list(&self, out: &mut [Word], taken: Option<usize>, sent: &[u32]) -> (usize, bool) {
+        let flying = &self.words[self.first..];
+        let mut merge = Merge { flying, read: 0, out, written: 0, skipped: taken.unwrap_or(usize::MAX) };
+        let mut has_added = false;
+        for (index, envelope) in sent.iter().enumerate() {
+            let word = *envelope as Word;
+            let place = smaller(flying, self.flying, word);
+            if let Some(copies) = self.copies {
+                let earlier = sent[..index].iter().filter(|other| *other == envelope).count();
+                if smaller(flying, self.flying, word + 1) - place + earlier >= copies {
+                    continue;
+                }
+            }
+            merge.pass(place);
+            merge.out[merge.written] = word;
+            merge.written += 1;
+            has_added = true;
+        }
+        merge.pass(self.flying);
+        (merge.written, has_added)
+    }
+}
+
+/// Copies a list of messages piece by piece, without one of them.
+struct Merge<'r> {
+    flying: &'r [Word],
+    read: usize,
+    out: &'r mut [Word],
+    written: usize,
+    skipped: usize,
+}
+
+impl Merge<'_> {
+    /// Copies the messages before place `end`.
+    #[inline(always)]
+    fn pass(&mut self, end: usize) {
+        // Both pieces are copied even if one is empty, which costs less than a mispredicted branch.
+        let skips = (self.read <= self.skipped) & (self.skipped < end);
+        let middle = if skips { self.skipped } else { end };
+        copy(self.out, self.written, self.flying, self.read, middle - self.read);
+        self.written += middle - self.read;
+        let rest = middle + usize::from(skips);
+        copy(self.out, self.written, self.flying, rest, end - rest);
+        self.written += end - rest;
+        self.read = end;
+    }
+}
+
+/// Moves the messages that are not addressed to process `id` to the front, and returns their number.
+fn discard(cells: &mut Interned<'_>, messages: &mut [Word], id: usize) -> usize {
+    let mut kept = 0;
+    for place in 0..messages.len() {
+        let envelope = messages[place];
+        messages[kept] = envelope;
+        kept += usize::from(cells.ends(&envelope.into()).1 != id);
+    }
+    kept
+}
+
+/// Returns how many of the first `count` words are less than `bound`. The words behind them must be `LARGE`.
+#[inline(always)]
+fn smaller(words: &[Word], count: usize, bound: Word) -> usize {
+    let (mut smaller, mut place): (Word, _) = (0, 0);
+    while place < count {
+        smaller = chunk(words, place).iter().fold(smaller, |sum, word| sum.wrapping_add(Word::from(*word < bound)));
+        place += CHUNK;
+    }
+    smaller.into()
+}
+
+/// Copies `count` words, and up to a chunk of those behind them.
+#[inline(always)]
+fn copy(to: &mut [Word], at: usize, from: &[Word], begin: usize, count: usize) {
+    *chunk_mut(to, at) = *chunk(from, begin);
+    let mut done = CHUNK;
+    while done < count {
+        *chunk_mut(to, at + done) = *chunk(from, begin + done);
+        done += CHUNK;
+    }
+}
+
+#[inline(always)]
+fn chunk(words: &[Word], place: usize) -> &[Word; CHUNK] {
+    words[place..].first_chunk().expect("a buffer has a spare chunk")
+}
+
+#[inline(always)]
+fn chunk_mut(words: &mut [Word], place: usize) -> &mut [Word; CHUNK] {
+    words[place..].first_chunk_mut().expect("a buffer has a spare chunk")
 }

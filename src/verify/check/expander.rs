@@ -3,18 +3,30 @@
 use super::direct::Direct;
 use super::interned::Interned;
 use super::judge::Judge;
-use super::ordinary::Ordinary;
 use super::quotient::{Ground, Quotient};
-use super::rows::Row;
+use super::rows::{Mail, Row};
 use super::source::{NumberedStep, Numbers, Source};
-use super::state::{Codec, panicked};
+use super::state::{Codec, has_large, panicked};
 use super::visited::{Place, Visited};
 use crate::random::Random;
 use crate::system::{Aged, Duty, Enabled, Global, Rules, Spent};
 use std::ops::Range;
 
-/// With debug assertions, one in so many states is expanded by both the general and the direct code.
-const COMPARED: u64 = 16;
+/// With debug assertions, the first states of a thread are expanded by both the general and the direct code, and then
+/// one in this many.
+const COMPARED: u64 = 256;
+const COMPARED_FIRST: u64 = 64;
+
+/// The result of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fate {
+    /// The step changes nothing.
+    Same,
+    /// The step leads to another state, whose row was written.
+    Written,
+    /// A cut leaves the successor out.
+    LeftOut,
+}
 
 /// Expands states: decodes rows, performs steps, and encodes the successors.
 pub(super) struct Expander<'a> {
@@ -37,9 +49,11 @@ pub(super) struct Expander<'a> {
     here: Row,
     pub row: Row,
     shuffle: Option<Random>,
-    /// The faster code for all steps of a state, and for ordinary steps, where it applies.
-    direct: Option<Direct>,
-    ordinary: Option<Ordinary>,
+    /// The fast path, if the system allows it, and the number of states that it has expanded.
+    direct: Option<Direct<'a>>,
+    expanded: u64,
+    /// Buffers for [`Expander::expand`].
+    spare: Option<(Mail, Vec<NumberedStep>)>,
 }
 
 impl<'a> Expander<'a> {
@@ -53,7 +67,7 @@ impl<'a> Expander<'a> {
             apart: conditions.apart(),
             cells: Interned::new(source),
             codec: Codec::new(rules),
-            judge: Judge::new(&conditions),
+            judge: Judge::new(&conditions, rules.processes),
             quotient: Quotient::new(source),
             state: Numbers::blank(),
             is_decoded: false,
@@ -62,23 +76,16 @@ impl<'a> Expander<'a> {
             here: Row::default(),
             row: Row::default(),
             shuffle: None,
-            direct: None,
-            ordinary: None,
+            direct: Direct::new(rules),
+            expanded: 0,
+            spare: None,
         }
     }
 
-    /// Uses the faster code wherever it applies; in systems without faults that changes the order of steps. Has no
-    /// effect where steps are shuffled, so that tests can compare.
-    pub fn directly(self) -> Self {
-        if self.quotient.is_some() || !self.cuts.is_empty() || self.shuffle.is_some() {
-            return self;
-        }
-        Expander { direct: Direct::new(self.rules), ordinary: Ordinary::new(self.rules), ..self }
-    }
-
-    /// Performs the steps of each state in another order, if there is a seed.
+    /// Performs the steps of each state in another order, if there is a seed. Only the general code is used then, so
+    /// that tests can compare it with the fast path.
     pub fn shuffled(self, seed: Option<u64>) -> Self {
-        Expander { shuffle: seed.map(Random::new), ..self }
+        Expander { shuffle: seed.map(Random::new), direct: self.direct.filter(|_| seed.is_none()), ..self }
     }
 
     /// Makes the initial state the current one and returns its row, or `None` when a cut leaves it out.
@@ -131,10 +138,13 @@ impl<'a> Expander<'a> {
     pub fn load(&mut self, visited: &Visited, place: Place) {
         visited.read(place, &mut self.here);
         self.is_decoded = false;
+        // An undecoded row has the processes and the history in one word each.
+        if has_large(&self.here[..=self.rules.processes]) {
+            self.decode();
+        }
     }
 
-    /// Decodes the current state, for callers that need more than its row. Hardly any state needs it that the faster
-    /// code expands.
+    /// Decodes the current state, for callers that need more than its row. The fast path does not.
     pub fn decode(&mut self) {
         if !self.is_decoded {
             self.codec.decode(&self.here, &mut self.state);
@@ -143,9 +153,11 @@ impl<'a> Expander<'a> {
     }
 
     /// Returns whether the current state satisfies condition `index`.
+    #[inline]
     pub fn holds(&mut self, index: usize) -> Result<bool, String> {
-        if let Some(history) = self.codec.history(&self.here)
-            && let Some(verdict) = self.judge.recalls(index, history)
+        let processes = self.rules.processes;
+        if !self.is_decoded
+            && let Some(verdict) = self.judge.recalls(index, &self.here[..processes], self.here[processes])
         {
             return Ok(verdict);
         }
@@ -164,61 +176,98 @@ impl<'a> Expander<'a> {
 
     /// Returns the panic of a cut or of a liveness property's premise on the current state.
     pub fn panic_of_a_cut(&mut self) -> Option<String> {
-        if !self.apart.is_empty() {
-            self.decode();
-        }
-        self.apart.iter().find_map(|condition| self.judge.holds(*condition, self.source, &self.state).err())
+        (0..self.apart.len()).find_map(|place| self.holds(self.apart[place]).err())
     }
 
     /// Returns whether a handler or the observer has panicked on the way to the current state, which has been expanded.
     pub fn has_panicked(&mut self) -> bool {
-        // After a panic no state is expanded by the faster code, and that alone leaves states undecoded.
+        // The fast path expands no state after a panic, and it alone leaves states undecoded.
         self.is_decoded && panicked(&mut self.cells, &self.state)
     }
 
     /// Performs each step of the current state. Passes the step and the row of its successor to `found`, unless the
     /// successor is the current state. Returns the number of steps, and whether the state is quiescent.
-    pub fn expand(&mut self, found: impl FnMut(&NumberedStep, &Row)) -> (u64, bool) {
-        match self.direct.take_if(|direct| direct.applies(&mut self.cells, &self.here)) {
-            Some(direct) => {
-                let direct = if cfg!(debug_assertions) { self.compare_ways(direct) } else { direct };
-                self.expand_directly(direct, found)
-            }
-            None => self.expand_generally(found),
+    pub fn expand(&mut self, mut found: impl FnMut(&NumberedStep, &Row)) -> (u64, bool) {
+        let (mut mail, mut steps) = self.spare.take().unwrap_or_default();
+        let result = self.expand_into(&mut mail, |step, fate| steps.extend((fate == Fate::Written).then(|| step.clone())));
+        for (index, step) in steps.drain(..).enumerate() {
+            self.row.read(mail.row(index).iter().copied());
+            found(&step, &self.row);
         }
+        mail.clear();
+        self.spare = Some((mail, steps));
+        result
     }
 
-    /// Expands some states, chosen by their rows, with both the general and the direct code, and compares the
-    /// successors.
-    fn compare_ways(&mut self, direct: Direct) -> Direct {
-        if !self.here.hashed(0).is_multiple_of(COMPARED) {
-            return direct;
+    /// Performs each step of the current state, passes it to `note`, and adds the rows of the successors to `mail`.
+    /// Returns the number of steps that no cut leaves out, and whether the state is quiescent.
+    pub fn expand_into(&mut self, mail: &mut Mail, mut note: impl FnMut(&NumberedStep, Fate)) -> (u64, bool) {
+        let Some(steps) = self.direct.as_mut().and_then(|direct| direct.plan(&mut self.cells, &self.here)) else {
+            return self.expand_generally(mail, &mut note);
+        };
+        self.expanded += 1;
+        if cfg!(debug_assertions) && (self.expanded <= COMPARED_FIRST || self.expanded.is_multiple_of(COMPARED)) {
+            self.compare_ways(steps);
         }
-        let (mut short, mut long) = (Vec::new(), Vec::new());
-        let generally = self.expand_generally(|step, row| long.push((step.clone(), row.clone())));
-        let directly = self.expand_directly(direct, |step, row| short.push((step.clone(), row.clone())));
-        short.sort();
-        long.sort();
-        assert_eq!((directly, short), (generally, long), "the short way leads elsewhere");
-        self.direct.take().expect("it was put back")
+        self.expand_directly(steps, mail, note)
     }
 
-    fn expand_directly(&mut self, mut direct: Direct, mut found: impl FnMut(&NumberedStep, &Row)) -> (u64, bool) {
-        let (mut taken, mut quiescent, unusual) = direct.expand(&mut self.cells, &self.here, &mut self.row, &mut found);
-        for (step, duty) in unusual {
-            taken += 1;
-            self.codec.decode(&self.here, &mut self.next);
-            self.rules.perform(&mut self.cells, &mut self.next, step);
-            if self.next_differs() {
-                quiescent &= *duty != Duty::Due;
-                found(step, &self.row);
+    /// Expands the current state with both the general and the direct code, and compares the results.
+    #[cold]
+    fn compare_ways(&mut self, steps: usize) {
+        let [directly, generally] = [true, false].map(|directly| {
+            let (mut mail, mut fates) = (Mail::default(), Vec::new());
+            let note: &mut dyn FnMut(&NumberedStep, Fate) = &mut |step, fate| fates.push((step.clone(), fate));
+            let result = match directly {
+                true => self.expand_directly(steps, &mut mail, note),
+                false => self.expand_generally(&mut mail, note),
+            };
+            (result, fates, (0..mail.len()).map(|index| mail.row(index).to_vec()).collect::<Vec<_>>())
+        });
+        assert_eq!(directly, generally, "the fast path differs from the general code");
+    }
+
+    /// Performs the steps that the fast path has planned.
+    fn expand_directly(&mut self, steps: usize, mail: &mut Mail, mut note: impl FnMut(&NumberedStep, Fate)) -> (u64, bool) {
+        let Expander { direct, cells, codec, judge, next, quotient, .. } = self;
+        let direct = direct.as_ref().expect("it has planned the steps");
+        let (mut taken, mut quiescent) = (0, true);
+        for which in 0..steps {
+            let (performed, changed) = direct.perform(cells, which, mail);
+            quiescent &= !(changed & performed.is_due);
+            let mut fate = if changed { Fate::Written } else { Fate::Same };
+            if changed && (!self.cuts.is_empty() || quotient.is_some()) {
+                let (row, processes) = (mail.last(), self.rules.processes);
+                let is_explored = self.cuts.clone().all(|cut| {
+                    judge.recalls(cut, &row[..processes], row[processes]).unwrap_or_else(|| {
+                        codec.decode(row, next);
+                        judge.holds(cut, self.source, next).unwrap_or(true)
+                    })
+                });
+                if !is_explored {
+                    mail.pop();
+                    fate = Fate::LeftOut;
+                } else if let Some(quotient) = quotient {
+                    codec.decode(row, next);
+                    quotient.represent(cells, next);
+                    codec.encode(next, &mut self.row);
+                    mail.pop();
+                    mail.push(&self.row);
+                }
             }
+            taken += u64::from(fate != Fate::LeftOut);
+            note(&performed.step, fate);
         }
-        self.direct = Some(direct);
+        if quiescent && self.rules.has_fair_loss() {
+            self.decode();
+            self.steps.clear();
+            self.rules.enabled(&mut self.cells, &self.state, &mut self.steps);
+            quiescent = self.rules.nothing_keeps_coming(&mut self.cells, &self.state, &self.steps);
+        }
         (taken, quiescent)
     }
 
-    fn expand_generally(&mut self, mut found: impl FnMut(&NumberedStep, &Row)) -> (u64, bool) {
+    fn expand_generally(&mut self, mail: &mut Mail, note: &mut dyn FnMut(&NumberedStep, Fate)) -> (u64, bool) {
         self.decode();
         let mut steps = std::mem::take(&mut self.steps);
         steps.clear();
@@ -227,12 +276,11 @@ impl<'a> Expander<'a> {
             random.shuffle(&mut steps);
         }
         let (mut taken, mut quiescent) = (0, true);
-        let begin = self.ordinary.as_ref().and_then(|ordinary| ordinary.begin(&self.here));
         for enabled in &steps {
-            let shortly = begin.is_some_and(|begin| self.take_shortly(enabled, begin));
-            let changed = if shortly { self.row != self.here } else { self.perform(enabled) };
+            let changed = self.perform(enabled);
             quiescent &= !(changed && enabled.duty == Duty::Due);
-            if !shortly && !self.next_is_explored() {
+            if !self.next_is_explored() {
+                note(&enabled.step, Fate::LeftOut);
                 continue;
             }
             taken += 1;
@@ -240,8 +288,9 @@ impl<'a> Expander<'a> {
                 if self.quotient.is_some() {
                     self.encode_next();
                 }
-                found(&enabled.step, &self.row);
+                mail.push(&self.row);
             }
+            note(&enabled.step, if changed { Fate::Written } else { Fate::Same });
         }
         let quiescent = quiescent && self.rules.nothing_keeps_coming(&mut self.cells, &self.state, &steps);
         self.steps = steps;
@@ -253,23 +302,6 @@ impl<'a> Expander<'a> {
         self.next.clone_from_state(&self.state);
         self.rules.perform_enabled(&mut self.cells, &mut self.next, enabled);
         self.next_differs()
-    }
-
-    /// Writes the row of the successor of an ordinary step, given where the messages begin in the current row. Returns
-    /// whether it could.
-    fn take_shortly(&mut self, enabled: &Enabled<Interned<'a>>, begin: usize) -> bool {
-        let Some(ordinary) = &self.ordinary else { return false };
-        let Some((id, taken)) = ordinary.of(&mut self.cells, &enabled.step) else { return false };
-        let Some((reaction, 0)) = enabled.reaction else { return false };
-        if !ordinary.write((&self.here, begin), &mut self.cells, id, reaction, taken, &mut self.row) {
-            return false;
-        }
-        if cfg!(debug_assertions) && self.here.hashed(0).is_multiple_of(COMPARED) {
-            let written = self.row.clone();
-            self.perform(enabled);
-            assert_eq!(written, self.row, "the short way leads elsewhere");
-        }
-        true
     }
 }
 

@@ -25,6 +25,19 @@ impl Hasher for Mix {
         self.write_u64(number.into());
     }
 
+    fn write_u16(&mut self, number: u16) {
+        self.write_u64(number.into());
+    }
+
+    fn write_usize(&mut self, number: usize) {
+        self.write_u64(number as u64);
+    }
+
+    fn write_u128(&mut self, number: u128) {
+        self.write_u64(number as u64);
+        self.write_u64((number >> u64::BITS) as u64);
+    }
+
     fn write_u32(&mut self, number: u32) {
         self.write_u64(number.into());
     }
@@ -41,11 +54,14 @@ pub(super) type Map<K, V> = std::collections::HashMap<K, V, BuildHasherDefault<M
 pub(super) type Set<K> = std::collections::HashSet<K, BuildHasherDefault<Mix>>;
 
 /// Returns the hash of one number.
+#[inline]
 pub(super) fn of_word(number: u64) -> u64 {
-    avalanche(number.wrapping_mul(MULTIPLIER))
+    let product = u128::from(number) * u128::from(MULTIPLIER);
+    (product >> u64::BITS) as u64 ^ product as u64
 }
 
 /// Returns the hash of a row's quads, which depends on the seed.
+#[inline]
 pub(super) fn of_quads(seed: u64, quads: impl Iterator<Item = u64>) -> u64 {
     avalanche(quads.fold(seed, fold))
 }

@@ -8,19 +8,16 @@
 //! performed without another lookup. Data about a single process or message is indexed by its ID. Only reactions, which
 //! depend on two IDs, need a hash table.
 
+use super::hash::Map;
 use super::memo::{Memo, Pairs};
-use super::rows::Word;
 use super::source::{NOTHING_SEEN, Source};
 use crate::system::{Cause, Cells, Death, Outlook, Sort, Standing, Tick};
-use std::collections::HashMap;
 use std::sync::Arc;
 
 /// One thread's memory of what a [`Source`] has answered.
 pub(super) struct Interned<'s> {
     source: &'s dyn Source,
     standings: Vec<Standing>,
-    /// Whether a process in the memory has panicked.
-    someone_panicked: bool,
     ends: Vec<(u8, u8)>,
     /// For each id, by the number of the process: the place of its offers, plus one.
     offers: Vec<Vec<u32>>,
@@ -34,8 +31,8 @@ pub(super) struct Interned<'s> {
     sent: Vec<u32>,
     /// The next history, by the last history and the observations.
     observed: Memo,
-    ticked: HashMap<(u32, Tick), u32>,
-    lies: HashMap<(usize, u32), Arc<[u32]>>,
+    ticked: Map<(u32, Tick), u32>,
+    lies: Map<(usize, u32), Arc<[u32]>>,
 }
 
 /// An outcome. The outcomes of one reaction are adjacent.
@@ -58,7 +55,6 @@ impl<'s> Interned<'s> {
         Interned {
             source,
             standings: Vec::new(),
-            someone_panicked: false,
             ends: Vec::new(),
             offers: vec![Vec::new(); processes],
             offered: Vec::new(),
@@ -67,8 +63,8 @@ impl<'s> Interned<'s> {
             ignored: Pairs::new(),
             sent: Vec::new(),
             observed: Memo::new(),
-            ticked: HashMap::new(),
-            lies: HashMap::new(),
+            ticked: Map::default(),
+            lies: Map::default(),
         }
     }
 
@@ -112,34 +108,30 @@ impl<'s> Interned<'s> {
     }
 }
 
-/// Queries that only the faster code needs.
+/// Queries for the fast path.
 impl Interned<'_> {
-    /// Returns whether none of these processes has panicked. The answer is immediate while no process of the search
-    /// has.
-    pub fn know_nobody_panicked(&mut self, processes: &[Word]) -> bool {
-        let known = self.standings.len();
-        if processes.iter().any(|process| usize::from(*process) >= known) {
-            self.learn_standings();
-        }
-        let panicked = |process: &Word| self.standings[usize::from(*process)] == Standing::Panicked;
-        !self.someone_panicked || !processes.iter().any(panicked)
-    }
-
-    fn learn_standings(&mut self) {
-        let known = self.standings.len();
-        self.source.standings(&mut self.standings);
-        self.someone_panicked |= self.standings[known..].contains(&Standing::Panicked);
-    }
-
-    /// Returns, as bits, the messages in the `index`-th word of a set that a process is known to ignore.
-    pub fn surely_ignored(&self, process: u32, index: usize) -> Word {
+    /// Returns, as bits, which of the 64 messages from `64 * index` on a process is known to ignore.
+    #[inline]
+    pub fn surely_ignored(&self, process: u32, index: usize) -> u64 {
         self.ignored.word(process, index)
     }
 
-    /// Returns the process after this reaction, if it does not die in it, and the messages that it sends.
-    pub fn effect(&self, reaction: u32) -> (u32, &[u32]) {
-        let Remembered { process, sent: (begin, end), .. } = self.outcomes[reaction as usize];
-        (process, &self.sent[begin as usize..end as usize])
+    /// Returns the history after these observations; `None` if the observer panics.
+    #[inline]
+    pub fn history_after(&mut self, history: u32, seen: u32) -> Option<u32> {
+        if seen == NOTHING_SEEN {
+            return Some(history);
+        }
+        let key = u64::from(history) << 32 | u64::from(seen);
+        let kept = self.observed.get(key).unwrap_or_else(|| self.learn_history(history, seen, key));
+        (kept != PANICKED).then_some(kept)
+    }
+
+    #[cold]
+    fn learn_history(&mut self, history: u32, seen: u32, key: u64) -> u32 {
+        let kept = self.source.observe(history, seen).unwrap_or(PANICKED);
+        self.observed.insert(key, kept);
+        kept
     }
 }
 
@@ -167,13 +159,15 @@ impl Cells for Interned<'_> {
         self.source.first_messages()
     }
 
+    #[inline]
     fn standing(&mut self, process: &u32) -> Standing {
         if *process as usize >= self.standings.len() {
-            self.learn_standings();
+            self.source.standings(&mut self.standings);
         }
         self.standings[*process as usize]
     }
 
+    #[inline]
     fn ends(&mut self, envelope: &u32) -> (usize, usize) {
         if *envelope as usize >= self.ends.len() {
             self.source.ends(&mut self.ends);
@@ -182,6 +176,7 @@ impl Cells for Interned<'_> {
         (from.into(), to.into())
     }
 
+    #[inline]
     fn offers(&mut self, id: usize, process: &u32) -> u32 {
         match self.offers[id].get(*process as usize) {
             Some(begin) if *begin != 0 => *begin - 1,
@@ -189,10 +184,12 @@ impl Cells for Interned<'_> {
         }
     }
 
+    #[inline]
     fn offer(&self, offers: &u32, place: usize) -> Option<(u32, Sort)> {
         self.offered[*offers as usize + place]
     }
 
+    #[inline]
     fn react(&mut self, id: usize, process: &u32, cause: Cause<&u32, &u32>) -> u32 {
         let (what, which) = match cause {
             Cause::Message(envelope) => (0, *envelope),
@@ -210,10 +207,12 @@ impl Cells for Interned<'_> {
         first
     }
 
+    #[inline]
     fn surely_ignores(&self, process: &u32, envelope: &u32) -> bool {
         self.ignored.has(*process, *envelope)
     }
 
+    #[inline]
     fn notice(&mut self, id: usize, process: &u32, envelope: &u32) -> Option<u32> {
         let first = self.react(id, process, Cause::Message(envelope));
         if !self.outcomes[first as usize].ignored {
@@ -223,6 +222,7 @@ impl Cells for Interned<'_> {
         None
     }
 
+    #[inline]
     fn outcome(&self, reaction: &u32, which: usize) -> Option<Outlook<u32>> {
         let first = *reaction as usize;
         if which > 0 && self.outcomes[first + which - 1].last {
@@ -232,6 +232,7 @@ impl Cells for Interned<'_> {
         Some(Outlook { process, death, ignored })
     }
 
+    #[inline]
     fn sent(&self, reaction: &u32, which: usize, place: usize) -> Option<u32> {
         let (begin, end) = self.outcomes[*reaction as usize + which].sent;
         let place = begin + place as u32;
@@ -242,18 +243,9 @@ impl Cells for Interned<'_> {
         *self.ticked.entry((*process, time)).or_insert_with(|| self.source.tick(*process, time))
     }
 
+    #[inline]
     fn observe(&mut self, history: &u32, reaction: &u32, which: usize) -> Option<u32> {
-        let seen = self.outcomes[*reaction as usize + which].seen;
-        if seen == NOTHING_SEEN {
-            return Some(*history);
-        }
-        let key = u64::from(*history) << 32 | u64::from(seen);
-        let kept = self.observed.get(key).unwrap_or_else(|| {
-            let kept = self.source.observe(*history, seen).unwrap_or(PANICKED);
-            self.observed.insert(key, kept);
-            kept
-        });
-        (kept != PANICKED).then_some(kept)
+        self.history_after(*history, self.seen(*reaction, which))
     }
 
     fn lies(&mut self, id: usize, history: &u32) -> Arc<[u32]> {

@@ -3,14 +3,18 @@
 use super::conditions::Conditions;
 use super::doubt::Doubt;
 use super::rows::{Row, Word};
-use super::source::{Numbers, Source};
+use super::source::{Copies, Numbers, Source};
 use super::state::write_all;
+use super::verdicts::Verdicts;
 use super::visited::Visited;
 use crate::system::Reads;
 
 /// Judges states by one condition, and remembers each verdict by the parts of the state that the condition reads.
 pub(super) struct Judge {
     memories: Vec<Memory>,
+    /// The verdicts of the conditions that read the processes.
+    by_processes: Verdicts,
+    copies: Copies,
 }
 
 struct Memory {
@@ -18,8 +22,8 @@ struct Memory {
     doubt: Doubt,
     /// The verdict for each history, by its number.
     histories: Vec<Option<bool>>,
-    /// The processes or messages for which the condition is false, and those for which it is true.
-    parts: [Visited; 2],
+    /// The messages for which the condition is false, and those for which it is true; created on first use.
+    parts: Option<Box<[Visited; 2]>>,
     /// The last verdict: the next one is likely to be the same.
     last: bool,
     /// A buffer for a row.
@@ -27,28 +31,37 @@ struct Memory {
 }
 
 impl Judge {
-    pub fn new(conditions: &Conditions) -> Self {
+    pub fn new(conditions: &Conditions, processes: usize) -> Self {
         let memory = |(index, reads): (usize, &Reads)| Memory {
             reads: *reads,
             doubt: Doubt::new(conditions, index),
             histories: Vec::new(),
-            parts: [Visited::new(1, 0), Visited::new(1, 0)],
+            parts: None,
             last: true,
             row: Row::default(),
         };
-        Judge { memories: conditions.reads.iter().enumerate().map(memory).collect() }
+        Judge {
+            memories: conditions.reads.iter().enumerate().map(memory).collect(),
+            by_processes: Verdicts::new(processes, conditions.reads.len()),
+            copies: Copies::default(),
+        }
     }
 
-    /// Returns the remembered verdict on the states with this history: if the condition reads the history alone, and
-    /// the verdict is not due for a test.
-    pub fn recalls(&mut self, condition: usize, history: Word) -> Option<bool> {
+    /// Returns the remembered verdict on the states with these processes and this history, if the condition reads only
+    /// one of the two and the verdict is not due for a test.
+    #[inline]
+    pub fn recalls(&mut self, condition: usize, processes: &[Word], history: Word) -> Option<bool> {
         let memory = &mut self.memories[condition];
-        if memory.reads != Reads::History || memory.doubt.is_due() {
+        if memory.doubt.is_due() {
             return None;
         }
-        let verdict = *memory.histories.get(usize::from(history))?;
+        let verdict = match memory.reads {
+            Reads::History => *memory.histories.get(usize::from(history))?,
+            Reads::Processes => self.by_processes.get(processes, condition),
+            Reads::Messages | Reads::Everything => None,
+        }?;
         memory.doubt.pass();
-        verdict
+        Some(verdict)
     }
 
     /// Returns whether the state satisfies the condition with this index.
@@ -59,15 +72,18 @@ impl Judge {
     pub fn holds(&mut self, condition: usize, source: &dyn Source, state: &Numbers) -> Result<bool, String> {
         let memory = &mut self.memories[condition];
         let mut remembered = true;
-        let judge = || {
+        let mut judge = || {
             remembered = false;
-            source.holds(condition, state)
+            source.holds_among(condition, state, &mut self.copies)
         };
         let verdict = match memory.reads {
             Reads::History => memory.by_history(state.history, judge),
-            Reads::Processes => memory.by_part(&state.processes, judge),
+            Reads::Processes => match self.by_processes.get(&state.processes, condition) {
+                Some(verdict) => Ok(verdict),
+                None => judge().inspect(|verdict| self.by_processes.insert(&state.processes, condition, *verdict)),
+            },
             Reads::Messages => memory.by_part(&state.network, judge),
-            Reads::Everything => return source.holds(condition, state),
+            Reads::Everything => return judge(),
         }?;
         if remembered {
             memory.doubt.test(verdict, || source.holds(condition, state));
@@ -91,17 +107,17 @@ impl Memory {
     }
 
     fn by_part(&mut self, part: &[u32], judge: impl FnOnce() -> Result<bool, String>) -> Result<bool, String> {
-        self.row.clear();
+        let parts = self.parts.get_or_insert_with(|| Box::new([Visited::new(1, 0), Visited::new(1, 0)]));
         write_all(part, &mut self.row);
         let hash = self.row.hashed(0);
         for verdict in [self.last, !self.last] {
-            if self.parts[usize::from(verdict)].find_by(hash, self.row.quads()).is_some() {
+            if parts[usize::from(verdict)].find_by(hash, self.row.quads()).is_some() {
                 self.last = verdict;
                 return Ok(verdict);
             }
         }
         let verdict = judge()?;
-        self.parts[usize::from(verdict)].add(&self.row);
+        parts[usize::from(verdict)].add(&self.row);
         self.last = verdict;
         Ok(verdict)
     }

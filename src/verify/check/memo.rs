@@ -1,35 +1,35 @@
 //! Lookup tables on the hot path of every step: maps from one-word keys to small integers, and sets of pairs.
 
 use super::hash;
-use super::rows::Word;
 
-/// The value of an empty slot.
-const NONE: u32 = u32::MAX;
+/// The key of an empty slot.
+const NONE: u64 = u64::MAX;
 
 /// A hash table with open addressing, from which nothing is removed.
-pub(super) struct Memo {
-    slots: Vec<(u64, u32)>,
+pub(super) struct Memo<V = u32> {
+    slots: Vec<(u64, V)>,
     count: usize,
 }
 
-impl Memo {
+impl<V: Copy + Default> Memo<V> {
     pub fn new() -> Self {
-        Memo { slots: vec![(0, NONE); 64], count: 0 }
+        Memo { slots: vec![(NONE, V::default()); 64], count: 0 }
     }
 
-    pub fn get(&self, key: u64) -> Option<u32> {
-        match self.slots[self.slot(key)] {
-            (_, NONE) => None,
-            (_, value) => Some(value),
-        }
+    #[inline]
+    pub fn get(&self, key: u64) -> Option<V> {
+        let (found, value) = self.slots[self.slot(key)];
+        (found != NONE).then_some(value)
     }
 
-    /// Adds a key that is not there yet. The value 2^32 - 1 counts as none.
-    pub fn insert(&mut self, key: u64, value: u32) {
-        if self.count * 2 >= self.slots.len() {
-            let larger = vec![(0, NONE); self.slots.len() * 2];
+    /// Adds a key that is not there yet. The key must not be 2^64 - 1.
+    pub fn insert(&mut self, key: u64, value: V) {
+        // A collision costs a mispredicted branch, so tables that fit into the cache are kept emptier.
+        let spread = if self.slots.len() < 1 << 14 { 8 } else { 2 };
+        if self.count * spread >= self.slots.len() {
+            let larger = vec![(NONE, V::default()); self.slots.len() * 2];
             for entry in std::mem::replace(&mut self.slots, larger) {
-                if entry.1 != NONE {
+                if entry.0 != NONE {
                     let slot = self.slot(entry.0);
                     self.slots[slot] = entry;
                 }
@@ -41,10 +41,11 @@ impl Memo {
     }
 
     /// Returns the slot of a key, or the empty slot where it belongs.
+    #[inline]
     fn slot(&self, key: u64) -> usize {
-        let mask = self.slots.len() - 1;
+        let mask = self.slots.len().wrapping_sub(1);
         let mut slot = hash::of_word(key) as usize & mask;
-        while self.slots[slot].1 != NONE && self.slots[slot].0 != key {
+        while self.slots[slot].0 != key && self.slots[slot].0 != NONE {
             slot = (slot + 1) & mask;
         }
         slot
@@ -63,17 +64,17 @@ impl Pairs {
         Pairs { bits: Vec::new(), words: 1 }
     }
 
+    #[inline]
     pub fn has(&self, first: u32, second: u32) -> bool {
         let word = second as usize / 64;
         let bits = self.bits.get(first as usize * self.words + word);
         word < self.words && bits.is_some_and(|bits| bits >> (second % 64) & 1 == 1)
     }
 
-    /// Returns, as bits, the second numbers in the `index`-th word that are paired with `first`.
-    pub fn word(&self, first: u32, index: usize) -> Word {
-        const HERE: usize = (u64::BITS / Word::BITS) as usize;
-        let bits = self.bits.get(first as usize * self.words + index / HERE).filter(|_| index / HERE < self.words);
-        bits.map_or(0, |bits| (bits >> (index % HERE * Word::BITS as usize)) as Word)
+    /// Returns, as bits, which of the 64 second numbers from `64 * index` on are paired with `first`.
+    #[inline]
+    pub fn word(&self, first: u32, index: usize) -> u64 {
+        self.bits.get(first as usize * self.words + index).filter(|_| index < self.words).map_or(0, |bits| *bits)
     }
 
     pub fn insert(&mut self, first: u32, second: u32) {
@@ -116,7 +117,7 @@ mod tests {
         }));
         assert!((0..25).all(|first| {
             (0..700).all(|second| {
-                pairs.has(first, second) == (pairs.word(first, second as usize / 16) >> (second % 16) & 1 == 1)
+                pairs.has(first, second) == (pairs.word(first, second as usize / 64) >> (second % 64) & 1 == 1)
             })
         }));
     }

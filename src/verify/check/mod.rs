@@ -63,8 +63,8 @@ mod judge;
 mod liveness;
 mod memo;
 mod memory;
+mod moves;
 mod options;
-mod ordinary;
 mod paths;
 mod pool;
 mod pools;
@@ -80,6 +80,7 @@ mod state;
 mod stateright;
 mod subject;
 mod told;
+mod verdicts;
 mod visited;
 mod walk;
 

@@ -102,6 +102,15 @@ impl<T: PartialEq + Hash + ?Sized> Pool<T> {
         numbers.iter().map(|number| entries.values[*number as usize].clone()).collect()
     }
 
+    /// Extends `copies`, a prefix of the values, so that it covers these numbers.
+    #[inline]
+    pub fn copy_up_to(&self, numbers: &[u32], copies: &mut Vec<Arc<T>>) {
+        let known = copies.len() as u32;
+        if numbers.iter().fold(false, |is_missing, number| is_missing | (*number >= known)) {
+            self.tell(copies, Arc::clone);
+        }
+    }
+
     /// Extends `known` with `of` each value that it does not cover yet.
     pub fn tell<U>(&self, known: &mut Vec<U>, of: impl Fn(&Arc<T>) -> U) {
         let entries = self.read();

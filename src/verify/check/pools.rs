@@ -6,13 +6,14 @@
 
 use super::conditions::Conditions;
 use super::pool::Pool;
-use super::source::{NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
+use super::source::{Copies, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::told::told;
 use crate::system::{
     Behaviour, Cause, Chosen, Content, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local, LocalInWords,
     Mark, Outcome, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught, in_words, readable,
 };
 use std::cmp::Ordering;
+use std::sync::Arc;
 use std::sync::atomic::{self, AtomicU64};
 
 /// The values of a system, by number.
@@ -56,6 +57,18 @@ impl<'a> Pools<'a> {
             Local::Random(key, ()) => Local::Random(key, ()),
             Local::Recover => Local::Recover,
         }
+    }
+
+    /// Evaluates a condition, given the processes, messages and histories by number.
+    fn evaluate(&self, condition: usize, state: &Numbers, values: [&[Arc<dyn Content>]; 3]) -> Result<bool, String> {
+        let [processes, envelopes, histories] = values;
+        let seen = Seen {
+            processes: Chosen { values: processes, places: &state.processes },
+            messages: Chosen { values: envelopes, places: &state.network },
+            history: &*histories[state.history as usize],
+            spent: &state.spent,
+        };
+        caught(|| self.system.holds(condition, seen))
     }
 
     /// Returns a state in values.
@@ -164,13 +177,15 @@ impl Source for Pools<'_> {
 
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
         let (processes, envelopes, histories) = (self.processes.read(), self.envelopes.read(), self.histories.read());
-        let seen = Seen {
-            processes: Chosen { values: &processes.values, places: &state.processes },
-            messages: Chosen { values: &envelopes.values, places: &state.network },
-            history: &*histories.values[state.history as usize],
-            spent: &state.spent,
-        };
-        caught(|| self.system.holds(condition, seen))
+        self.evaluate(condition, state, [&processes.values, &envelopes.values, &histories.values])
+    }
+
+    fn holds_among(&self, condition: usize, state: &Numbers, copies: &mut Copies) -> Result<bool, String> {
+        let Copies { processes, envelopes, histories } = copies;
+        self.processes.copy_up_to(&state.processes, processes);
+        self.envelopes.copy_up_to(&state.network, envelopes);
+        self.histories.copy_up_to(&[state.history], histories);
+        self.evaluate(condition, state, [processes, envelopes, histories])
     }
 
     fn choice(&self, step: &NumberedStep) -> Option<u32> {

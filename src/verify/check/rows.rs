@@ -27,6 +27,11 @@ pub(super) fn words(first: Quad) -> usize {
     words.into()
 }
 
+#[inline]
+fn assert_fits(words: usize) {
+    assert!(words <= LONGEST, "a state of {words} words exceeds the limit of {LONGEST}: send fewer messages");
+}
+
 /// A row that is being written or read, as words and as the quads that are stored.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Row {
@@ -91,13 +96,28 @@ impl Row {
         self.quads.push(0);
     }
 
+    /// Replaces the row by one of this many zeros, and returns its words.
+    ///
+    /// # Panics
+    ///
+    /// When the row is too long.
+    #[inline]
+    pub fn reset(&mut self, words: usize) -> &mut [Word] {
+        assert_fits(words);
+        self.quads.clear();
+        self.quads.resize(words / WORDS + 1, 0);
+        let all = self.all();
+        all[0] = words as Word;
+        &mut all[1..=words]
+    }
+
     /// Makes the row this long; new words are zero.
     ///
     /// # Panics
     ///
     /// When the row becomes too long.
     pub fn lengthen(&mut self, words: usize) {
-        assert!(words <= LONGEST, "a state of {words} words exceeds the limit of {LONGEST}: send fewer messages");
+        assert_fits(words);
         debug_assert!(self.len() <= words);
         self.quads.resize(words / WORDS + 1, 0);
         self.all()[0] = words as Word;
@@ -118,60 +138,85 @@ impl Row {
             *to = word;
         }
     }
-
-    #[inline]
-    pub fn insert(&mut self, place: usize, word: Word) {
-        let words = self.len();
-        self.lengthen(words + 1);
-        self.copy_within(place..words, place + 1);
-        self[place] = word;
-    }
-
-    #[inline]
-    pub fn remove(&mut self, place: usize) {
-        let words = self.len();
-        self.copy_within(place + 1..words, place);
-        // The padding is zero.
-        self[words - 1] = 0;
-        self.all()[0] -= 1;
-        self.quads.truncate((words - 1) / WORDS + 1);
-    }
 }
 
-/// Rows that a thread has found, with their hashes, before they are inserted into the set of visited states.
-#[derive(Default)]
+/// Rows that a thread has found, before they are inserted into the set of visited states.
 pub(super) struct Mail {
-    hashes: Vec<u64>,
-    ends: Vec<u32>,
+    /// The first quad of each row, and of the next one.
+    begins: Vec<usize>,
+    /// The rows, and spare room.
     quads: Vec<Quad>,
+    /// The number of quads in use.
+    used: usize,
+}
+
+impl Default for Mail {
+    fn default() -> Self {
+        Mail { begins: vec![0], quads: Vec::new(), used: 0 }
+    }
 }
 
 impl Mail {
     /// Returns the number of rows.
+    #[inline]
     pub fn len(&self) -> usize {
-        self.hashes.len()
+        self.begins.len() - 1
     }
 
-    pub fn hashes(&self) -> &[u64] {
-        &self.hashes
+    pub fn push(&mut self, row: &Row) {
+        self.room(row.len());
+        let end = self.used + row.quads.len();
+        self.quads[self.used..end].copy_from_slice(&row.quads);
+        self.used = end;
+        self.begins.push(end);
     }
 
-    /// Adds a row, with its hash for this seed.
-    pub fn push(&mut self, seed: u64, row: &Row) {
-        self.quads.extend_from_slice(row.quads());
-        self.hashes.push(row.hashed(seed));
-        self.ends.push(self.quads.len() as u32);
+    /// Returns room for the next row to be written in place: at least `words` words, with arbitrary contents.
+    #[inline]
+    pub fn room(&mut self, words: usize) -> &mut [Word] {
+        let end = self.used + words / WORDS + 2;
+        if self.quads.len() < end {
+            self.quads.resize(end * 2, 0);
+        }
+        &mut bytemuck::cast_slice_mut(&mut self.quads[self.used..])[1..]
+    }
+
+    /// Adds the first `words` words of the [room](Mail::room) as a row.
+    ///
+    /// # Panics
+    ///
+    /// When the row is too long.
+    #[inline]
+    pub fn keep(&mut self, words: usize) {
+        assert_fits(words);
+        let all: &mut [Word] = bytemuck::cast_slice_mut(&mut self.quads[self.used..]);
+        all[0] = words as Word;
+        *all[words + 1..].first_chunk_mut().expect("the room has a spare quad") = [0; WORDS];
+        self.used += words / WORDS + 1;
+        self.begins.push(self.used);
+    }
+
+    /// Removes the last row.
+    pub fn pop(&mut self) {
+        self.begins.pop();
+        self.used = self.begins[self.len()];
     }
 
     pub fn clear(&mut self) {
-        self.hashes.clear();
-        self.ends.clear();
-        self.quads.clear();
+        self.begins.truncate(1);
+        self.used = 0;
     }
 
+    #[inline]
     pub fn row(&self, index: usize) -> &[Quad] {
-        let begin = if index == 0 { 0 } else { self.ends[index - 1] };
-        &self.quads[begin as usize..self.ends[index] as usize]
+        &self.quads[self.begins[index]..self.begins[index + 1]]
+    }
+
+    /// Returns the words of the last row.
+    #[inline]
+    pub fn last(&self) -> &[Word] {
+        let all: &[Word] = bytemuck::cast_slice(self.row(self.len() - 1));
+        &all[1..=usize::from(all[0])]
     }
 }
 
@@ -202,21 +247,30 @@ mod tests {
     }
 
     #[test]
+    fn rows_written_in_place_equal_those_that_are_pushed() {
+        let mut mail = Mail::default();
+        for length in 0..20 {
+            let row = Row::from(vec![7; length]);
+            mail.push(&Row::from(vec![9; 30]));
+            mail.pop();
+            mail.room(length)[..length].fill(7);
+            mail.keep(length);
+            mail.push(&row);
+            assert_eq!([mail.row(2 * length), mail.row(2 * length + 1)], [row.quads(); 2]);
+            assert_eq!((mail.len(), mail.last()), (2 * length + 2, &*row));
+        }
+    }
+
+    #[test]
     fn rows_change_as_vectors_do_and_are_equal_when_their_words_are() {
         let mut random = Random::new(3);
         let (mut changed, mut words) = (Row::default(), Vec::new());
         for _ in 0..10_000 {
             let word = random.below(9) as Word;
             match random.below(5) {
-                0 if !words.is_empty() => {
-                    let place = random.below(words.len());
-                    changed.remove(place);
-                    words.remove(place);
-                }
-                1 => {
-                    let place = random.below(words.len() + 1);
-                    changed.insert(place, word);
-                    words.insert(place, word);
+                0 if words.len() > 20 => {
+                    changed.reset(word.into());
+                    words = vec![0; word.into()];
                 }
                 2 if words.len() > 30 => {
                     changed.clear();

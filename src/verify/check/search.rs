@@ -7,17 +7,13 @@
 //!
 //! # Where the time goes
 //!
-//! With tens of millions of states, nearly half of the time is spent on cache misses in the visited set (see
-//! [`visited`](super::visited)); with a million states, a quarter. Finding enabled steps, writing successor rows and
-//! looking up reactions each take a twentieth to a tenth, and the kernel takes a tenth to supply new pages.
+//! Most of it goes to lookups in the visited set (see [`visited`](super::visited)), to writing the rows of successors,
+//! and to properties that read whole states. Handlers hardly count, because reactions are cached.
 //!
-//! Several optimizations keep the rest small. Reactions are cached. Most messages in flight are ignored in most states,
-//! which one bit per process and message records ([`Pairs`](super::memo::Pairs)). Steps that change nothing are dropped
-//! before the lookup. The rows of ordinary steps are copied from the state's row, with a few words changed
-//! ([`ordinary`](super::ordinary)). In fault-free systems this happens without decoding the state
-//! ([`direct`](super::direct)), which saves a quarter to a third of the time unless a property reads more than the
-//! history. A row is built in its storage format ([`Row`](super::rows::Row)), so it is never packed or unpacked. Huge
-//! pages for the table and the rows give no speedup.
+//! Most messages in flight are ignored in most states, which one bit per process and message records
+//! ([`Pairs`](super::memo::Pairs)). Steps that change nothing are dropped before the lookup. Where steps are local,
+//! successors are written straight into the buffer of rows to insert, and the state is decoded only if a property needs
+//! it ([`direct`](super::direct)).
 
 use super::claims::Claims;
 use super::common::Common;
@@ -116,7 +112,7 @@ impl<'a> Worker<'a> {
             common,
             claims,
             index,
-            expander: Expander::new(common.source).shuffled(common.options.shuffle).directly(),
+            expander: Expander::new(common.source).shuffled(common.options.shuffle),
             share: Share::new(&common.conditions, begin),
             level: 0,
             next: begin,
@@ -219,8 +215,7 @@ impl<'a> Worker<'a> {
             self.expander.decode();
             self.common.remarks.notice(&self.expander.state.network);
         }
-        let found = &mut self.found;
-        let (taken, quiescent) = self.expander.expand(|_, row| found.push(visited.seed(), row));
+        let (taken, quiescent) = self.expander.expand_into(&mut self.found, |_, _| {});
         self.share.generated += taken;
         self.share.judge(&mut self.expander, &self.common.conditions.properties, self.level, place, quiescent);
         self.share.watch(&mut self.expander, quiescent);

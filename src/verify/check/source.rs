@@ -11,6 +11,7 @@ use crate::system::{
     Trace,
 };
 use std::cmp::Ordering;
+use std::sync::Arc;
 
 /// A step in numbers.
 pub(super) type NumberedStep = Step<u32, u32>;
@@ -20,6 +21,15 @@ pub(super) const NOTHING_SEEN: u32 = 0;
 
 /// A state in numbers.
 pub(super) type Numbers = Global<u32, u32, u32>;
+
+/// One thread's pointers to the processes, messages and histories, by number. Even a read lock on the shared pools
+/// would move a cache line between the cores for each state.
+#[derive(Default)]
+pub(super) struct Copies {
+    pub processes: Vec<Arc<dyn system::Content>>,
+    pub envelopes: Vec<Arc<dyn system::Content>>,
+    pub histories: Vec<Arc<dyn system::Content>>,
+}
 
 /// A fair action that a step takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -66,6 +76,10 @@ pub(super) trait Source: Sync {
     ///
     /// The message of the condition's panic.
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String>;
+    /// Like [`Source::holds`], but may keep values in the calling thread's `copies`, to avoid locks.
+    fn holds_among(&self, condition: usize, state: &Numbers, _copies: &mut Copies) -> Result<bool, String> {
+        self.holds(condition, state)
+    }
     /// Returns the number of the random choice that is made in a step, if one is. Asked where a probability is claimed,
     /// which no model of stateright does.
     fn choice(&self, _step: &NumberedStep) -> Option<u32> {

@@ -29,31 +29,27 @@ impl Codec {
 
     /// Writes the row of `state`.
     pub fn encode(&self, state: &Numbers, row: &mut Row) {
-        row.clear();
-        write_all(&state.processes, row);
-        write(state.history, row);
-        write_spent(&state.spent, row);
-        if self.ticks {
-            row.extend((0..AGED_WORDS).map(|word| (state.aged.0 >> (word * Word::BITS)) as Word));
-        }
+        let spent = SpentWords::of(&state.spent);
+        let listed = if self.bits { &[] } else { &state.network[..] };
+        // Numbers are sorted, so the last is the largest.
+        let bits = state.network.last().filter(|_| self.bits).map_or(0, |last| *last as usize / 16 + 1);
+        let aged = if self.ticks { AGED_WORDS as usize } else { 0 };
+        let numbers = width(&state.processes) + width(&[state.history]) + width(listed);
+        let mut rest = row.reset(numbers + spent.count() + aged + bits);
+        let is_narrow = numbers == state.processes.len() + 1 + listed.len();
+        rest = write(&state.processes, is_narrow, rest);
+        rest = write(&[state.history], is_narrow, rest);
+        let (words, rest) = rest.split_at_mut(spent.count());
+        words.iter_mut().zip(spent.words()).for_each(|(to, word)| *to = word);
+        let (words, rest) = rest.split_at_mut(aged);
+        (0..).zip(words).for_each(|(place, word)| *word = (state.aged.0 >> (place * Word::BITS)) as Word);
         if !self.bits {
-            write_all(&state.network, row);
+            write(listed, is_narrow, rest);
             return;
         }
-        let start = row.len();
-        // Numbers are sorted, so the last is the largest.
-        let words = state.network.last().map_or(0, |last| *last as usize / 16 + 1);
-        row.lengthen(start + words);
-        let bits = &mut row[start..];
         for message in &state.network {
-            bits[*message as usize / 16] |= 1 << (message % 16);
+            rest[*message as usize / 16] |= 1 << (message % 16);
         }
-    }
-
-    /// Returns the history of a row in which no number up to the history takes several words.
-    pub fn history(&self, row: &[Word]) -> Option<Word> {
-        let around = &row[..=self.processes];
-        (!has_large(around)).then_some(around[self.processes])
     }
 
     /// Reads a row.
@@ -63,7 +59,9 @@ impl Codec {
             state.processes.push(read(&mut row));
         }
         state.history = read(&mut row);
-        state.spent = read_spent(&mut row);
+        let spent = SpentWords::read(row);
+        state.spent = spent.decode();
+        row = &row[spent.count()..];
         if self.ticks {
             let (words, rest) = row.split_at(AGED_WORDS as usize);
             let bits = (0..).zip(words).map(|(place, word)| u64::from(*word) << (place * Word::BITS));
@@ -71,6 +69,9 @@ impl Codec {
             row = rest;
         }
         state.network.clear();
+        if !self.bits && !has_large(row) {
+            return state.network.extend(row.iter().map(|word| u32::from(*word)));
+        }
         if !self.bits {
             while !row.is_empty() {
                 state.network.push(read(&mut row));
@@ -88,29 +89,43 @@ impl Codec {
 }
 
 /// Returns whether a number among these takes several words. It looks at all words, so that the loop is vectorised.
+#[inline]
 pub(super) fn has_large(words: &[Word]) -> bool {
     words.iter().fold(false, |found, word| found | (*word == LARGE))
 }
 
-/// Writes numbers. Nearly always each fits into a word, and then none is looked at separately.
+/// Replaces a row by these numbers.
 pub(super) fn write_all(numbers: &[u32], row: &mut Row) {
-    if numbers.iter().all(|number| *number < u32::from(LARGE)) {
-        row.extend(numbers.iter().map(|number| *number as Word));
-        return;
+    let words = width(numbers);
+    write(numbers, words == numbers.len(), row.reset(words));
+}
+
+/// Returns the number of words that these numbers take.
+#[inline]
+fn width(numbers: &[u32]) -> usize {
+    let large = numbers.iter().fold(0_u32, |large, number| large.wrapping_add(u32::from(*number >= u32::from(LARGE))));
+    numbers.len() + 2 * large as usize
+}
+
+/// Writes numbers to the front of `words`, and returns the rest. `is_narrow` promises that each takes one word.
+#[inline]
+fn write<'w>(numbers: &[u32], is_narrow: bool, mut words: &'w mut [Word]) -> &'w mut [Word] {
+    if is_narrow {
+        let (own, rest) = words.split_at_mut(numbers.len());
+        own.iter_mut().zip(numbers).for_each(|(word, number)| *word = *number as Word);
+        return rest;
     }
     for number in numbers {
-        write(*number, row);
+        let wide = [LARGE, *number as Word, (number >> 16) as Word];
+        let written = if *number < u32::from(LARGE) { &wide[1..2] } else { &wide };
+        let (own, rest) = words.split_at_mut(written.len());
+        own.copy_from_slice(written);
+        words = rest;
     }
+    words
 }
 
-fn write(number: u32, row: &mut Row) {
-    if number < u32::from(LARGE) {
-        row.push(number as Word);
-    } else {
-        row.extend([LARGE, number as Word, (number >> 16) as Word].into_iter());
-    }
-}
-
+#[inline]
 fn read(row: &mut &[Word]) -> u32 {
     match row {
         [LARGE, low, high, rest @ ..] => {
@@ -127,46 +142,73 @@ fn read(row: &mut &[Word]) -> u32 {
     }
 }
 
-/// Writes the faults so far. Most are zero: a word says which bytes are not, and only those follow, two to a word.
-fn write_spent(spent: &Spent, row: &mut Row) {
-    let bytes = pack(spent);
-    if bytes == [0; SPENT_BYTES] {
-        row.push(0);
-        return;
-    }
-    let mut present = 0;
-    let first = row.len();
-    row.push(0);
-    let mut half = None;
-    for (index, byte) in bytes.into_iter().enumerate().filter(|(_, byte)| *byte != 0) {
-        present |= 1 << index;
-        match half.take() {
-            None => half = Some(byte),
-            Some(low) => row.push(Word::from_le_bytes([low, byte])),
-        }
-    }
-    if let Some(last) = half {
-        row.push(last.into());
-    }
-    row[first] = present;
+/// The faults so far, as a row has them. Most are zero: a word says which bytes are not, and only those follow, two to a
+/// word.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct SpentWords {
+    present: u8,
+    /// The number of words, including the first.
+    count: u8,
+    bytes: u64,
 }
 
-fn read_spent(row: &mut &[Word]) -> Spent {
-    let (present, rest) = row.split_first().expect("a row has every part of its state");
-    if *present == 0 {
-        *row = rest;
-        return Spent::default();
-    }
-    let mut bytes = [0; SPENT_BYTES];
-    let (spent, rest) = rest.split_at(present.count_ones().div_ceil(2) as usize);
-    let mut following = spent.iter().flat_map(|word| word.to_le_bytes());
-    for (index, byte) in bytes.iter_mut().enumerate() {
-        if present >> index & 1 == 1 {
-            *byte = following.next().expect("as many bytes follow as are not zero");
+impl SpentWords {
+    #[inline]
+    pub fn of(spent: &Spent) -> Self {
+        let all = u64::from_le_bytes(pack(spent));
+        let (mut present, mut bytes, mut filled, mut rest) = (0, 0, 0, all);
+        while rest != 0 {
+            let index = rest.trailing_zeros() / 8;
+            present |= 1 << index;
+            bytes |= (all >> (index * 8) & 0xff) << (filled * 8);
+            filled += 1;
+            rest &= !(0xff << (index * 8));
         }
+        SpentWords { present, count: 1 + u8::div_ceil(filled, 2), bytes }
     }
-    *row = rest;
-    unpack(bytes)
+
+    /// Reads the faults at the front of `words`.
+    #[inline]
+    pub fn read(words: &[Word]) -> Self {
+        let present = words[0] as u8;
+        let count = 1 + present.count_ones().div_ceil(2) as u8;
+        let bytes = words[1..count.into()].iter().rev().fold(0, |bytes, word| bytes << Word::BITS | u64::from(*word));
+        SpentWords { present, count, bytes }
+    }
+
+    #[inline]
+    pub fn count(self) -> usize {
+        self.count.into()
+    }
+
+    /// Writes the faults to the front of `words`, followed by zeros up to the largest count.
+    #[inline]
+    pub fn write(self, words: &mut [Word]) {
+        *words.first_chunk_mut().expect("there is room for all faults") = self.words();
+    }
+
+    #[inline]
+    pub fn observer_panicked(self) -> bool {
+        self.present >> (SPENT_BYTES - 1) == 1 && self.decode().observer_panicked
+    }
+
+    #[inline]
+    fn words(self) -> [Word; 5] {
+        let word = |place: u32| (self.bytes >> (place * Word::BITS)) as Word;
+        [self.present.into(), word(0), word(1), word(2), word(3)]
+    }
+
+    #[inline]
+    fn decode(self) -> Spent {
+        let SpentWords { mut present, mut bytes, .. } = self;
+        let mut all = 0;
+        while present != 0 {
+            all |= (bytes & 0xff) << (present.trailing_zeros() * 8);
+            bytes >>= 8;
+            present &= present - 1;
+        }
+        unpack(all.to_le_bytes())
+    }
 }
 
 const SPENT_BYTES: usize = 8;

@@ -11,14 +11,15 @@
 //! # Where the time goes
 //!
 //! A lookup in a table larger than the CPU cache misses twice: for the slot, and for the slot's row. A tag in the slot
-//! avoids most of the second misses. Rows are inserted in batches whose slots are all prefetched, so that the misses
-//! overlap. (With one table per thread, four of five rows sent to their owners were duplicates, and two threads used
-//! 50% more CPU time than one.)
+//! avoids most of the second misses. Rows are looked up in batches, one stage at a time, so that the misses overlap and
+//! no branch depends on whether a row is new. (With one table per thread, four of five rows sent to their owners were
+//! duplicates, and two threads used 50% more CPU time than one.)
 
 use super::arena::{Apart, Arena, OFFSET_BITS};
 use super::hash;
 use super::rows::{Mail, Quad, Row};
 use bytemuck::allocation::zeroed_slice_box;
+use std::cell::Cell;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
@@ -28,7 +29,7 @@ pub(super) const THREADS_MAX: usize = 1 << (PLACE_BITS - OFFSET_BITS);
 const PLACE_BITS: u32 = 42;
 const PLACE_MASK: u64 = (1 << PLACE_BITS) - 1;
 /// The number of rows that are inserted together.
-const BATCH: usize = 32;
+const BATCH: usize = 64;
 /// The number of rows that a thread may insert before it asks again whether there is room.
 pub(super) const PIECE: usize = 1 << 8;
 
@@ -51,8 +52,6 @@ pub(super) struct Visited {
     count: Apart<AtomicUsize>,
     /// The seed of the hashes.
     seed: u64,
-    /// A buffer for a single row.
-    single: Mail,
 }
 
 /// A hash table with open addressing. A slot has a tag and the place + 1, or zero. The number of slots is a power of
@@ -68,12 +67,7 @@ impl Visited {
             table: Table::new(slots),
             count: Apart::default(),
             seed,
-            single: Mail::default(),
         }
-    }
-
-    pub fn seed(&self) -> u64 {
-        self.seed
     }
 
     pub fn threads(&self) -> usize {
@@ -107,12 +101,14 @@ impl Visited {
     }
 
     /// Returns the first place of a row from `from` on and before `to`, which are both of one thread.
+    #[inline]
     pub fn next(&self, from: Place, to: Place) -> Option<Place> {
         let (thread, from) = parts(from);
         Some(place(thread, self.arenas[thread].next(from, parts(to).1)?))
     }
 
     /// Returns the place behind a row.
+    #[inline]
     pub fn behind(&self, at: Place) -> Place {
         let (thread, offset) = parts(at);
         place(thread, self.arenas[thread].behind(offset))
@@ -125,6 +121,7 @@ impl Visited {
     }
 
     /// Copies the row at a place.
+    #[inline]
     pub fn read(&self, at: Place, row: &mut Row) {
         let (thread, offset) = parts(at);
         row.read(self.arenas[thread].row(offset));
@@ -174,31 +171,60 @@ impl Visited {
     pub fn insert_piece(&self, thread: usize, mail: &Mail, rows: Range<usize>) {
         debug_assert!(rows.len() <= PIECE);
         let mut new = 0;
-        for start in rows.clone().step_by(BATCH) {
-            let batch = start..rows.end.min(start + BATCH);
-            self.touch(&mail.hashes()[batch.clone()]);
-            for index in batch {
-                new += usize::from(self.insert(thread, mail.hashes()[index], mail.row(index)).1);
-            }
-        }
+        self.sift(mail, rows, |_, _| {}, |index, hash| new += usize::from(self.insert(thread, hash, mail.row(index)).1));
         self.count.0.fetch_add(new, Ordering::Relaxed);
     }
 
-    /// Brings the slots and rows that a batch will need into the cache, all at once.
-    fn touch(&self, hashes: &[u64]) {
-        let mask = self.table.mask();
-        let mut entries = [0; BATCH];
-        for (entry, hash) in entries.iter_mut().zip(hashes) {
-            *entry = self.table.0[*hash as usize & mask].load(Ordering::Acquire);
-        }
-        let mut seen = 0;
-        for (entry, hash) in entries.iter().zip(hashes) {
-            if (entry ^ hash) & !PLACE_MASK == 0 && *entry != 0 {
-                let (thread, offset) = parts((entry & PLACE_MASK) - 1);
-                seen ^= self.arenas[thread].touch(offset);
+    /// Replaces `places` by the place of each row, if it has one.
+    pub fn find_all(&self, mail: &Mail, places: &mut Vec<Option<Place>>) {
+        places.clear();
+        places.resize(mail.len(), None);
+        let places = Cell::from_mut(&mut places[..]).as_slice_of_cells();
+        let search = |index: usize, hash| places[index].set(self.find_by(hash, mail.row(index)));
+        self.sift(mail, 0..mail.len(), |index, place| places[index].set(Some(place)), search);
+    }
+
+    /// Calls `known` with the index and the place of most rows that are in the set, and `other` with the index and the
+    /// hash of all other rows.
+    #[inline]
+    fn sift(&self, mail: &Mail, rows: Range<usize>, mut known: impl FnMut(usize, Place), mut other: impl FnMut(usize, u64)) {
+        let (slots, mask) = (&*self.table.0, self.table.mask());
+        let (mut hashes, mut entries) = ([0; BATCH], [0; BATCH]);
+        // The rows of the batch whose tag was found, and the rest.
+        let (mut tagged, mut rest) = ([0_u8; BATCH], [0_u8; BATCH]);
+        for start in rows.clone().step_by(BATCH) {
+            let hashes = &mut hashes[..BATCH.min(rows.end - start)];
+            for (index, hash) in (start..rows.end).zip(hashes.iter_mut()) {
+                *hash = hash::of_quads(self.seed, mail.row(index).iter().copied());
+            }
+            for (entry, hash) in entries.iter_mut().zip(&*hashes) {
+                *entry = slots[*hash as usize & mask].load(Ordering::Acquire);
+            }
+            let (mut tags, mut others) = (0, 0);
+            for (index, (entry, hash)) in entries.iter_mut().zip(&*hashes).enumerate() {
+                let mut slot = *hash as usize;
+                // Zero for an empty slot and for the row's tag.
+                while (*entry).min((*entry ^ hash) >> PLACE_BITS) != 0 {
+                    slot = slot.wrapping_add(1);
+                    *entry = slots[slot & mask].load(Ordering::Acquire);
+                }
+                (tagged[tags % BATCH], rest[others % BATCH]) = (index as u8, index as u8);
+                tags += usize::from(*entry != 0);
+                others += usize::from(*entry == 0);
+            }
+            for index in tagged[..tags].iter().map(|index| usize::from(*index)) {
+                let place = (entries[index] & PLACE_MASK) - 1;
+                let (thread, offset) = parts(place);
+                if self.arenas[thread].is_at(offset, mail.row(start + index)) {
+                    known(start + index, place);
+                } else {
+                    other(start + index, hashes[index]);
+                }
+            }
+            for index in rest[..others].iter().map(|index| usize::from(*index)) {
+                other(start + index, hashes[index]);
             }
         }
-        std::hint::black_box(seen);
     }
 
     /// Inserts a row if it is new. Returns its place, and whether it was new.
@@ -220,7 +246,7 @@ impl Visited {
             let entry = (hash & !PLACE_MASK) | (place + 1);
             // A thread that finds the entry must find the row. If another thread was faster, it may have entered an
             // equal row.
-            if self.table.0[slot].compare_exchange(0, entry, Ordering::Release, Ordering::Relaxed).is_ok() {
+            if self.table.claim(slot, entry, self.threads()) {
                 return (place, true);
             }
         }
@@ -231,9 +257,7 @@ impl Visited {
         if !self.has_room() {
             self.grow();
         }
-        self.single.clear();
-        self.single.push(self.seed, row);
-        let (place, is_new) = self.insert(0, self.single.hashes()[0], self.single.row(0));
+        let (place, is_new) = self.insert(0, row.hashed(self.seed), row.quads());
         *self.count.0.get_mut() += usize::from(is_new);
         (place, is_new)
     }
@@ -272,10 +296,10 @@ impl Visited {
         for place in self.places(self.begin(thread)..self.end(thread)) {
             batch.push((hash::of_quads(self.seed, self.arenas[thread].row(parts(place).1)), place));
             if batch.len() == BATCH {
-                self.table.enter_all(&mut batch);
+                self.table.enter_all(&mut batch, self.threads());
             }
         }
-        self.table.enter_all(&mut batch);
+        self.table.enter_all(&mut batch, self.threads());
     }
 }
 
@@ -291,15 +315,29 @@ impl Table {
         self.0.len() - 1
     }
 
-    /// Enters rows that are all different. Their slots are touched together, as in [`Visited::touch`].
-    fn enter_all(&self, batch: &mut Vec<(u64, Place)>) {
+    /// Fills a slot if it is empty, and returns whether it was. A single thread needs no atomic exchange.
+    #[inline]
+    fn claim(&self, slot: usize, entry: u64, threads: usize) -> bool {
+        let slot = &self.0[slot];
+        if threads > 1 {
+            return slot.compare_exchange(0, entry, Ordering::Release, Ordering::Relaxed).is_ok();
+        }
+        let is_empty = slot.load(Ordering::Relaxed) == 0;
+        if is_empty {
+            slot.store(entry, Ordering::Relaxed);
+        }
+        is_empty
+    }
+
+    /// Enters rows that are all different. Their slots are read first, so that the cache misses overlap.
+    fn enter_all(&self, batch: &mut Vec<(u64, Place)>, threads: usize) {
         let mask = self.mask();
         let taken = batch.iter().filter(|(hash, _)| self.0[*hash as usize & mask].load(Ordering::Relaxed) != 0).count();
         std::hint::black_box(taken);
         for (hash, place) in batch.drain(..) {
             let entry = (hash & !PLACE_MASK) | (place + 1);
             let mut slot = hash as usize & mask;
-            while self.0[slot].compare_exchange(0, entry, Ordering::Relaxed, Ordering::Relaxed).is_err() {
+            while !self.claim(slot, entry, threads) {
                 slot = (slot + 1) & mask;
             }
         }
@@ -343,6 +381,10 @@ mod tests {
             assert_eq!(visited.find(&read), Some(place));
         }
         assert_eq!(visited.find(&row(100_000)), None);
+        let (mut mail, mut found) = (Mail::default(), Vec::new());
+        (99_900..100_100).for_each(|number| mail.push(&row(number)));
+        visited.find_all(&mail, &mut found);
+        assert_eq!(found, (99_900..100_100).map(|number| visited.find(&row(number))).collect::<Vec<_>>());
     }
 
     #[test]
@@ -368,7 +410,7 @@ mod tests {
             let found = |thread: usize| {
                 let mut mail = Mail::default();
                 let turned = piece.clone().cycle().skip(thread * 31).take(piece.len());
-                turned.for_each(|number| mail.push(5, &row(number)));
+                turned.for_each(|number| mail.push(&row(number)));
                 mail
             };
             while !visited.has_room() {

@@ -111,7 +111,8 @@ impl<M: Cells> Survey<'_, M> {
     /// Adds deliveries, and all else that may happen to messages in flight.
     fn deliveries(&mut self) {
         let network = &self.state.network;
-        let (may_be_lost, may_be_omitted) = (self.may_be_lost(), self.may_be_omitted());
+        let spent = &self.state.spent;
+        let (may_be_lost, may_be_omitted) = (self.rules.may_be_lost(spent), self.rules.may_be_omitted(spent));
         // Fairness speaks of deliveries that change nothing, too.
         let ignoring_is_nothing = !self.rules.live && !self.rules.ignoring_is_a_step(self.state.spent.stable);
         let mut last_channel = None;
@@ -136,18 +137,6 @@ impl<M: Cells> Survey<'_, M> {
                 self.push(Step::Omit(envelope.clone()), Duty::Free);
             }
         }
-    }
-
-    /// Returns whether messages may be lost in this state, by steps of their own.
-    fn may_be_lost(&self) -> bool {
-        self.rules.loss_takes_steps() && self.rules.network.loss.allows(self.state.spent.losses)
-    }
-
-    /// Returns whether messages of or to a faulty process may be omitted in this state, by steps of their own.
-    fn may_be_omitted(&self) -> bool {
-        let omissions = &self.rules.omissions;
-        let needs_step = omissions.total != Limit::Unlimited || !self.rules.staying_is_losing();
-        needs_step && omissions.total.allows(self.state.spent.omissions)
     }
 
     fn delivery(&mut self, envelope: &M::Envelope, (from, to): (usize, usize), is_aged: bool) {

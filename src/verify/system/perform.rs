@@ -45,7 +45,7 @@ impl Rules {
     }
 
     /// Returns the reaction of the process that takes a step, and the number of the outcome that the step is.
-    pub(super) fn reaction<M: Cells>(
+    pub(crate) fn reaction<M: Cells>(
         &self,
         cells: &mut M,
         state: &StateIn<M>,

@@ -4,7 +4,7 @@
 //! search code.
 
 use super::fairness::{Fair, FairAction, FairStep, Fairness, Stated};
-use super::fault::{CrashKind, Faults};
+use super::fault::{CrashKind, Faults, Spent};
 use super::global::Step;
 use super::limit::Limit;
 use super::local::Local;
@@ -69,21 +69,32 @@ impl Rules {
         self.stops.possible() || self.recoveries.possible() || self.byzantine.possible()
     }
 
-    /// Returns whether a delivery, or a step that a process takes by itself, does no more, if no process dies in it,
-    /// than take the message out of flight, change the process and the history, and put messages in flight.
-    pub fn has_ordinary_steps(&self) -> bool {
+    /// Returns whether steps are local: each depends only on one process, its own message, the faults so far, and which
+    /// processes are up.
+    pub fn has_local_steps(&self) -> bool {
         !self.network.fifo && self.timing == Timing::Asynchronous
     }
 
-    /// Returns whether every step is a delivery or one that a process takes by itself, and does no more than take the
-    /// message out of flight, change the process and the history, and put messages in flight.
-    pub fn nothing_goes_wrong(&self) -> bool {
-        let network = &self.network;
-        let losses = self.loss_takes_steps() && network.loss != Limit::None;
-        let duplications = network.duplication != Limit::None && !network.is_set();
-        let bounded = network.fair || network.copies.is_some() || !network.partitions.is_empty();
-        let failures = self.anyone_may_fail() || self.omissions.possible();
-        self.has_ordinary_steps() && !self.live && !losses && !duplications && !bounded && !failures
+    /// Returns whether, after these faults, a message in flight has no step unless its receiver is up and reacts to it.
+    pub fn only_reactions_are_steps(&self, spent: &Spent) -> bool {
+        let disappears = self.may_be_lost(spent) || self.may_be_omitted(spent);
+        !self.live && !self.ignoring_is_a_step(spent.stable) && !disappears
+    }
+
+    /// Returns whether messages may be lost after these faults, by steps of their own.
+    pub fn may_be_lost(&self, spent: &Spent) -> bool {
+        self.loss_takes_steps() && self.network.loss.allows(spent.losses)
+    }
+
+    /// Returns whether messages of or to a faulty process may be omitted after these faults, by steps of their own.
+    pub fn may_be_omitted(&self, spent: &Spent) -> bool {
+        let needs_step = self.omissions.total != Limit::Unlimited || !self.staying_is_losing();
+        needs_step && self.omissions.total.allows(spent.omissions)
+    }
+
+    /// Returns whether a message that is sent repeatedly must eventually arrive, although any copy may be lost.
+    pub fn has_fair_loss(&self) -> bool {
+        self.network.fair
     }
 
     /// Returns whether a message that merely stays in flight is as good as lost. For liveness properties it is not:

@@ -45,7 +45,8 @@ impl Expander<'_> {
     }
 
     /// Returns whether a step delivers a message whose sender is up.
-    fn is_from_who_is_up(&mut self, step: &NumberedStep) -> bool {
+    pub(super) fn is_from_who_is_up(&mut self, step: &NumberedStep) -> bool {
+        self.decode();
         let Step::Deliver { envelope, .. } = step else { return false };
         let from = self.cells.ends(envelope).0;
         // An initial message may have a sender that is no process, which never goes down.

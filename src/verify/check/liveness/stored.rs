@@ -9,8 +9,8 @@ use super::graph::{Chosen, Graph, State};
 use super::numbering::Numbering;
 use super::steps::{Next, Promises};
 use crate::check::common::Common;
-use crate::check::expander::Expander;
-use crate::check::rows::Row;
+use crate::check::expander::{Expander, Fate};
+use crate::check::rows::{Mail, Row};
 use crate::check::share::Explored;
 use crate::check::source::{NumberedStep, Promise, Reduction, Source};
 use crate::check::visited::{Place, Visited, parts};
@@ -126,7 +126,11 @@ impl<'a> Index<'a> {
     }
 
     pub fn find(&self, row: &Row) -> State {
-        let place = self.visited.find(row).expect("a complete search has found every state");
+        self.number(self.visited.find(row))
+    }
+
+    fn number(&self, place: Option<Place>) -> State {
+        let place = place.expect("a complete search has found every state");
         let (part, _) = parts(place);
         self.firsts[part] + self.numberings[part].number(place)
     }
@@ -154,42 +158,49 @@ impl<'a> Index<'a> {
         };
         part.starts.push(0);
         let (mut expander, mut promises) = (Expander::new(common.source), Promises::new(common.source));
+        let mut buffers = Buffers::default();
         for (state, place) in (0_u32..).zip(visited.places(visited.begin(which)..visited.end(which))) {
             if state.is_multiple_of(ASKED) && !common.allows(0) {
                 break;
             }
             expander.load(visited, place);
-            self.add_state(&mut part, firsts[which], state, &mut expander, &mut promises, conditions);
+            for (holds, condition) in part.holds.iter_mut().zip(conditions) {
+                if expander.holds(*condition).expect("a condition that panics ends the search") {
+                    holds.insert(state);
+                }
+            }
+            self.add_steps(&mut part, firsts[which], state, &mut expander, &mut promises, &mut buffers);
         }
         part
     }
 
-    fn add_state(
+    fn add_steps(
         &self,
         part: &mut Part,
         first: State,
         state: State,
         expander: &mut Expander<'_>,
         promises: &mut Promises<'_>,
-        conditions: &[usize],
+        buffers: &mut Buffers,
     ) {
-        for (holds, condition) in part.holds.iter_mut().zip(conditions) {
-            if expander.holds(*condition).expect("a condition that panics ends the search") {
-                holds.insert(state);
-            }
-        }
-        let mut loops = Loops::default();
-        expander.every_step(promises, |_, promise, next| {
+        let Buffers { steps, mail, places, loops } = buffers;
+        mail.clear();
+        loops.clear();
+        expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
+        self.visited.find_all(mail, places);
+        let mut places = places.iter();
+        for (step, fate) in steps.drain(..) {
+            let promise = promises.of(&step, expander.is_from_who_is_up(&step));
             loops.possible.extend(promise);
-            match next {
-                Next::Same => loops.in_place.extend(promise),
-                Next::Row(row) => match self.find(row) {
+            match fate {
+                Fate::Same => loops.in_place.extend(promise),
+                Fate::Written => match self.number(*places.next().expect("each row was looked up")) {
                     to if to == first + state => loops.turning.push(promise),
                     to => part.successors.push(to),
                 },
-                Next::LeftOut => part.left_out.extend([state]),
+                Fate::LeftOut => part.left_out.extend([state]),
             }
-        });
+        }
         if loops.may_stay() {
             part.may_stay.insert(state);
         }
@@ -198,6 +209,15 @@ impl<'a> Index<'a> {
         }
         part.starts.push(part.successors.len() as u64);
     }
+}
+
+/// The steps of one state and their successors. The memory is reused for the next state.
+#[derive(Default)]
+struct Buffers {
+    steps: Vec<(NumberedStep, Fate)>,
+    mail: Mail,
+    places: Vec<Option<Place>>,
+    loops: Loops,
 }
 
 /// The fair actions of a state, and those that can be taken without leaving it.
@@ -211,6 +231,12 @@ struct Loops {
 }
 
 impl Loops {
+    fn clear(&mut self) {
+        self.possible.clear();
+        self.in_place.clear();
+        self.turning.clear();
+    }
+
     fn may_stay(&self) -> bool {
         let taken = |promise: &Promise| self.in_place.contains(promise) || self.turning.contains(&Some(*promise));
         self.possible.iter().all(taken)
