@@ -33,6 +33,25 @@ pub(super) struct Arena {
 #[repr(align(128))]
 pub(super) struct Apart<T>(pub T);
 
+/// Quads in an arena, to be compared with a row.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Stored<'a>(&'a [AtomicU64]);
+
+impl Stored<'_> {
+    /// Reads the first and the last quad, which brings a short row into the cache.
+    #[inline(always)]
+    pub fn touch(self) -> Quad {
+        let read = |quad: Option<&AtomicU64>| quad.map_or(0, |quad| quad.load(Ordering::Relaxed));
+        read(self.0.first()) ^ read(self.0.last())
+    }
+
+    #[inline(always)]
+    pub fn is(self, row: &[Quad]) -> bool {
+        // The first quad contains the length of the row, so rows of different lengths differ there.
+        self.0.iter().zip(row).all(|(quad, other)| quad.load(Ordering::Relaxed) == *other)
+    }
+}
+
 impl Arena {
     /// Creates an arena without rows.
     pub fn new() -> Self {
@@ -78,13 +97,11 @@ impl Arena {
         chunk[..length(first(chunk))].iter().map(|quad| quad.load(Ordering::Relaxed))
     }
 
-    /// Returns whether this row stands at a place.
-    #[inline]
-    pub fn is_at(&self, place: u64, row: &[Quad]) -> bool {
-        // The first quad contains the length of the row. No branch depends on a single quad, so that the cache misses
-        // of successive comparisons overlap.
-        let Some(stored) = self.chunk(place).get(..row.len()) else { return false };
-        stored.iter().zip(row).fold(0, |bits, (quad, other)| bits | (quad.load(Ordering::Relaxed) ^ other)) == 0
+    /// Returns `length` quads from a place on, or fewer at the end of a chunk.
+    #[inline(always)]
+    pub fn stored(&self, place: u64, length: usize) -> Stored<'_> {
+        let chunk = self.chunk(place);
+        Stored(&chunk[..length.min(chunk.len())])
     }
 
     /// Returns the first place of a row from `place` on and before `end`.
@@ -166,7 +183,8 @@ mod tests {
         let (mut place, mut number) = (0, 0);
         while let Some(found) = arena.next(place, arena.end()) {
             assert_eq!(found, places[number]);
-            assert!(arena.is_at(found, row(number).quads()) && !arena.is_at(found, row(number + 1).quads()));
+            let is_at = |row: Row| arena.stored(found, row.quads().len()).is(row.quads());
+            assert!(is_at(row(number)) && !is_at(row(number + 1)));
             place = arena.behind(found);
             number += 1;
         }

@@ -172,13 +172,18 @@ impl Mail {
     }
 
     /// Returns room for the next row to be written in place: at least `words` words, with arbitrary contents.
-    #[inline]
+    #[inline(always)]
     pub fn room(&mut self, words: usize) -> &mut [Word] {
         let end = self.used + words / WORDS + 2;
         if self.quads.len() < end {
-            self.quads.resize(end * 2, 0);
+            self.grow(end);
         }
         &mut bytemuck::cast_slice_mut(&mut self.quads[self.used..])[1..]
+    }
+
+    #[cold]
+    fn grow(&mut self, quads: usize) {
+        self.quads.resize(quads * 2, 0);
     }
 
     /// Adds the first `words` words of the [room](Mail::room) as a row.
@@ -186,7 +191,7 @@ impl Mail {
     /// # Panics
     ///
     /// When the row is too long.
-    #[inline]
+    #[inline(always)]
     pub fn keep(&mut self, words: usize) {
         assert_fits(words);
         let all: &mut [Word] = bytemuck::cast_slice_mut(&mut self.quads[self.used..]);

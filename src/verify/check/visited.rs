@@ -15,7 +15,7 @@
 //! no branch depends on whether a row is new. (With one table per thread, four of five rows sent to their owners were
 //! duplicates, and two threads used 50% more CPU time than one.)
 
-use super::arena::{Apart, Arena, OFFSET_BITS};
+use super::arena::{Apart, Arena, OFFSET_BITS, Stored};
 use super::hash;
 use super::rows::{Mail, Quad, Row};
 use bytemuck::allocation::zeroed_slice_box;
@@ -147,7 +147,7 @@ impl Visited {
                 entry if entry & !PLACE_MASK == tag => {
                     let place = (entry & PLACE_MASK) - 1;
                     let (thread, offset) = parts(place);
-                    if self.arenas[thread].is_at(offset, row) {
+                    if self.arenas[thread].stored(offset, row.len()).is(row) {
                         return Ok(place);
                     }
                 }
@@ -192,6 +192,7 @@ impl Visited {
         let (mut hashes, mut entries) = ([0; BATCH], [0; BATCH]);
         // The rows of the batch whose tag was found, and the rest.
         let (mut tagged, mut rest) = ([0_u8; BATCH], [0_u8; BATCH]);
+        let mut stored = [Stored::default(); BATCH];
         for start in rows.clone().step_by(BATCH) {
             let hashes = &mut hashes[..BATCH.min(rows.end - start)];
             for (index, hash) in (start..rows.end).zip(hashes.iter_mut()) {
@@ -212,11 +213,16 @@ impl Visited {
                 tags += usize::from(*entry != 0);
                 others += usize::from(*entry == 0);
             }
-            for index in tagged[..tags].iter().map(|index| usize::from(*index)) {
-                let place = (entries[index] & PLACE_MASK) - 1;
-                let (thread, offset) = parts(place);
-                if self.arenas[thread].is_at(offset, mail.row(start + index)) {
-                    known(start + index, place);
+            let tagged = || tagged[..tags].iter().map(|index| usize::from(*index));
+            let place = |index: usize| (entries[index] & PLACE_MASK) - 1;
+            for (stored, index) in stored.iter_mut().zip(tagged()) {
+                let (thread, offset) = parts(place(index));
+                *stored = self.arenas[thread].stored(offset, mail.row(start + index).len());
+            }
+            std::hint::black_box(stored[..tags].iter().fold(0, |bits, stored| bits ^ stored.touch()));
+            for (stored, index) in stored.iter().zip(tagged()) {
+                if stored.is(mail.row(start + index)) {
+                    known(start + index, place(index));
                 } else {
                     other(start + index, hashes[index]);
                 }
