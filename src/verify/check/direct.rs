@@ -105,12 +105,7 @@ impl<'a> Direct<'a> {
         self.add(cells, row, context, (Owner::Network, 0), 0);
 
         for planned in &mut self.planned {
-            let planned_move = self.moves.get(planned.index);
-            let next = cells.history_after(history.into(), planned_move.seen)?;
-            if planned_move.is_wide || next >= u32::from(LARGE) {
-                return None;
-            }
-            planned.history = next as Word;
+            planned.history = self.moves.history_after(cells, planned.index, history)?;
         }
         Some(self.planned.len())
     }
@@ -202,7 +197,7 @@ impl<'a> Direct<'a> {
     /// Performs step `which` of the [planned](Direct::plan) ones, and adds its successor to `mail` unless that is the
     /// state itself. Returns the move, and whether it changed the state.
     #[inline(always)]
-    pub fn perform(&self, cells: &mut Interned<'a>, which: usize, mail: &mut Mail) -> (&Move, bool) {
+    pub fn perform(&self, cells: &Interned<'a>, which: usize, mail: &mut Mail) -> (&Move, bool) {
         let Planned { index, place, history } = self.planned[which];
         let taken = self.moves.get(index);
         let (sent, processes) = (self.moves.sent(taken), self.processes);
@@ -304,12 +299,12 @@ impl Merge<'_> {
 }
 
 /// Moves the messages that are not addressed to process `id` to the front, and returns their number.
-fn discard(cells: &mut Interned<'_>, messages: &mut [Word], id: usize) -> usize {
-    let mut kept = 0;
+fn discard(cells: &Interned<'_>, messages: &mut [Word], id: usize) -> usize {
+    let (ends, mut kept) = (cells.known_ends(), 0);
     for place in 0..messages.len() {
         let envelope = messages[place];
         messages[kept] = envelope;
-        kept += usize::from(cells.ends(&envelope.into()).1 != id);
+        kept += usize::from(usize::from(ends[usize::from(envelope)].1) != id);
     }
     kept
 }

@@ -116,6 +116,12 @@ impl Interned<'_> {
         self.ignored.word(process, index)
     }
 
+    /// Returns the sender and the receiver of each message, at least up to the last one that was asked about.
+    #[inline]
+    pub fn known_ends(&self) -> &[(u8, u8)] {
+        &self.ends
+    }
+
     /// Returns the history after these observations; `None` if the observer panics.
     #[inline]
     pub fn history_after(&mut self, history: u32, seen: u32) -> Option<u32> {

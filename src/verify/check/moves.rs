@@ -23,7 +23,9 @@ pub(super) struct Move {
     /// The process that takes the step, with its next number.
     pub process: Option<(u8, Word)>,
     /// The observations.
-    pub seen: u32,
+    seen: u32,
+    /// The last history that the move was applied to, and the next one. Successive states often share their history.
+    histories: (Word, Word),
     /// The faults after the step.
     pub spent: SpentWords,
     /// Whether one copy of the step's message leaves the network.
@@ -34,7 +36,7 @@ pub(super) struct Move {
     pub changes: bool,
     pub is_due: bool,
     /// Whether the step involves a number that takes several words. The other fields are then meaningless.
-    pub is_wide: bool,
+    is_wide: bool,
     sent: Range<u32>,
 }
 
@@ -138,6 +140,19 @@ impl<'a> Moves<'a> {
         &self.all[index as usize]
     }
 
+    /// Returns the history after a move, or `None` if the observer panics or a number takes several words.
+    #[inline(always)]
+    pub fn history_after(&mut self, cells: &mut Interned<'a>, index: u32, history: Word) -> Option<Word> {
+        let Move { seen, histories, is_wide, .. } = &mut self.all[index as usize];
+        // Without observations the history stays, and the cache is asked for `LARGE`, which it has from the start.
+        let is_silent = *seen == NOTHING_SEEN;
+        if (histories.0 != if is_silent { LARGE } else { history }) | *is_wide {
+            let next = cells.history_after(history.into(), *seen).filter(|next| *next < LARGE.into() && !*is_wide)?;
+            *histories = (history, next as Word);
+        }
+        Some(if is_silent { history } else { histories.1 })
+    }
+
     /// Returns the messages that a move adds to the network, in order.
     #[inline]
     pub fn sent(&self, of: &Move) -> &[u32] {
@@ -196,6 +211,7 @@ impl<'a> Moves<'a> {
             process: id.map(|id| (id as u8, next.processes[id] as Word)),
             discards: !is_set && id.is_some_and(has_left),
             seen: reaction.map_or(NOTHING_SEEN, |(reaction, which)| cells.seen(reaction, which)),
+            histories: (LARGE, LARGE),
             spent: SpentWords::of(&next.spent),
             takes,
             changes: takes || next.processes != state.processes || next.spent != state.spent,

@@ -1,7 +1,8 @@
 //! A cache of the verdicts of all conditions that read only the processes.
 //!
 //! An entry holds the processes and all verdicts on them, so a state costs one cache miss however many conditions there
-//! are.
+//! are. The cache starts anew when it is full, because a large system may have as many combinations of processes as
+//! states.
 
 use super::hash;
 
@@ -9,6 +10,9 @@ use super::hash;
 const VERDICTS: usize = u32::BITS as usize / 2;
 /// The first process of an empty entry.
 const EMPTY: u32 = u32::MAX;
+
+/// The number of cells (32 MiB) beyond which the table does not grow.
+const CELLS_MAX: usize = 1 << 23;
 
 /// A hash table with open addressing, from the numbers of all processes to verdicts.
 pub(super) struct Verdicts {
@@ -45,7 +49,7 @@ impl Verdicts {
     /// Records the verdict of a condition on these processes.
     pub fn insert(&mut self, processes: &[u32], condition: usize, verdict: bool) {
         if self.count * 8 >= self.capacity * 5 {
-            self.grow();
+            self.make_room();
         }
         self.latest = self.find(processes).unwrap_or_else(|empty| {
             self.cells[empty..][..self.processes].copy_from_slice(processes);
@@ -79,7 +83,12 @@ impl Verdicts {
         }
     }
 
-    fn grow(&mut self) {
+    fn make_room(&mut self) {
+        if self.cells.len() * 2 > CELLS_MAX {
+            self.cells.fill(EMPTY);
+            self.count = 0;
+            return;
+        }
         let larger = Verdicts { count: self.count, ..Self::with_capacity(self.processes, self.width, self.capacity * 2) };
         let old = std::mem::replace(self, larger);
         for entry in old.cells.chunks(old.width).filter(|entry| entry[0] != EMPTY) {
@@ -92,6 +101,18 @@ impl Verdicts {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_full_cache_forgets_instead_of_growing() {
+        // Wide entries fill the table soon.
+        let mut verdicts = Verdicts::new(1, VERDICTS << 14);
+        for process in 0..1_000 {
+            verdicts.insert(&[process], 0, process % 2 == 0);
+            assert_eq!(verdicts.get(&[process], 0), Some(process % 2 == 0));
+        }
+        assert!(verdicts.cells.len() <= CELLS_MAX);
+        assert_eq!(verdicts.get(&[0_u32], 0), None);
+    }
 
     #[test]
     fn verdicts_are_kept_apart_through_every_growth() {
