@@ -98,6 +98,9 @@ fn ballots<A: Synod>(view: View<'_, A, Decisions>) -> Ballots {
             Message::Promise { .. } | Message::Decided { .. } => {}
         }
     }
+    // A ballot is named by a message to each process, and the invariant compares all pairs.
+    ballots.values.sort_unstable();
+    ballots.values.dedup();
     ballots
 }
 

@@ -5,7 +5,7 @@
 
 use super::answers::{self, Answers};
 use super::{Journal, Known, Server};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use synod::consensus::raft::{Body, Clients, Configuration, DurableOf, Log, Payload, Role, Sessions};
 use synod::event::Data;
 use synod::quorum::ProcessSet;
@@ -21,9 +21,9 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
 pub fn safe_elections<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .always("election safety")
-        .everything(|view| leaders(view).values().all(|leaders| leaders.len() == 1))
+        .everything(|view| one_per_key(leaders(view)))
         .always("one vote per term")
-        .everything(|view| votes(view).values().all(|candidates| candidates.len() == 1))
+        .everything(|view| one_per_key(votes(view)))
         .always("leader append-only")
         .everything(leaders_append_only)
 }
@@ -60,19 +60,29 @@ fn of_what_is_committed() -> [Named; 3] {
     ]
 }
 
+/// Returns whether no key is paired with two different servers. It runs in every state, on a few distinct keys.
+fn one_per_key<K: PartialEq>(mut pairs: impl Iterator<Item = (K, Id)>) -> bool {
+    let mut seen: Vec<(K, Id)> = Vec::with_capacity(16);
+    pairs.all(|(key, id)| match seen.iter().find(|(other, _)| *other == key) {
+        Some((_, first)) => *first == id,
+        None => {
+            seen.push((key, id));
+            true
+        }
+    })
+}
+
 /// Who leads each term, or has led it and said so.
-fn leaders<H>(view: View<'_, Server, H>) -> BTreeMap<u64, BTreeSet<Id>> {
+fn leaders<H>(view: View<'_, Server, H>) -> impl Iterator<Item = (u64, Id)> {
     let leading = view.processes.states().filter(|(_, state)| state.is_leader());
     let leading = leading.map(|(id, state)| (state.term(), id));
     let appends = view.messages.iter().filter(|envelope| matches!(envelope.message.body, Body::AppendEntries { .. }));
     let appending = appends.map(|envelope| (envelope.message.term, envelope.from));
-    let mut leaders = BTreeMap::<_, BTreeSet<_>>::new();
-    leading.chain(appending).for_each(|(term, id)| _ = leaders.entry(term).or_default().insert(id));
-    leaders
+    leading.chain(appending)
 }
 
 /// For whom each server has voted in each term: what it has stored and told others, and as a candidate for itself.
-fn votes<H>(view: View<'_, Server, H>) -> BTreeMap<(Id, u64), BTreeSet<Id>> {
+fn votes<H>(view: View<'_, Server, H>) -> impl Iterator<Item = ((Id, u64), Id)> {
     let stored =
         view.processes.stored().filter_map(|(id, durable)| Some((id, durable.ballot.term, durable.ballot.vote?)));
     let told = view.messages.iter().filter_map(|envelope| match envelope.message.body {
@@ -80,9 +90,7 @@ fn votes<H>(view: View<'_, Server, H>) -> BTreeMap<(Id, u64), BTreeSet<Id>> {
         Body::RequestVote { .. } => Some((envelope.from, envelope.message.term, envelope.from)),
         _ => None,
     });
-    let mut votes = BTreeMap::<_, BTreeSet<_>>::new();
-    stored.chain(told).for_each(|(voter, term, vote)| _ = votes.entry((voter, term)).or_default().insert(vote));
-    votes
+    stored.chain(told).map(|(voter, term, vote)| ((voter, term), vote))
 }
 
 /// What a leader has sent in its term is still in its log, where it was, unless a snapshot stands for it.
