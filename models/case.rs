@@ -3,7 +3,7 @@
 use crate::{Explorable, Fallen};
 use synod::check::{self, Options, Refused, Report, Walks};
 use synod::event::{Data, Module};
-use synod::system::{AnySystem, System};
+use synod::system::{AnySystem, Parameter, ResizeError, System};
 
 /// A system of an algorithm, and the expected result of checking it.
 pub struct Case {
@@ -51,6 +51,19 @@ impl Case {
         Case { name, about: "", slow: false, endless: false, unique, orbits: None, expects, system }
     }
 
+    /// Like [`Case::verified`], for a [resizable](AnySystem::resizable) system. `unique` is the number of states with
+    /// the default values of `parameters`.
+    pub fn resizable<A: Module, H: Data, const N: usize>(
+        name: &'static str,
+        unique: u64,
+        parameters: [Parameter; N],
+        build: impl Fn([usize; N]) -> System<A, H> + Send + Sync + 'static,
+    ) -> Self {
+        let system = AnySystem::resizable(parameters, move |values| build(values).sometimes_each_fault());
+        let expects = Expectation::Verified;
+        Case { name, about: "", slow: false, endless: false, unique, orbits: None, expects, system }
+    }
+
     /// Creates a case that is too large to verify. Its search is expected to stop at a limit without a violation.
     pub fn endless<A: Module, H: Data>(name: &'static str, system: System<A, H>) -> Self {
         Case { slow: true, endless: true, ..Case::verified(name, u64::MAX, system) }
@@ -83,16 +96,26 @@ impl Case {
         Case { slow: true, ..self }
     }
 
-    /// Returns the expected number of states, or `None` for an endless system.
+    /// Returns the case with its system [resized](AnySystem::resize). It expects the same verdict, but no particular
+    /// number of states or length of the counterexample, unless all parameters have their defaults.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the system does not accept the values.
+    pub fn resize(&self, values: &[(&str, usize)]) -> Result<Self, ResizeError> {
+        Ok(Case { system: self.system.resize(values)?, ..*self })
+    }
+
+    /// Returns the expected number of states, or `None` for an endless or resized system.
     pub fn states(&self) -> Option<u64> {
-        (!self.endless).then_some(self.unique)
+        (!self.endless && !self.system.is_resized()).then_some(self.unique)
     }
 
     /// Returns `true` if a violation found by simulation is consistent with the expectation. In a system that expects a
     /// violation, other properties may be violated too, but not by a shorter run.
     pub fn foresees(&self, fallen: &Fallen) -> bool {
         let steps = fallen.shrunk.trace.as_ref().map(|trace| trace.steps.len());
-        matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least))
+        matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least) || self.system.is_resized())
     }
 
     /// Model-checks the system. If a violation is expected, the report includes its counterexample.
@@ -141,6 +164,13 @@ impl Case {
 
     /// Returns `true` if `report` has the expected verdict and number of states.
     pub fn is_met_by(&self, report: &Report) -> bool {
+        if self.system.is_resized() {
+            let steps = report.first_violation().and_then(|first| first.steps);
+            return match self.expects {
+                Expectation::Verified => report.verdict == check::Verdict::Verified,
+                Expectation::Violated { property, .. } => steps.is_some_and(|steps| report.violates(property, steps)),
+            };
+        }
         self.states().is_none_or(|states| report.unique == states)
             && match self.expects {
                 Expectation::Verified => {

@@ -23,7 +23,9 @@ systems! {
     /// a single process enters and leaves the critical section
     alone: verified(3, runs::alone(system(group(1))));
     /// two processes enter the critical section twice each
-    again: verified(276, runs::visits(entry(system(group(2)).network(Network::fifo())), [2, 2]));
+    again: resizable(276, runs::sizes(2, 2), |[n, visits]| {
+        runs::all_visit(entry(system(group(n)).network(Network::fifo())), visits)
+    });
     /// liveness of `again`: every waiting process eventually enters the critical section
     eventually: verified(276, runs::visits(entry_eventually(system(group(2)).network(Network::fifo())), [2, 2]));
     /// invalid requests do no harm
@@ -31,7 +33,9 @@ systems! {
     /// any process may crash: mutual exclusion still holds
     stops: verified(636, runs::visits(system(group(2)).network(Network::fifo()), [2, 2]).crash_stop(2));
     /// three processes each enter the critical section
-    three_enter: verified(7_477, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 1]));
+    three_enter: resizable(7_477, runs::sizes(3, 1), |[n, visits]| {
+        runs::all_visit(entry(system(group(n)).network(Network::fifo())), visits)
+    });
     /// links reorder messages: expects that an acknowledgment overtakes an earlier request, and two processes enter
     any_links: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
     /// a process crashes outside the critical section: expects that no other process enters

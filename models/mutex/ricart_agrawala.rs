@@ -23,9 +23,13 @@ systems! {
     /// a single process enters and leaves the critical section
     alone: verified(3, runs::alone(system(group(1))));
     /// three processes enter the critical section once each
-    three_enter: verified(2_879, runs::visits(entry(system(group(3))), [1, 1, 1]));
+    three_enter: resizable(2_879, runs::sizes(3, 1), |[n, visits]| {
+        runs::all_visit(entry(system(group(n))), visits)
+    });
     /// two processes enter the critical section twice each
-    again: verified(191, runs::visits(entry(system(group(2))), [2, 2]));
+    again: resizable(191, runs::sizes(2, 2), |[n, visits]| {
+        runs::all_visit(entry(system(group(n))), visits)
+    });
     /// liveness of `again`: every waiting process eventually enters the critical section
     eventually: verified(191, runs::visits(entry_eventually(system(group(2))), [2, 2]));
     /// invalid requests do no harm

@@ -4,19 +4,34 @@
 
 use super::{Excluding, Visits, entry, visiting};
 use synod::mutex::{Place, Request};
-use synod::system::{Script, System, View};
+use synod::system::{Parameter, Script, System, View};
 
 /// Each process enters the number of times given in `times`: with `[2, 1]`, the first enters twice and the second once.
 pub fn visits<A: Excluding, const N: usize>(system: System<A, Visits>, times: [usize; N]) -> System<A, Visits> {
-    let system =
-        times.into_iter().enumerate().fold(system, |system, (process, times)| visiting(system, process, times));
+    visits_of(system, times.to_vec())
+}
+
+/// Returns the parameters of a system of [`all_visit`], with these defaults.
+pub fn sizes(processes: usize, visits: usize) -> [Parameter; 2] {
+    [Parameter::new("processes", processes, 2..=7), Parameter::new("visits", visits, 1..=4)]
+}
+
+/// Every process enters `times` times.
+pub fn all_visit<A: Excluding>(system: System<A, Visits>, times: usize) -> System<A, Visits> {
+    let times = vec![times; system.process_count()];
+    visits_of(system, times)
+}
+
+fn visits_of<A: Excluding>(system: System<A, Visits>, times: Vec<usize>) -> System<A, Visits> {
+    let system = times.iter().enumerate().fold(system, |system, (process, times)| visiting(system, process, *times));
     system
         .sometimes("a process waits while another is inside")
         .history(|visits| visits.count(Place::Inside) == 1 && visits.count(Place::Waiting) > 0)
         .sometimes("everybody has entered and left as often as wanted")
         .everything(move |view: View<'_, A, Visits>| {
             let mut asked = view.processes.iter().map(|(_, process)| usize::from(process.asked));
-            view.history.count(Place::Outside) == N && times.iter().all(|times| asked.next() == Some(2 * times))
+            view.history.count(Place::Outside) == times.len()
+                && times.iter().all(|times| asked.next() == Some(2 * times))
         })
 }
 

@@ -10,7 +10,7 @@ use crate::Algorithm;
 use synod::broadcast::eager::Eager;
 use synod::event::Data;
 use synod::stack::Linked;
-use synod::system::{Limit, Network, System};
+use synod::system::{Limit, Network, Parameter, System};
 
 /// Returns the registry entry for eager reliable broadcast.
 pub fn algorithm() -> Algorithm {
@@ -39,33 +39,41 @@ const PAIR: u64 = 2 * 2 + 2 * 4 + 5;
 /// other (what they ignored is still in flight, and tells which).
 const FAULTLESS: u64 = (1 + 1 + 2 + 3) * (1 + 1 + 2 + 3);
 
+const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
+
 systems! {
     /// two processes and one broadcast; the state count is derived by hand
-    pair: verified(PAIR, runs::pair(among(2)));
+    pair: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| runs::pair(among(n)));
     /// three processes; two broadcast and any two may crash: the guarantees of eager broadcast
-    two_senders: verified(774, happens::relays(runs::two_senders(among(3), 2), 1));
+    two_senders: resizable(774, [PROCESSES], |[n]| happens::relays(runs::two_senders(among(n), 2), 1));
     /// three processes; one broadcasts twice and any two may crash; messages are reordered
-    two_messages: verified(584, happens::relays(happens::overtaking(runs::two_messages(among(3), 2)), 1));
+    two_messages: resizable(584, [PROCESSES], |[n]| {
+        happens::relays(happens::overtaking(runs::two_messages(among(n), 2)), 1)
+    });
     /// four processes; three broadcast and any three may crash
     three_senders: verified(550_032, happens::relays(runs::three_senders(among(4)), 2));
     /// a process broadcasts the same payload twice, and it is delivered twice
-    equal_payloads: verified(238, runs::equal_payloads(among(3)));
+    equal_payloads: resizable(238, [PROCESSES], |[n]| runs::equal_payloads(among(n)));
     /// four processes and one broadcast; any three may crash: one relay makes up for another
-    relays: verified(681, happens::relays(relays(among(4), 3), 2));
+    relays: resizable(681, [Parameter::new("processes", 4, 4..=7)], |[n]| {
+        happens::relays(relays(among(n), n as u8 - 1), 2)
+    });
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo: verified(1_137, happens::relays(runs::fifo(among(3), 2), 1));
     /// any message may be duplicated at any time: no process delivers it twice
-    duplicating: verified(505, duplicating(among(3)));
+    duplicating: resizable(505, [PROCESSES], |[n]| duplicating(among(n)));
     /// a message is lost, and a relay makes up for it
     one_loss: verified(277, runs::one_loss(among(3)));
     /// the network partitions, a process crashes, and the network heals
     partition: verified(114, happens::relays(runs::partition(among(3)), 1));
     /// no crashes: agreement is uniform
-    faultless: verified(FAULTLESS, runs::faultless(among(3)));
+    faultless: resizable(FAULTLESS, [PROCESSES], |[n]| runs::faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
     linked: verified(750_025, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: a message is eventually delivered by all correct processes or by none
-    eventually: verified(4_094, guarantees_eventually(runs::eventually(super::system(group(3)), 2)));
+    eventually: resizable(4_094, [PROCESSES], |[n]| {
+        guarantees_eventually(runs::eventually(super::system(group(n)), 2))
+    });
     /// perfect links over fair-loss links: every process eventually delivers
     fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
     /// a process crashes after delivering: expects that the correct processes may never deliver that message

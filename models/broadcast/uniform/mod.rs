@@ -10,7 +10,7 @@ use synod::broadcast::uniform::Uniform;
 use synod::event::Data;
 use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::stack::Linked;
-use synod::system::{Faults, Limit, Network, Processes, System};
+use synod::system::{Faults, Limit, Network, Parameter, Processes, System};
 
 /// Returns the registry entry for uniform reliable broadcast (URB).
 pub fn algorithm() -> Algorithm {
@@ -40,15 +40,17 @@ const FAULTLESS: u64 = (1 + 1 + 2 * 2 + 3 * 3) * (1 + 1 + 2 * 2 + 3 * 3);
 /// both; but they cannot both have it from one another alone.
 const UNANIMOUS: u64 = (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1)) * (1 + 1 + 2 * 2 + 2 * 2 * (3 * 3 - 1));
 
+const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
+
 systems! {
     /// two processes, one broadcast and no crashes; the state count is derived by hand
-    pair: verified(PAIR, nothing_waits(pair(among(2))));
+    pair: resizable(PAIR, [Parameter::new("processes", 2, 2..=7)], |[n]| nothing_waits(pair(among(n))));
     /// three processes; two broadcast and any one may crash: the guarantees of uniform broadcast
-    two_senders: verified(1_041, nothing_waits(happens::relays(two_senders(among(3)), 1)));
+    two_senders: resizable(1_041, [PROCESSES], |[n]| nothing_waits(happens::relays(two_senders(among(n)), 1)));
     /// as `two_senders`, but one process broadcasts twice; messages are reordered
-    two_messages: verified(978, happens::relays(two_messages(among(3)), 1));
+    two_messages: resizable(978, [PROCESSES], |[n]| happens::relays(two_messages(among(n)), 1));
     /// a process broadcasts the same payload twice, and it is delivered twice
-    equal_payloads: verified(825, equal_payloads(among(3)));
+    equal_payloads: resizable(825, [PROCESSES], |[n]| equal_payloads(among(n)));
     /// all three processes must acknowledge, and none crashes: several messages are pending at one process
     unanimous: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
     /// four processes; two broadcast and any one may crash
@@ -62,17 +64,19 @@ systems! {
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo: verified(924, happens::relays(runs::fifo(among(3), 1), 1));
     /// any message may be duplicated at any time: no process delivers it twice
-    duplicating: verified(384, duplicating(among(3)));
+    duplicating: resizable(384, [PROCESSES], |[n]| duplicating(among(n)));
     /// a message is lost, and a relay makes up for it
     one_loss: verified(1_168, runs::one_loss(among(3)));
     /// the network partitions, a process crashes, and the network heals
     partition: verified(201, happens::relays(runs::partition(among(3)), 1));
     /// two broadcasts and no crashes; the state count is derived by hand
-    faultless: verified(FAULTLESS, faultless(among(3)));
+    faultless: resizable(FAULTLESS, [PROCESSES], |[n]| faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
     linked: verified(759_554, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: if any process delivers a message, every correct process eventually does
-    eventually: verified(3_600, guarantees_eventually(runs::eventually(super::system(group(3)), 1)));
+    eventually: resizable(3_600, [PROCESSES], |[n]| {
+        guarantees_eventually(runs::eventually(super::system(group(n)), 1))
+    });
     /// perfect links over fair-loss links: every process eventually delivers
     fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
     /// two of three processes crash: expects that the survivor may never deliver what they delivered

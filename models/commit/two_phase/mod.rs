@@ -14,7 +14,7 @@ use std::time::Duration;
 use synod::commit::two_phase::scalable::Scalable;
 use synod::commit::two_phase::{Joined, TwoPhase};
 use synod::commit::{Decision, Indication, Request, Transaction, Vote};
-use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Observation, Parameter, Script, System, Timing};
 
 /// Returns the registry entry for two-phase commit.
 pub fn algorithm() -> Algorithm {
@@ -29,6 +29,9 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
+/// The coordinator and its participants.
+const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
+
 systems! {
     /// a transaction without participants commits immediately; the state count is derived by hand
     nobody: verified(NOBODY, nobody(group(1)));
@@ -37,11 +40,11 @@ systems! {
     /// as `one_participant`, on a FIFO network
     in_order: verified(IN_ORDER, in_order(group(2)));
     /// arbitrary votes, unlimited timeouts, two restarts and every network fault
-    commit: verified(25_295, commit(three()));
+    commit: resizable(25_295, [PROCESSES], |[n]| commit(group(n)));
     /// as `commit`, with three participants
     four_processes: verified(1_167_995, four_processes(group(4)));
     /// as `commit`, but the coordinator is also a participant
-    itself: verified(154_658, itself(three()));
+    itself: resizable(154_658, [PROCESSES], |[n]| itself(group(n)));
     /// two concurrent transactions in which the same processes have different roles
     two_coordinators: verified(1_025_945, two_coordinators(three()));
     /// two concurrent transactions with one coordinator
@@ -55,13 +58,13 @@ systems! {
     /// two transactions on fair-loss links, and only the older is retransmitted: every process decides both
     window: verified(7_881, window());
     /// the coordinator's application requests the same commit twice, and another application votes twice
-    asked_again: verified(28_897, asked_again(three()));
+    asked_again: resizable(28_897, [PROCESSES], |[n]| asked_again(group(n)));
     /// an application votes only when asked; the vote request may be unsent, in flight or delivered
     asked: verified(3, asked(group(2)));
     /// non-triviality: all vote yes and none times out, so the transaction commits; the state count is derived by hand
-    unanimous: verified(UNANIMOUS, unanimous(three(), &[1, 2]));
+    unanimous: resizable(UNANIMOUS, [PROCESSES], |[n]| unanimous(group(n), &others(n)));
     /// timeouts but no faults: every process decides
-    faultless: verified(15_998, faultless(three()));
+    faultless: resizable(15_998, [PROCESSES], |[n]| faultless(group(n)));
     /// the coordinator's application votes on a transaction in which it is not a participant
     no_vote: verified(296, no_vote(group(2)));
     /// applications report an undecided transaction as applied: it is still decided
@@ -69,7 +72,7 @@ systems! {
     /// every process has applied the decision: no state remains
     applied: verified(60, applied(group(2)));
     /// loss and duplication are explicit steps: every process decides
-    lossy: verified(146_278, lossy(three()));
+    lossy: resizable(146_278, [PROCESSES], |[n]| lossy(group(n)));
     /// the network partitions and heals: every process decides
     partition: verified(47_994, partition(three()));
     /// a synchronous system with enough losses that a participant learns the decision only by asking
@@ -77,7 +80,7 @@ systems! {
     /// a participant may crash permanently: every other process decides
     participant_stops: verified(34_460, participant_stops(three()));
     /// every crashed process recovers, and links are fair: every process decides
-    recovers: verified(105_776, recovers(three()));
+    recovers: resizable(105_776, [PROCESSES], |[n]| recovers(group(n)));
     /// as `recovers`, without timeouts: a restarted coordinator aborts undecided transactions
     coordinator_recovers: verified(522, coordinator_recovers(three(), &[1, 2]));
     /// liveness of `recovers`: every process eventually decides and stays decided
@@ -125,6 +128,11 @@ fn group(n: usize) -> Vec<TwoPhase> {
 
 fn three() -> Vec<TwoPhase> {
     group(3)
+}
+
+/// Returns all of `n` processes but the coordinator.
+fn others(n: usize) -> Vec<usize> {
+    (1..n).collect()
 }
 
 /// The timeout of a coordinator that waits for votes, and of a participant that waits for the prepare message.
@@ -213,9 +221,10 @@ fn contested(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, 
     properties::recoveries(properties::both_ends(system))
 }
 
-/// A coordinator and two participants.
+/// A coordinator, and all other processes as participants.
 pub fn commit(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    properties::time_outs(contested(actors, &[1, 2]))
+    let participants = others(actors.len());
+    properties::time_outs(contested(actors, &participants))
 }
 
 /// A coordinator and three participants.
@@ -225,7 +234,8 @@ fn four_processes(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 
 /// The coordinator is also a participant.
 pub fn itself(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    properties::what_is_believed_is_saved(contested(actors, &[0, 1, 2]))
+    let participants = Vec::from_iter(0..actors.len());
+    properties::what_is_believed_is_saved(contested(actors, &participants))
 }
 
 /// Two transactions at the same time, of which each process coordinates one and takes part in the other, or takes part
@@ -299,10 +309,11 @@ fn window() -> System<Scalable, Outcomes> {
 
 /// The coordinator's application requests the commit twice, and a participant's application votes twice.
 pub fn asked_again(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    let twice = Script::at_any_time([commit_of(0, [1, 2]), commit_of(0, [1, 2])]);
+    let participants = others(actors.len());
+    let twice = Script::at_any_time(vec![commit_of(0, participants.clone()); 2]);
     let system = closed(actors).network(any_network()).crash_recovery(1);
     let votes = Script::choosing([votes_on(first()), votes_on(first())]);
-    let system = one_transaction(system, &[1, 2]).replace_script(0, twice).replace_script(1, votes);
+    let system = one_transaction(system, &participants).replace_script(0, twice).replace_script(1, votes);
     properties::crashes(properties::both_ends(properties::logs_agree(system)))
 }
 
@@ -370,7 +381,8 @@ fn coordinator_recovers(actors: Vec<TwoPhase>, participants: &[usize]) -> System
 
 /// Without faults.
 fn faultless(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    let system = one_transaction(closed(actors).network(perfect_links()), &[1, 2]);
+    let participants = others(actors.len());
+    let system = one_transaction(closed(actors).network(perfect_links()), &participants);
     let system = properties::everyone_acknowledges(properties::everyone_decides(system));
     properties::time_outs(properties::both_ends(system))
 }
@@ -391,7 +403,8 @@ pub fn recovers(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 /// One transaction on fair-loss links, with at most one crash, from which the process eventually recovers.
 pub fn on_fair_links(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().fair_loss().copies(1);
-    one_transaction(closed(actors).network(network).crash_recovery(1).fair_recovery(), &[1, 2])
+    let participants = others(actors.len());
+    one_transaction(closed(actors).network(network).crash_recovery(1).fair_recovery(), &participants)
 }
 
 /// Termination of whole runs, from whatever time-outs, crash and losses there are.
@@ -421,7 +434,8 @@ fn blocked_for_ever(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 /// At most one loss and one duplication, each as an explicit step.
 pub fn lossy(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let network = Network::unordered().loss(1).duplication(1).copies(1);
-    let system = one_transaction(closed(actors).network(network), &[1, 2]);
+    let participants = others(actors.len());
+    let system = one_transaction(closed(actors).network(network), &participants);
     let system = properties::everyone_acknowledges(properties::everyone_decides(system));
     properties::duplications(properties::losses(system))
 }

@@ -18,7 +18,7 @@ use synod::consistency::Operation::{Read, Write};
 use synod::event::{Emit, Event, Module};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::register::{Indication, Request};
-use synod::system::{Faults, Network, Processes, System, Timing};
+use synod::system::{Faults, Network, Parameter, Processes, System, Timing};
 
 /// Returns the registry entry for Multi-Paxos.
 pub fn algorithm() -> Algorithm {
@@ -37,23 +37,29 @@ const ONE: Scripts = &[&[Write(1)]];
 const RIVALS: Scripts = &[&[Write(1)], &[Write(2)]];
 const READS: Scripts = &[&[Write(1)], &[Read]];
 
+const SERVERS: Parameter = Parameter::new("servers", 3, 3..=7);
+
 systems! {
     /// three servers, one ballot and two commands from a follower, with loss and duplication
-    one_leader: verified(3_034, safe(servers(majorities(3), 1), &[&[], &[Write(1), Write(2)]]).network(any_network()));
+    one_leader: resizable(3_034, [SERVERS], |[n]| {
+        safe(servers(majorities(n), 1), &[&[], &[Write(1), Write(2)]]).network(any_network())
+    });
     /// two of three servers each start a ballot and have a command, on FIFO links
-    rivals: verified(391_891, safe(servers(majorities(3), 2), RIVALS));
+    rivals: resizable(391_891, [SERVERS], |[n]| safe(servers(majorities(n), 2), RIVALS));
     /// two servers, each a write quorum, start two ballots each
     small_writes: verified(16_679, safe(servers(quorums(2, &[0b11], &[0b01, 0b10]), 2), RIVALS).firings(2));
     /// two servers, each a read quorum; one writes and the other reads
     reads: verified(32_509, safe(servers(quorums(2, &[0b01, 0b10], &[0b11]), 2), READS).network(Network::unordered()));
     /// three servers, so that a leader can be deposed without knowing it; it reads while its rival writes
-    deposed: verified(342_264, safe(servers(majorities(3), 2), &[&[Read], &[Write(1)]]));
+    deposed: resizable(342_264, [SERVERS], |[n]| safe(servers(majorities(n), 2), &[&[Read], &[Write(1)]]));
     /// one command per message, so that a log holds votes from two ballots
     two_ballots: verified(7_597, two_ballots());
     /// four servers in a grid: a leader needs a row, and a command needs a column
     grid: verified(913, safe(servers(quorums(4, &[0b0011, 0b1100], &[0b0101, 0b1010]), 1), ONE));
     /// two competing leaders, with one restart, loss and duplication
-    recovers: verified(3_335, safe(servers(majorities(2), 2), ONE).network(any_network()).crash_recovery(1));
+    recovers: resizable(3_335, [Parameter::new("servers", 2, 2..=7)], |[n]| {
+        safe(servers(majorities(n), 2), ONE).network(any_network()).crash_recovery(1)
+    });
     /// each command is compacted into a snapshot immediately, so that a follower or candidate needs the snapshot
     snapshots: verified(6_105, snapshots());
     /// messages are timely, and the first leader may crash at any time: a command gets a response

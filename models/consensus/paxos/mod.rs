@@ -14,7 +14,7 @@ use synod::consensus::paxos::Paxos;
 use synod::link::perfect::PerfectLinks;
 use synod::quorum::{Grid, Majority, ReadWrite};
 use synod::stack::{self, Linked};
-use synod::system::{Faults, Network, Script, System};
+use synod::system::{Faults, Network, Parameter, Script, System};
 
 /// Returns the registry entry for Paxos.
 pub fn algorithm() -> Algorithm {
@@ -33,35 +33,38 @@ pub fn algorithm() -> Algorithm {
 /// flight, or lost; and decided by both.
 const SPENT_BY_ONE: u64 = 1 + 2 * 5 + 1;
 
+/// Every process is an acceptor; the first ones also propose.
+const ACCEPTORS: Parameter = Parameter::new("acceptors", 3, 3..=7);
+
 systems! {
     /// a single process decides on its own
     one_process: verified(18, one_process());
     /// two proposers with different values, crash-recovery and every network fault
-    two_ballots: verified(68_856, two_ballots(three()));
+    two_ballots: resizable(68_856, [ACCEPTORS], |[n]| two_ballots(group(n)));
     /// as `two_ballots`, but one proposer starts two ballots
-    three_ballots: verified(2_572_237, three_ballots(three())).slow();
+    three_ballots: resizable(2_572_237, [ACCEPTORS], |[n]| three_ballots(group(n))).slow();
     /// three ballots without crashes: votes for an abandoned ballot arrive during the proposer's next ballot
-    late_votes: verified(139_887, late_votes(three()));
+    late_votes: resizable(139_887, [ACCEPTORS], |[n]| late_votes(group(n)));
     /// two proposers start two ballots each, without crashes
-    four_ballots: verified(6_590_639, four_ballots(three())).slow();
+    four_ballots: resizable(6_590_639, [ACCEPTORS], |[n]| four_ballots(group(n))).slow();
     /// three proposers start one ballot each, without crashes
-    three_proposers: verified(7_992_724, three_proposers(three())).slow();
+    three_proposers: resizable(7_992_724, [ACCEPTORS], |[n]| three_proposers(group(n))).slow();
     /// read quorums are rows and write quorums are columns of a 2×2 grid; a process may crash permanently
     grid: verified(393_573, grid(vec![Paxos::new(two_by_two()); 4]));
     /// any one of three processes is a write quorum, so a read quorum needs all three
     thresholds: verified(4_749, thresholds(vec![Paxos::new(read_all_write_one()); 3]));
     /// loss and duplication are explicit steps
-    lossy: verified(546_824, lossy(three()));
+    lossy: resizable(546_824, [ACCEPTORS], |[n]| lossy(group(n)));
     /// the network partitions and heals
     partition: verified(255, partition(three()));
     /// a single proposer, and a minority crashes: every correct process decides
-    leader: verified(191, leader(three()));
+    leader: resizable(191, [ACCEPTORS], |[n]| leader(group(n)));
     /// two proposers on perfect links: the highest ballot is not preempted, so every process decides
-    rivals: verified(793_415, rivals(three()));
+    rivals: resizable(793_415, [ACCEPTORS], |[n]| rivals(group(n)));
     /// liveness of `leader`: every correct process eventually decides
-    leader_eventually: verified(255, leader_eventually(three()));
+    leader_eventually: resizable(255, [ACCEPTORS], |[n]| leader_eventually(group(n)));
     /// liveness with two proposers of one ballot each, on perfect links: every process eventually decides
-    rivals_eventually: verified(50_645, rivals_eventually(three()));
+    rivals_eventually: resizable(50_645, [ACCEPTORS], |[n]| rivals_eventually(group(n)));
     /// two proposers keep retrying on perfect links: expects a livelock (dueling proposers)
     duel: violated(3_025, "a decision eventually", 15, duel::duel());
     /// dueling proposers, limited to one ballot
@@ -78,12 +81,16 @@ systems! {
     leader_stops: violated(119, "a decision reaches everyone", 6, leader_stops());
 }
 
+fn group(n: usize) -> Vec<Paxos<Value, Majority>> {
+    vec![Paxos::new(Majority::new(n)); n]
+}
+
 fn three() -> Vec<Paxos<Value, Majority>> {
-    vec![Paxos::new(Majority::new(3)); 3]
+    group(3)
 }
 
 fn two() -> Vec<Paxos<Value, Majority>> {
-    vec![Paxos::new(Majority::new(2)); 2]
+    group(2)
 }
 
 /// Returns a grid quorum system of four processes, in two rows and two columns.
@@ -110,7 +117,8 @@ fn contested<A: Synod>(actors: Vec<A>, proposals: &[(usize, &[Value])]) -> Syste
     let closed = super::system(actors).network(any_network()).crash_recovery(2);
     let system =
         proposals.iter().fold(closed, |system, (process, values)| proposing(system, *process, values.iter().copied()));
-    let system = properties::key_invariant(system, Majority::new(3));
+    let quorums = Majority::new(system.process_count());
+    let system = properties::key_invariant(system, quorums);
     properties::crash_between_phases(properties::recoveries(properties::contention(system)))
 }
 
@@ -129,14 +137,16 @@ pub fn three_ballots<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 pub fn late_votes<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = super::system(actors).network(any_network());
     let system = proposing(proposing(system, 0, [1, 3]), 1, [2]);
-    properties::contention(properties::decisions_are_chosen(system, Majority::new(3)))
+    let quorums = Majority::new(system.process_count());
+    properties::contention(properties::decisions_are_chosen(system, quorums))
 }
 
 /// Two proposers, with two ballots each. A ballot that succeeds prematurely can be contradicted only by a later one.
 pub fn four_ballots<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let system = super::system(actors).network(any_network());
     let system = proposing(proposing(system, 0, [1, 3]), 1, [2, 4]);
-    properties::contention(properties::key_invariant(system, Majority::new(3)))
+    let quorums = Majority::new(system.process_count());
+    properties::contention(properties::key_invariant(system, quorums))
 }
 
 fn three_proposers<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {

@@ -59,7 +59,7 @@ use synod::event::Data;
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::stateright::actor::Id;
-use synod::system::{Envelope, Limit, Network, Script, System};
+use synod::system::{Envelope, Limit, Network, Parameter, Script, System};
 
 /// The [`Journal`] command with weight 3. All other commands have weight 1.
 pub const HEAVY: u8 = u8::MAX;
@@ -220,45 +220,49 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
     ("everything, once time passes in step", "eventually", "everyone has applied both commands"),
 ];
 
+const SERVERS: Parameter = Parameter::new("servers", 3, 3..=7);
+
 systems! {
     /// a single server elects itself and keeps its applied state across a crash (candidates: 0, 0)
     one_server: verified(ONE_SERVER, one_server(servers(1)));
     /// three servers, any of which may campaign in the first term (candidates: all)
-    first_term: verified(40_202, first_term(servers(3)));
+    first_term: resizable(40_202, [SERVERS], |[n]| first_term(servers(n)));
     /// elections only; any of three servers may campaign, and one crashes and recovers (candidates: all)
-    votes_with_a_crash: verified(21_308, votes_with_a_crash(servers(3)));
+    votes_with_a_crash: resizable(21_308, [SERVERS], |[n]| votes_with_a_crash(servers(n)));
     /// elections only; a second election follows a split vote (candidates: all, all)
-    split_votes: verified(3_251_024, split_votes(servers(3), ANYONE_TWICE)).slow();
+    split_votes: resizable(3_251_024, [SERVERS], |[n]| split_votes(servers(n), ANYONE_TWICE)).slow();
     /// elections only; split votes over three terms (candidates: 0 and 1, 1 and 2, 2 and 0)
     split_votes_in_three_terms: verified(4_877_578, split_votes(servers(3), TWO_OF_THREE)).slow();
     /// elections only, over three terms; one server crashes and recovers (candidates: 0, 1, 0)
-    three_terms_with_a_crash: verified(28_161, three_terms_with_a_crash(servers(3)));
+    three_terms_with_a_crash: resizable(28_161, [SERVERS], |[n]| three_terms_with_a_crash(servers(n)));
     /// contested elections, including the messages that the winners send (candidates: 0 and 1, 0 and 1)
-    elections: verified(10_906, without_earlier_terms(leaders(servers(3), THE_SAME_TWO)));
+    elections: resizable(10_906, [SERVERS], |[n]| without_earlier_terms(leaders(servers(n), THE_SAME_TWO)));
     /// a new leader takes over the log entries of its predecessor (candidates: 0, 1)
-    leaders: verified(84_167, leaders(servers(3), IN_TURN));
+    leaders: resizable(84_167, [SERVERS], |[n]| leaders(servers(n), IN_TURN));
     /// two successive leaders; one server crashes and recovers (candidates: 0, 1)
-    leaders_with_a_crash: verified(708_615, leaders_with_a_crash(servers(3)));
+    leaders_with_a_crash: resizable(708_615, [SERVERS], |[n]| leaders_with_a_crash(servers(n)));
     /// successive leaders over three terms, with no crash (candidates: 0, 1, 0)
-    leaders_in_three_terms: verified(36_725, without_earlier_terms(leaders(servers(3), THREE_TURNS))).slow();
+    leaders_in_three_terms: resizable(36_725, [SERVERS], |[n]| {
+        without_earlier_terms(leaders(servers(n), THREE_TURNS))
+    }).slow();
     /// two leaders alternate over four terms, and one replicates an entry from an old term (candidates: 0, 1, 0, 1)
     figure_8: verified(1_416, figure_8(one_at_a_time()));
     /// one command is proposed to the leader (candidates: 0)
-    replication: verified(24_505, replication(servers(3)));
+    replication: resizable(24_505, [SERVERS], |[n]| replication(servers(n)));
     /// one command is proposed to the leader; one server crashes and recovers (candidates: 0)
-    replication_with_a_crash: verified(196_776, replication_with_a_crash(servers(3)));
+    replication_with_a_crash: resizable(196_776, [SERVERS], |[n]| replication_with_a_crash(servers(n)));
     /// one command is proposed to a follower, which forwards it to the leader (candidates: 0)
-    forwarding: verified(19_978, forwarding(servers(3)));
+    forwarding: resizable(19_978, [SERVERS], |[n]| forwarding(servers(n)));
     /// two commands are proposed to a follower; each timer fires once (candidates: 0)
-    in_order: verified(176_919, in_order(servers(3)));
+    in_order: resizable(176_919, [SERVERS], |[n]| in_order(servers(n)));
     /// two commands are proposed to a follower in one batch; each timer fires once (candidates: 0)
-    together: verified(28_582, together(servers(3)));
+    together: resizable(28_582, [SERVERS], |[n]| together(servers(n)));
     /// one command is proposed to the leader and one to a follower; each timer fires once (candidates: 0)
-    two_commands: verified(205_178, two_commands(servers(3)));
+    two_commands: resizable(205_178, [SERVERS], |[n]| two_commands(servers(n)));
     /// a command is proposed to the first of two leaders; each timer fires once (candidates: 0, 1)
-    succession: verified(1_411_060, succession(servers(3))).slow();
+    succession: resizable(1_411_060, [SERVERS], |[n]| succession(servers(n))).slow();
     /// `succession`, and one server crashes and recovers (candidates: 0, 1)
-    succession_with_a_crash: verified(767_693, succession_with_a_crash(servers(3))).slow();
+    succession_with_a_crash: resizable(767_693, [SERVERS], |[n]| succession_with_a_crash(servers(n))).slow();
     /// a command is proposed to the first of three leaders; each timer fires once (candidates: 0, 1, 2)
     succession_in_three_terms: verified(917_500, succession_in_three_terms(servers(3))).slow();
     /// `succession_in_three_terms`, and one server crashes and recovers; each server follows only its predecessor

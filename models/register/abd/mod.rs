@@ -17,7 +17,7 @@ use synod::consistency::Judge;
 use synod::consistency::Operation::{self, Read, Write};
 use synod::quorum::{Configuration, Grid, Majority, ProcessSet, Quorums, ReadWrite};
 use synod::register::abd::Abd;
-use synod::system::{Faults, Limit, Network, System};
+use synod::system::{Faults, Limit, Network, Parameter, System};
 
 /// Returns the registry entry for ABD.
 pub fn algorithm() -> Algorithm {
@@ -66,6 +66,8 @@ const PAIR: u64 = 4 + (4 + 3) + (4 + 3 + 3) + (4 + 3 - 1);
 /// the version, it may have answered the query again, saying so: 2 more.
 const ASKS_AGAIN: u64 = 6 + 2;
 
+const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
+
 systems! {
     /// a single process, which may restart; the state count is derived by hand
     one_process: verified(ONE_PROCESS, one_process());
@@ -73,15 +75,17 @@ systems! {
     pair: verified(PAIR, pair());
     /// three processes; one writes twice, one reads twice, and any one may crash: the guarantees of the (1,N) atomic
     /// register
-    one_writer: verified(166_447, properties::writes_back(one_writer(super::atomic(owned(three())))));
+    one_writer: resizable(166_447, [PROCESSES], |[n]| {
+        properties::writes_back(one_writer(super::atomic(owned(Majority::new(n)))))
+    });
     /// one write and two readers; any one process may crash: the readers agree on the order of values
-    two_readers: verified(32_420, two_readers(owned(three())));
+    two_readers: resizable(32_420, [PROCESSES], |[n]| two_readers(owned(Majority::new(n))));
     /// two writers and one reader; any one may crash: the guarantees of the (N,N) atomic register
-    many_writers: verified(2_573_572, many_writers(shared(three()))).slow();
+    many_writers: resizable(2_573_572, [PROCESSES], |[n]| many_writers(shared(Majority::new(n)))).slow();
     /// as `many_writers`, without the read
-    two_writers: verified(34_658, two_writers(shared(three())));
+    two_writers: resizable(34_658, [PROCESSES], |[n]| two_writers(shared(Majority::new(n))));
     /// one process writes; another writes and then reads
-    written_and_read: verified(307_398, written_and_read(shared(three())));
+    written_and_read: resizable(307_398, [PROCESSES], |[n]| written_and_read(shared(Majority::new(n))));
     /// two processes each write and read
     write_and_read: verified(6_415_713, write_and_read(shared(three()))).slow();
     /// as `one_writer`, for the regular register
@@ -105,27 +109,27 @@ systems! {
     /// quorum yet
     read_at_one: verified(21_769, read_one(owned(one_of_two())));
     /// any message may be duplicated at any time
-    duplicating: verified(8_762, duplicating(owned(three())));
+    duplicating: resizable(8_762, [PROCESSES], |[n]| duplicating(owned(Majority::new(n))));
     /// the writer restarts, possibly during a write, and writes another value; another process reads twice
     restarted_writer: verified(2_770_761, restarted_writer(owned(three()), &[Read, Read])).slow();
     /// as `restarted_writer`, with one read
-    writes_again: verified(38_853, restarted_writer(owned(three()), &[Read]));
+    writes_again: resizable(38_853, [PROCESSES], |[n]| restarted_writer(owned(Majority::new(n)), &[Read]));
     /// as `writes_again`, but any process may write, and nothing is duplicated
     restarted_owner: verified(1_189_101, restarted_owner(shared(three())));
     /// as `restarted_owner`, without the read and with duplication
-    owner_writes_again: verified(56_729, restarted_writer(shared(three()), &[]));
+    owner_writes_again: resizable(56_729, [PROCESSES], |[n]| restarted_writer(shared(Majority::new(n)), &[]));
     /// a reader restarts, possibly during a read, and reads again
-    restarted_reader: verified(43_783, restarted_reader(owned(three())));
+    restarted_reader: resizable(43_783, [PROCESSES], |[n]| restarted_reader(owned(Majority::new(n))));
     /// a process that neither reads nor writes restarts
-    restarted_replica: verified(1_551, restarted_replica(owned(three())));
+    restarted_replica: resizable(1_551, [PROCESSES], |[n]| restarted_replica(owned(Majority::new(n))));
     /// as `restarted_writer`, but any process may restart
     restarts: verified(6_742_676, restarts(owned(three()))).slow();
     /// a message is lost, and a quorum is reached without it
-    one_loss: verified(12_209, one_loss(owned(three())));
+    one_loss: resizable(12_209, [PROCESSES], |[n]| one_loss(owned(Majority::new(n))));
     /// the network partitions and heals
     partition: verified(11_508, partition(owned(three())));
     /// requests arrive while another is pending, and from processes that may not write
-    impatient: verified(5_009, impatience(owned(three())));
+    impatient: resizable(5_009, [PROCESSES], |[n]| impatience(owned(Majority::new(n))));
     /// fair-loss links with duplication: unanswered requests are retransmitted
     asks_again: verified(ASKS_AGAIN, linked::asks_again());
     /// as `asks_again`, but the other process reads twice and any one may crash: requests are retransmitted to a

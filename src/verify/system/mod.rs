@@ -67,7 +67,7 @@ pub(crate) mod words;
 
 #[cfg(feature = "runtime")]
 pub use any::{AnyActor, AnyData};
-pub use any::{AnyState, AnyStep, AnySystem, StaterightChecker};
+pub use any::{AnyState, AnyStep, AnySystem, Parameter, ResizeError, StaterightChecker};
 pub use claim::Claim;
 pub use diagram::svg;
 pub use fairness::{Fair, Fairness};

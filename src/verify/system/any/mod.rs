@@ -13,6 +13,7 @@ mod cells;
 mod checkers;
 mod digested;
 mod model;
+mod parameters;
 mod recent;
 mod scoped;
 mod value;
@@ -21,6 +22,7 @@ mod value;
 pub use actor::AnyActor;
 pub use checkers::StaterightChecker;
 pub use model::{AnyState, AnyStep, AnySystem};
+pub use parameters::{Parameter, ResizeError};
 
 /// A type-erased value. Clones share the value.
 #[cfg(feature = "runtime")]

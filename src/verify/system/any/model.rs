@@ -3,6 +3,7 @@
 use super::behaviour::{Behaviour, Claimed, Untyped, seen, typed};
 use super::cells::{AnyCells, Lately, in_words};
 use super::digested::{Digested, Kept, values};
+use super::parameters::Resizable;
 use super::value::{Value, shared};
 use crate::event::{Data, Module};
 use crate::system::fault::Death;
@@ -43,7 +44,8 @@ pub struct AnySystem {
     claims: Arc<[Claimed]>,
     /// The parts of a state that the cuts read.
     cuts: Arc<[Reads]>,
-    exhaustive: bool,
+    pub(super) exhaustive: bool,
+    pub(super) resizable: Option<Resizable>,
 }
 
 impl<A: Module, H: Data> From<System<A, H>> for AnySystem {
@@ -59,6 +61,7 @@ impl AnySystem {
             claims: system.claims().into(),
             cuts: system.cuts().into(),
             exhaustive: false,
+            resizable: None,
             system,
         }
     }
@@ -70,12 +73,14 @@ impl AnySystem {
 
     /// Returns the system's assumptions and bounds, one per line.
     pub fn assumptions(&self) -> Vec<String> {
-        self.system.assumptions()
+        let sizes = self.resized_to().map(|values| format!("resized to {values}"));
+        sizes.into_iter().chain(self.system.assumptions()).collect()
     }
 
     /// Returns the system without state reduction. See [`System::without_reduction`].
     pub fn without_reduction(&self) -> Self {
-        AnySystem { exhaustive: self.exhaustive, ..AnySystem::new(self.system.without_reduction()) }
+        let resizable = self.resizable.as_ref().map(|sizes| sizes.around(|build| build().without_reduction()));
+        AnySystem { exhaustive: self.exhaustive, resizable, ..AnySystem::new(self.system.without_reduction()) }
     }
 
     /// Returns the system with every call of its handlers, observer and properties made through `scope`, which must
@@ -83,8 +88,18 @@ impl AnySystem {
     /// cannot be simulated. This is not a stable interface.
     #[doc(hidden)]
     pub fn scoped(self, scope: impl Fn(&mut dyn FnMut()) + Send + Sync + 'static) -> Self {
-        let scoped = super::scoped::Scoped { system: self.system, scope: Arc::new(scope) };
-        AnySystem { exhaustive: self.exhaustive, ..AnySystem::new(Arc::new(scoped)) }
+        self.in_scope(Arc::new(scope))
+    }
+
+    fn in_scope(self, scope: super::scoped::Scope) -> Self {
+        let scoped = super::scoped::Scoped { system: self.system, scope: scope.clone() };
+        let rebuild = move |build: &dyn Fn() -> AnySystem| {
+            let mut built = None;
+            scope(&mut || built = Some(build()));
+            built.expect("a scope must call its argument exactly once").in_scope(scope.clone())
+        };
+        let resizable = self.resizable.map(|sizes| sizes.around(rebuild));
+        AnySystem { exhaustive: self.exhaustive, resizable, ..AnySystem::new(Arc::new(scoped)) }
     }
 
     /// Makes stateright's checkers explore every state, instead of stopping once every property is decided.
