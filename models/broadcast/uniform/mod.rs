@@ -6,11 +6,12 @@ pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
 use crate::Algorithm;
-use synod::broadcast::uniform::Uniform;
+use synod::broadcast::Message;
+use synod::broadcast::uniform::{State, Uniform};
 use synod::event::Data;
 use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::stack::Linked;
-use synod::system::{Faults, Limit, Network, Parameter, Processes, System};
+use synod::system::{Envelope, Faults, Limit, Network, Parameter, Processes, System};
 
 /// Returns the registry entry for uniform reliable broadcast (URB).
 pub fn algorithm() -> Algorithm {
@@ -57,6 +58,8 @@ systems! {
     four: verified(3_006_092, several_wait(four(among(4)))).slow();
     /// five processes and one broadcast; any two may crash: two acknowledgments are not enough
     five: verified(260_228, happens::relays(five(among(5)), 2));
+    /// as `five`, without dead messages
+    five_reduced: verified(0, five(among(5)).dead_messages(is_delivered));
     /// as `five`, but a message may be duplicated: each acknowledgment counts once
     five_duplicating: verified(712_691, five_duplicating(among(5)));
     /// four processes; any one may crash: two acknowledgments are enough, because three processes are correct
@@ -110,6 +113,11 @@ fn among(n: usize) -> System<Uniform<Payload>, Deliveries> {
 
 fn group(n: usize) -> Vec<Uniform<Payload>> {
     acknowledged_by(Majority::new(n))
+}
+
+/// Returns `true` for a copy of a message that the process has delivered.
+fn is_delivered(state: &State<Payload>, sent: &Envelope<Message<Payload>>) -> bool {
+    state.delivered.get(&sent.message.sender).is_some_and(|delivered| delivered.contains(sent.message.sequence))
 }
 
 /// Two of four processes have to acknowledge, and three are correct: one of the two is.

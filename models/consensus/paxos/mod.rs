@@ -1,5 +1,6 @@
 //! The systems of [`synod::consensus::paxos`].
 
+mod cluster;
 mod duel;
 mod interchangeable;
 pub mod properties;
@@ -23,7 +24,7 @@ pub fn algorithm() -> Algorithm {
         family: "consensus",
         summary: "single-decree Paxos: consensus that tolerates crashes, restarts and every network fault",
         spec: "Paxos.tla",
-        systems: Systems::all().into_iter().chain(interchangeable::Systems::all()).collect(),
+        systems: [Systems::all(), interchangeable::Systems::all(), cluster::Systems::all()].into_iter().flatten().collect(),
         mutants: Vec::new(),
         conformance: spec::suite,
     }

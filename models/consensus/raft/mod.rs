@@ -11,8 +11,7 @@
 //! check only safety.
 //!
 //! After a while, most in-flight messages belong to earlier terms, and their receivers will always ignore them. Some
-//! systems drop these messages when they normalize a state. That gives far fewer states, each of which takes longer to
-//! process.
+//! systems declare these messages [dead](System::dead_messages), which gives far fewer states.
 //!
 //! [`storm`] covers runs that are too long for any search: it simulates thousands of events with all features at once.
 //!
@@ -31,6 +30,7 @@ mod answers;
 mod asked;
 mod catching_up;
 mod check_quorum;
+mod cluster;
 mod early;
 mod flow_control;
 mod limits;
@@ -291,6 +291,7 @@ pub fn systems() -> Vec<Case> {
         catching_up::Systems::all(),
         stable::Systems::all(),
         flow_control::Systems::all(),
+        cluster::Systems::all(),
     ];
     groups.into_iter().flatten().collect()
 }
@@ -327,13 +328,9 @@ fn alone(servers: Vec<Server>, standing: Standing) -> System<Server> {
         .processes(|p| p.states().all(|(id, state)| state.leader.is_none_or(|leader| leader == id)))
 }
 
+/// The properties of elections then see the messages of a term only while their receivers are not past it.
 fn without_earlier_terms<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    system.normalise("messages of earlier terms are gone", |parts| {
-        let terms =
-            parts.processes.iter().map(|process| process.storage.as_ref().map_or(0, |durable| durable.ballot.term));
-        let terms: Vec<u64> = terms.collect();
-        parts.messages.retain(|envelope| envelope.message.term >= terms[usize::from(envelope.to)]);
-    })
+    system.dead_messages(|state, sent| sent.message.term < state.term()).hide_dead_messages()
 }
 
 /// A server is asked for commands, each at any time; without a leader it refuses.

@@ -38,6 +38,11 @@ impl Conditions {
         self.premises.push((property, self.cuts.end + self.premises.len()));
     }
 
+    /// Returns the name of a condition, as an error message shows it.
+    pub fn name(&self, index: usize) -> String {
+        self.names.get(index).map_or("a state constraint or a premise".to_string(), |name| format!("\"{name}\""))
+    }
+
     /// Returns the conditions whose panics no property reports: the cuts, and the premises of liveness properties.
     pub fn apart(&self) -> Vec<usize> {
         let premises = self.premises.iter().filter(|(property, _)| self.properties[*property].is_liveness());

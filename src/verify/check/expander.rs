@@ -51,7 +51,7 @@ impl<'a> Expander<'a> {
             source,
             cuts: conditions.cuts.clone(),
             apart: conditions.apart(),
-            cells: Interned::new(source),
+            cells: Interned::new(source).reduced(),
             codec: Codec::new(rules),
             judge: Judge::new(&conditions),
             quotient: Quotient::new(source),

@@ -9,8 +9,9 @@
 //! depend on two IDs, need a hash table.
 
 use super::memo::{Memo, Pairs};
+use super::quotient::Dead;
 use super::rows::Word;
-use super::source::{NOTHING_SEEN, Source};
+use super::source::{NOTHING_SEEN, Numbers, Source};
 use crate::system::{Cause, Cells, Death, Outlook, Sort, Standing, Tick};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -36,6 +37,8 @@ pub(super) struct Interned<'s> {
     observed: Memo,
     ticked: HashMap<(u32, Tick), u32>,
     lies: HashMap<(usize, u32), Arc<[u32]>>,
+    /// Drops dead messages after each step, if these cells are [reduced](Interned::reduced).
+    pub dead: Option<Dead<'s>>,
 }
 
 /// An outcome. The outcomes of one reaction are adjacent.
@@ -69,7 +72,13 @@ impl<'s> Interned<'s> {
             observed: Memo::new(),
             ticked: HashMap::new(),
             lies: HashMap::new(),
+            dead: None,
         }
+    }
+
+    /// Makes steps drop the messages that the source declares dead.
+    pub fn reduced(self) -> Self {
+        Interned { dead: Dead::new(self.source), ..self }
     }
 
     /// Returns the number of the observations in an outcome.
@@ -258,6 +267,12 @@ impl Cells for Interned<'_> {
 
     fn lies(&mut self, id: usize, history: &u32) -> Arc<[u32]> {
         self.lies.entry((id, *history)).or_insert_with(|| self.source.lies(id, *history).into()).clone()
+    }
+
+    fn drop_dead_messages(&mut self, state: &mut Numbers) {
+        if let Some(dead) = &mut self.dead {
+            dead.drop_from(state);
+        }
     }
 }
 

@@ -497,6 +497,7 @@ impl Findings<'_> {
         let decided = self.explored.shares.iter().filter_map(|share| share.decided[index].as_ref());
         let targets = decided.filter(|(at, _)| *at == level).flat_map(|(_, places)| places.iter().copied());
         let run = paths::shortest_run(self.source, self.explored, level, targets);
+        quotient::confirm(self.source, index, &run);
         let mut trace = self.source.trace(&run);
         let is_of_panics = index == self.source.conditions().properties.len();
         if let Some(panic) = is_of_panics.then(|| self.panic_after(&run)).flatten() {

@@ -6,7 +6,8 @@
 
 use super::conditions::Conditions;
 use super::pool::Pool;
-use super::source::{NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
+use super::quotient::{Fact, Ledger};
+use super::source::{Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::told::told;
 use crate::system::{
     Behaviour, Cause, Chosen, Content, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local, LocalInWords,
@@ -25,6 +26,7 @@ pub(super) struct Pools<'a> {
     seen: Pool<dyn Content>,
     fair_actions: Pool<FairAction>,
     handler_calls: AtomicU64,
+    pub(super) ledger: Ledger,
 }
 
 impl<'a> Pools<'a> {
@@ -38,6 +40,7 @@ impl<'a> Pools<'a> {
             seen: Pool::new(),
             fair_actions: Pool::new(),
             handler_calls: AtomicU64::new(0),
+            ledger: Ledger::default(),
         };
         let nothing = pools.seen.number_shared(system.nothing_seen());
         debug_assert_eq!(nothing, NOTHING_SEEN);
@@ -91,6 +94,10 @@ impl Source for Pools<'_> {
         }
     }
 
+    fn dead_messages(&self) -> Option<&dyn Drops> {
+        self.rules().dead.is_some().then_some(self)
+    }
+
     fn standings(&self, known: &mut Vec<Standing>) {
         self.processes.tell(known, |process| self.system.standing(process));
     }
@@ -109,7 +116,7 @@ impl Source for Pools<'_> {
     }
 
     fn react(&self, id: usize, process: u32, cause: Cause<u32, u32>) -> Vec<Outcome<u32, u32, u32>> {
-        let process = self.processes.get(process);
+        let (before, process) = (process, self.processes.get(process));
         let outcomes = match cause {
             Cause::Message(envelope) => self.system.react(id, &process, Cause::Message(&self.envelopes.get(envelope))),
             Cause::Local(local) => self.system.react(id, &process, Cause::Local(&self.locals.get(local))),
@@ -127,7 +134,13 @@ impl Source for Pools<'_> {
             death,
             ignored,
         };
-        outcomes.into_iter().map(numbered).collect()
+        let outcomes: Vec<_> = outcomes.into_iter().map(numbered).collect();
+        if self.rules().dead.is_some() {
+            for outcome in outcomes.iter().filter(|outcome| outcome.process != before) {
+                self.ledger.report(Fact::Step { id, process: before, next: outcome.process });
+            }
+        }
+        outcomes
     }
 
     fn tick(&self, process: u32, time: Tick) -> u32 {
@@ -170,7 +183,7 @@ impl Source for Pools<'_> {
             history: &*histories.values[state.history as usize],
             spent: &state.spent,
         };
-        caught(|| self.system.holds(condition, seen))
+        self.unaffected(condition, || caught(|| self.system.holds(condition, seen)))
     }
 
     fn choice(&self, step: &NumberedStep) -> Option<u32> {

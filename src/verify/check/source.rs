@@ -5,6 +5,7 @@
 //! caches the results, and [`search`](super::search) explores the states.
 
 use super::conditions::Conditions;
+use super::quotient::Ledger;
 use crate::rename::Renaming;
 use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
@@ -47,6 +48,10 @@ pub(super) trait Source: Sync {
     /// Returns the declared reduction: which states are equivalent.
     fn reduction(&self) -> Reduction<'_> {
         Reduction::None
+    }
+    /// Returns the declaration of dead messages, if there is one.
+    fn dead_messages(&self) -> Option<&dyn Drops> {
+        None
     }
     /// Adds the standing of each process that `known` does not cover yet.
     fn standings(&self, known: &mut Vec<Standing>);
@@ -147,12 +152,23 @@ pub(super) trait Normalises: Values {
     fn normalise(&self, state: &Numbers) -> Numbers;
 }
 
+/// Evaluates the declaration of dead messages. Each `process` is a state of the message's receiver.
+pub(super) trait Drops: Source {
+    fn is_dead(&self, process: u32, message: u32) -> bool;
+    /// Returns whether the message cannot be delivered, or changes nothing and causes no output.
+    fn ignores(&self, process: u32, message: u32) -> bool;
+    fn ledger(&self) -> &Ledger;
+}
+
 /// A value that occurs in a state, by its number.
 pub(super) type Item = system::Item<u32>;
 
 impl Reduction<'_> {
     /// Returns how the system contradicts itself, if it does, in one line that says what to change.
     pub fn contradiction(&self, rules: &Rules, conditions: &Conditions) -> Option<String> {
+        if let Some(why) = super::quotient::contradiction(rules, conditions, self) {
+            return Some(why);
+        }
         if rules.timing.is_in_ticks() && !matches!(self, Reduction::None) {
             let why = "tick-based timing does not support state reduction: remove .interchangeable or .normalise";
             return Some(why.to_string());

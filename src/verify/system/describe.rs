@@ -1,6 +1,6 @@
 //! Text descriptions of a system's assumptions, for reports.
 
-use super::{Faults, Limit, Rules, System, Timing};
+use super::{DeadMessages, Faults, Limit, Rules, System, Timing};
 use crate::event::{Data, Module};
 
 impl<A: Module, H: Data> System<A, H> {
@@ -17,6 +17,7 @@ impl<A: Module, H: Data> System<A, H> {
             lines.push("some messages may be sent before their step is durable".to_string());
         }
         lines.extend(self.reduction.describe());
+        lines.extend(self.rules.dead.as_ref().map(DeadMessages::describe));
         for (name, _) in &self.cuts {
             lines.push(format!("explored only while {name}"));
         }

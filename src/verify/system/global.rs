@@ -176,6 +176,8 @@ pub(crate) trait Cells {
     /// Returns the history after the observer has seen an outcome; `None` if the observer panics.
     fn observe(&mut self, history: &Self::History, reaction: &Self::Reaction, which: usize) -> Option<Self::History>;
     fn lies(&mut self, id: usize, history: &Self::History) -> Arc<[Self::Envelope]>;
+    /// Called after each step, and on the initial state. Only the engine's search drops anything.
+    fn drop_dead_messages(&mut self, _state: &mut StateIn<Self>) {}
 }
 
 /// An [`Outcome`](super::local::Outcome) without messages and observations.

@@ -22,8 +22,9 @@
 //! # State reduction
 //!
 //! Declare processes that differ only in their IDs [interchangeable](System::interchangeable) (symmetry reduction). Use
-//! a [normal form](System::normalise) to renumber values of which only the relative order matters. The checker then
-//! explores one state per equivalence class, and validates the declaration during the search.
+//! a [normal form](System::normalise) to renumber values of which only the relative order matters. Declare the
+//! [dead messages](System::dead_messages) that their receivers will always ignore. The checker then explores one state
+//! per equivalence class, and validates the declarations during the search.
 //!
 //! # Structure
 //!
@@ -37,6 +38,7 @@ mod caught;
 mod claim;
 mod claims;
 mod clock;
+mod dead;
 mod describe;
 mod diagram;
 mod enabled;
@@ -98,6 +100,7 @@ pub type Few<K, V> = SmallMap<K, V>;
 pub(crate) use aged::Aged;
 pub(crate) use any::{Behaviour, Chosen, Content, Item, Reduced, Seen, Untyped, in_words};
 pub(crate) use caught::{caught, last_panic};
+pub(crate) use dead::{DeadMessages, reads_messages};
 pub(crate) use describe::counted;
 pub(crate) use fairness::FairAction;
 pub(crate) use fault::Obituaries;

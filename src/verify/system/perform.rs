@@ -26,6 +26,7 @@ impl Rules {
             let born = cells.react(id, &process, Cause::Start);
             self.settle(cells, &mut state, id, &born, 0);
         }
+        cells.drop_dead_messages(&mut state);
         state
     }
 
@@ -34,12 +35,16 @@ impl Rules {
         let reaction = self.reaction(cells, state, step);
         let reaction = reaction.as_ref().map(|(reaction, which)| (reaction, *which));
         self.perform_with(cells, state, step, reaction);
+        cells.drop_dead_messages(state);
     }
 
     /// Performs a step that was found enabled in `state`, which becomes the next state.
     pub(crate) fn perform_enabled<M: Cells>(&self, cells: &mut M, state: &mut StateIn<M>, enabled: &Enabled<M>) {
         match &enabled.reaction {
-            Some((reaction, which)) => self.perform_with(cells, state, &enabled.step, Some((reaction, *which))),
+            Some((reaction, which)) => {
+                self.perform_with(cells, state, &enabled.step, Some((reaction, *which)));
+                cells.drop_dead_messages(state);
+            }
             None => self.perform(cells, state, &enabled.step),
         }
     }

@@ -3,6 +3,7 @@
 //! A property declares what it reads, so that a checker can cache its result. One that reads the history is evaluated
 //! once per distinct history, not once per state. Its argument type ensures that it reads nothing else.
 
+use super::dead::note_messages_read;
 use super::fault::Spent;
 use super::probability::Probability;
 use super::process::{EnvelopeOf, Process};
@@ -266,11 +267,13 @@ impl<A: Module> Copy for Messages<'_, A> {}
 impl<'a, A: Module> Messages<'a, A> {
     /// Returns the number of messages.
     pub fn count(&self) -> usize {
+        note_messages_read();
         self.0.len()
     }
 
     /// Returns an iterator over the messages.
     pub fn iter(&self) -> impl Iterator<Item = &'a EnvelopeOf<A>> + use<'a, A> {
+        note_messages_read();
         self.0.iter().copied()
     }
 }

@@ -3,6 +3,7 @@
 //! Neither this module nor the engine contains code that is monomorphized per actor, so every system uses the same
 //! search code.
 
+use super::dead::DeadMessages;
 use super::fairness::{Fair, FairAction, FairStep, Fairness, Stated};
 use super::fault::{CrashKind, Faults};
 use super::global::Step;
@@ -35,6 +36,8 @@ pub(crate) struct Rules {
     /// Whether messages to a process that is down wait for its recovery, even where nothing else is lost. Messages of a
     /// process that is down then arrive like any other.
     pub letters_wait: bool,
+    /// The messages that the checker may drop. The rules themselves never do.
+    pub dead: Option<DeadMessages>,
 }
 
 impl Rules {
@@ -54,6 +57,7 @@ impl Rules {
             live: false,
             losses_are_steps: false,
             letters_wait: false,
+            dead: None,
         }
     }
 

@@ -271,7 +271,7 @@ impl<'a> Classes<'a> {
     }
 
     /// Returns an item after members have swapped names, one pair after the other.
-    fn item(&mut self, item: Item, swaps: &[(usize, usize)]) -> u32 {
+    pub fn item(&mut self, item: Item, swaps: &[(usize, usize)]) -> u32 {
         let mut now = item;
         for (one, other) in swaps {
             let swapped = || {

@@ -125,7 +125,7 @@ impl<'a> Guard<'a> {
         other: &Numbers,
         quiescent: bool,
     ) -> Option<Difference> {
-        let Conditions { names, properties, reads, .. } = &self.conditions;
+        let Conditions { properties, reads, .. } = &self.conditions;
         for index in 0..reads.len() {
             // A `finally` says nothing of states that are not quiescent, and may panic in them.
             if properties.get(index) == Some(&Kind::Finally) && !quiescent {
@@ -133,10 +133,7 @@ impl<'a> Guard<'a> {
             }
             let mut holds = |state| ground.judge.holds(index, self.source, state).ok();
             if holds(state) != holds(other) {
-                let name = names
-                    .get(index)
-                    .map_or("a state constraint or a premise".to_string(), |name| format!("\"{name}\""));
-                return Some(Difference::of(format!("{name} gives different results")));
+                return Some(Difference::of(format!("{} gives different results", self.conditions.name(index))));
             }
         }
         let is_quiescent = properties.contains(&Kind::Finally) && ground.rules.quiescent(ground.cells, other);

@@ -4,13 +4,23 @@
 //! `classes` and `normal` compute a canonical representative, which is the same for all states of a class. The system
 //! declares that equivalent states have equivalent futures. `guard` tests this on every state that the search reaches,
 //! and rejects the system if it is false.
+//!
+//! States that differ only in dead messages are a class too. `dead` drops those messages, `ledger` validates the
+//! declaration, and `unsound` explains why it is false.
 
 mod classes;
+mod dead;
 mod guard;
+mod ledger;
 mod normal;
 mod parts;
 mod permutation;
+mod unsound;
 mod values;
+
+pub(super) use dead::{Dead, contradiction};
+pub(super) use ledger::{Fact, Ledger};
+pub(super) use unsound::confirm;
 
 use super::interned::Interned;
 use super::judge::Judge;
@@ -18,15 +28,20 @@ use super::source::{Numbers, Reduction, Source};
 use crate::system::Rules;
 use classes::Classes;
 use guard::Guard;
+use ledger::Auditor;
 use normal::NormalForms;
 
 /// Finds representatives for one thread, and tests the declaration.
 pub(super) struct Quotient<'a> {
+    source: &'a dyn Source,
     classes: Kinds<'a>,
     guard: Guard<'a>,
+    auditor: Option<Auditor<'a>>,
 }
 
 enum Kinds<'a> {
+    /// Dead messages are the only reduction. The steps themselves drop them.
+    Singletons,
     Symmetry(Classes<'a>),
     NormalForms(NormalForms<'a>),
 }
@@ -42,16 +57,17 @@ impl<'a> Quotient<'a> {
     /// Returns the quotient of a source, if the source declares a reduction.
     pub fn new(source: &'a dyn Source) -> Option<Self> {
         let classes = match source.reduction() {
-            Reduction::None => return None,
+            Reduction::None => source.dead_messages().map(|_| Kinds::Singletons)?,
             Reduction::Symmetry(renames) => Kinds::Symmetry(Classes::new(source.rules(), renames)),
             Reduction::NormalForm(normalises) => Kinds::NormalForms(NormalForms::new(source.rules(), normalises)),
         };
-        Some(Quotient { classes, guard: Guard::new(source) })
+        Some(Quotient { source, classes, guard: Guard::new(source), auditor: Auditor::new(source) })
     }
 
     /// Replaces a state by the representative of its class.
     pub fn represent(&mut self, cells: &mut Interned<'_>, state: &mut Numbers) {
         match &mut self.classes {
+            Kinds::Singletons => {}
             Kinds::Symmetry(classes) => {
                 classes.represent(cells, state);
             }
@@ -62,7 +78,9 @@ impl<'a> Quotient<'a> {
     /// Tests the declaration on a representative that the search meets. Returns the size of its class, where that is
     /// known. Refuses the system when the declaration is false.
     pub fn watch(&mut self, ground: &mut Ground<'_, 'a>, state: &Numbers, quiescent: bool) -> Option<u128> {
+        self.audit(ground.cells, state);
         match &mut self.classes {
+            Kinds::Singletons => None,
             Kinds::Symmetry(classes) => {
                 self.guard.images(classes, ground, state, quiescent);
                 Some(classes.represent(ground.cells, &mut state.clone()))
@@ -71,6 +89,15 @@ impl<'a> Quotient<'a> {
                 self.guard.originals(forms, ground);
                 None
             }
+        }
+    }
+
+    /// Tests the declaration of dead messages, if there is one.
+    fn audit(&mut self, cells: &mut Interned<'_>, state: &Numbers) {
+        let (Some(auditor), Some(dead)) = (&mut self.auditor, &mut cells.dead) else { return };
+        let classes = if let Kinds::Symmetry(classes) = &mut self.classes { Some(classes) } else { None };
+        if let Err(breach) = auditor.audit(state, dead, classes) {
+            unsound::explain(self.source, breach);
         }
     }
 }

@@ -37,6 +37,20 @@ impl Members {
         })
     }
 
+    /// Returns the pairs of neighbours within a group. Swapping them generates every permutation.
+    pub fn adjacent_pairs(&self) -> Vec<(usize, usize)> {
+        self.ranges().flat_map(|group| group.skip(1).map(|member| (member - 1, member))).collect()
+    }
+
+    /// Returns the id of process `id` after two members have swapped names.
+    pub fn swapped_id(&self, id: usize, (one, other): (usize, usize)) -> usize {
+        match self.by_id[id] {
+            Some(member) if member == one => self.ids[other],
+            Some(member) if member == other => self.ids[one],
+            _ => id,
+        }
+    }
+
     /// Returns the number of permutations that leave every member in its group.
     pub fn permutations(&self) -> u128 {
         self.ranges().map(|group| factorial(group.len())).product()

@@ -142,7 +142,7 @@ pub(super) fn of_any_actors<A: Module, H: Data>(system: &System<A, H>) -> System
         .clone()
         .map(|obituary| -> Obituaries<Value> { Arc::new(move |stopped| any(obituary(stopped))) });
     System {
-        rules: system.rules.clone(),
+        rules: crate::system::Rules { dead: None, ..system.rules.clone() },
         actors: system.actors.iter().map(|actor| Arc::new(AnyActor(actor.clone()))).collect(),
         lies: None,
         quotable: None,

@@ -30,7 +30,7 @@ pub type AnyData = value::Value;
 
 pub(crate) use behaviour::{Behaviour, Chosen, Item, Reduced, Seen, Untyped};
 pub(crate) use cells::in_words;
-pub(crate) use value::Content;
+pub(crate) use value::{Content, known};
 
 #[cfg(doc)]
 use super::System;
