@@ -24,7 +24,10 @@ pub fn algorithm() -> Algorithm {
         family: "consensus",
         summary: "single-decree Paxos: consensus that tolerates crashes, restarts and every network fault",
         spec: "Paxos.tla",
-        systems: [Systems::all(), interchangeable::Systems::all(), cluster::Systems::all()].into_iter().flatten().collect(),
+        systems: [Systems::all(), interchangeable::Systems::all(), cluster::Systems::all()]
+            .into_iter()
+            .flatten()
+            .collect(),
         mutants: Vec::new(),
         conformance: spec::suite,
     }

@@ -1,11 +1,12 @@
 //! Raft's safety properties, named as in the paper, and reachability properties that show they do not hold vacuously.
 //!
 //! Every message that a server has sent stays in the modeled network. A property that relates two points in time, such
-//! as "no server votes twice in a term", can therefore be checked on a single state.
+//! as "no server votes twice in a term", can therefore be checked on a single state. A system that drops dead messages
+//! checks such a property on the remaining ones.
 
 use super::answers::{self, Answers};
 use super::{Journal, Known, Server};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use synod::consensus::raft::{Body, Clients, Configuration, DurableOf, Log, Payload, Role, Sessions};
 use synod::event::Data;
 use synod::quorum::ProcessSet;
@@ -21,9 +22,9 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
 pub fn safe_elections<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .always("election safety")
-        .everything(|view| leaders(view).values().all(|leaders| leaders.len() == 1))
+        .everything(|view| is_function(leaders(view)))
         .always("one vote per term")
-        .everything(|view| votes(view).values().all(|candidates| candidates.len() == 1))
+        .everything(|view| is_function(votes(view)))
         .always("leader append-only")
         .everything(leaders_append_only)
 }
@@ -60,19 +61,30 @@ fn of_what_is_committed() -> [Named; 3] {
     ]
 }
 
+/// Returns `true` if no key has two different values.
+fn is_function<K: PartialEq>(pairs: impl Iterator<Item = (K, Id)>) -> bool {
+    let mut known: Vec<(K, Id)> = Vec::with_capacity(16);
+    for (key, value) in pairs {
+        match known.iter().find(|(other, _)| *other == key) {
+            Some((_, other)) if *other != value => return false,
+            Some(_) => {}
+            None => known.push((key, value)),
+        }
+    }
+    true
+}
+
 /// Who leads each term, or has led it and said so.
-fn leaders<H>(view: View<'_, Server, H>) -> BTreeMap<u64, BTreeSet<Id>> {
+fn leaders<H>(view: View<'_, Server, H>) -> impl Iterator<Item = (u64, Id)> {
     let leading = view.processes.states().filter(|(_, state)| state.is_leader());
     let leading = leading.map(|(id, state)| (state.term(), id));
     let appends = view.messages.iter().filter(|envelope| matches!(envelope.message.body, Body::AppendEntries { .. }));
     let appending = appends.map(|envelope| (envelope.message.term, envelope.from));
-    let mut leaders = BTreeMap::<_, BTreeSet<_>>::new();
-    leading.chain(appending).for_each(|(term, id)| _ = leaders.entry(term).or_default().insert(id));
-    leaders
+    leading.chain(appending)
 }
 
 /// For whom each server has voted in each term: what it has stored and told others, and as a candidate for itself.
-fn votes<H>(view: View<'_, Server, H>) -> BTreeMap<(Id, u64), BTreeSet<Id>> {
+fn votes<H>(view: View<'_, Server, H>) -> impl Iterator<Item = ((Id, u64), Id)> {
     let stored =
         view.processes.stored().filter_map(|(id, durable)| Some((id, durable.ballot.term, durable.ballot.vote?)));
     let told = view.messages.iter().filter_map(|envelope| match envelope.message.body {
@@ -80,9 +92,7 @@ fn votes<H>(view: View<'_, Server, H>) -> BTreeMap<(Id, u64), BTreeSet<Id>> {
         Body::RequestVote { .. } => Some((envelope.from, envelope.message.term, envelope.from)),
         _ => None,
     });
-    let mut votes = BTreeMap::<_, BTreeSet<_>>::new();
-    stored.chain(told).for_each(|(voter, term, vote)| _ = votes.entry((voter, term)).or_default().insert(vote));
-    votes
+    stored.chain(told).map(|(voter, term, vote)| ((voter, term), vote))
 }
 
 /// What a leader has sent in its term is still in its log, where it was, unless a snapshot stands for it.

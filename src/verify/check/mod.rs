@@ -38,8 +38,8 @@
 //! [`System::fairness`](crate::system::System::fairness).
 //!
 //! With [interchangeable] processes or a [normal form], each state is replaced by its class representative, and the
-//! declaration is validated on every state. A counterexample is then rebuilt from the initial state, so it is a run of
-//! the unreduced system.
+//! declaration is validated during the search. A counterexample is then rebuilt from the initial state, so it is a run
+//! of the unreduced system. The same holds where [dead messages](crate::system::System::dead_messages) are dropped.
 //!
 //! Counts, verdicts and counterexamples do not depend on threads, hash seeds or build flags. A search that finds a
 //! violation finishes its breadth-first level, and reports the shortest counterexample that is least in step order.

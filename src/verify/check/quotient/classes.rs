@@ -2,6 +2,8 @@
 //!
 //! # How the representative is found
 //!
+//! With few permutations it is the least of all [`images`](super::images). Otherwise:
+//!
 //! Each member (interchangeable process) has a color: a digest of how the parts of the state refer to it, including its
 //! own cell. Members that a permutation maps to one another have equal colors, so a state and its images have the same
 //! set of colors. If all colors are distinct, IDs are assigned in color order, which maps all images to one state.
@@ -16,6 +18,7 @@
 //! The permutations that lead to the least state are a coset of the state's stabilizer, so there are equally many of
 //! both. They are counted along the way, which gives the exact size of the orbit.
 
+use super::images::{Images, PERMUTATIONS_MAX};
 use super::parts::{Part, Parts, Traits};
 use super::permutation::{Members, Permutation, factorial};
 use crate::check::hash::{Map, Set, pair};
@@ -34,6 +37,8 @@ pub(super) struct Classes<'a> {
     parts: Parts<'a>,
     /// The item after two members have swapped names.
     swapped: Map<(Item, u8, u8), u32>,
+    /// The faster way to find representatives, where there are few permutations.
+    images: Option<Box<Images>>,
 }
 
 /// A state, with the traits of its parts.
@@ -68,18 +73,26 @@ impl Item {
 impl<'a> Classes<'a> {
     pub fn new(rules: &Rules, renames: &'a dyn Renames) -> Self {
         let members = Arc::new(Members::new(rules.processes, renames.groups()));
-        Classes {
+        let mut classes = Classes {
             renames,
             fifo: rules.network.is_fifo(),
             parts: Parts::new(renames, members.clone()),
             members,
             swapped: Map::default(),
-        }
+            images: None,
+        };
+        classes.images = (classes.members.permutations() <= PERMUTATIONS_MAX).then(|| Box::new(Images::new(&classes)));
+        classes
     }
 
     /// Replaces a state by the representative of its orbit, and returns the size of the orbit.
     pub fn represent(&mut self, cells: &mut Interned<'_>, state: &mut Numbers) -> u128 {
         self.forget_messages_of_panics(cells, state);
+        if let Some(mut images) = self.images.take() {
+            let size = images.represent(self, cells, state);
+            self.images = Some(images);
+            return size;
+        }
         let examined = self.examine(cells, state);
         let colours = self.first_colours(&examined);
         let mut least = None;
@@ -91,8 +104,18 @@ impl<'a> Classes<'a> {
 
     /// Returns the state with other names.
     pub fn image(&mut self, cells: &mut Interned<'_>, state: &Numbers, to: &Permutation) -> Numbers {
+        if let Some(mut images) = self.images.take() {
+            let index = images.permutations.iter().position(|other| other == to).expect("the table has them all");
+            let image = images.image(self, cells, state, index);
+            self.images = Some(images);
+            return image;
+        }
         let examined = self.examine(cells, state);
         self.renamed(cells, &examined, to)
+    }
+
+    pub fn sort_messages(&self, network: &mut [u32], cells: &mut Interned<'_>) {
+        sort_messages(network, self.fifo, cells);
     }
 
     /// Removes the messages of panics, since renaming removes them too.

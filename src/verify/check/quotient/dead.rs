@@ -144,7 +144,11 @@ impl Pools<'_> {
 }
 
 /// Returns why dead messages cannot be dropped in a system, in one line that says what to change.
-pub(in crate::verify::check) fn contradiction(rules: &Rules, conditions: &Conditions, reduction: &Reduction) -> Option<String> {
+pub(in crate::verify::check) fn contradiction(
+    rules: &Rules,
+    conditions: &Conditions,
+    reduction: &Reduction,
+) -> Option<String> {
     rules.dead.as_ref()?;
     let why = if !rules.has_ordinary_steps() {
         "on a FIFO network or with synchronous timing, where later messages or time wait for them"

@@ -16,6 +16,11 @@ use std::sync::Arc;
 /// The largest number of interchangeable processes for which all images of a state are judged.
 const ALL_IMAGES_MAX: usize = 4;
 
+/// A thread compares this many states with their images. After that it compares the states in which it first meets a
+/// process's state or a history, and one in [`SAMPLED`] of the others: a comparison costs as much as many expansions.
+const COMPARED_FIRST: u32 = 1 << 15;
+const SAMPLED: usize = 128;
+
 /// The largest number of normal forms whose successors a thread remembers. Many states have the same normal form.
 const FUTURES_REMEMBERED: usize = 1 << 13;
 
@@ -47,6 +52,10 @@ pub(super) struct Guard<'a> {
     random: Random,
     /// All permutations, where there are few; computed when they are first needed.
     all: Vec<Permutation>,
+    /// The number of states that were compared with their images, up to [`COMPARED_FIRST`].
+    compared: u32,
+    /// For each process and for the history: the values that those states contained, by number.
+    met: Vec<Vec<bool>>,
     /// The successors of normal forms, in their normal forms.
     futures: Map<Numbers, Futures>,
 }
@@ -58,6 +67,8 @@ impl<'a> Guard<'a> {
             conditions: source.conditions(),
             random: Random::new(0),
             all: Vec::new(),
+            compared: 0,
+            met: vec![Vec::new(); source.rules().processes + 1],
             futures: Map::default(),
         }
     }
@@ -65,6 +76,10 @@ impl<'a> Guard<'a> {
     /// Compares a state with its images under permutations of interchangeable processes, and refuses the system when
     /// they differ.
     pub fn images(&mut self, classes: &mut Classes<'_>, ground: &mut Ground<'_, '_>, state: &Numbers, quiescent: bool) {
+        if !self.is_due(state) {
+            return;
+        }
+        let verdicts = self.verdicts(ground, state, quiescent);
         let drawn = classes.members.draw(&mut self.random);
         let few = classes.members.count() <= ALL_IMAGES_MAX;
         if few && self.all.is_empty() {
@@ -72,7 +87,9 @@ impl<'a> Guard<'a> {
         }
         for to in if few { &self.all[..] } else { std::slice::from_ref(&drawn) } {
             let image = classes.image(ground.cells, state, to);
-            if let Some(difference) = self.judged_differently(ground, state, &image, quiescent) {
+            if image != *state
+                && let Some(difference) = self.judged_differently(ground, &verdicts, &image, quiescent)
+            {
                 not_interchangeable(classes, state, to, difference);
             }
         }
@@ -88,6 +105,18 @@ impl<'a> Guard<'a> {
         }
     }
 
+    /// Returns whether a state is to be compared with its images.
+    fn is_due(&mut self, state: &Numbers) -> bool {
+        let mut is_new = false;
+        for (met, number) in self.met.iter_mut().zip(state.processes.iter().chain([&state.history])) {
+            met.resize(met.len().max(*number as usize + 1), false);
+            is_new |= !std::mem::replace(&mut met[*number as usize], true);
+        }
+        let is_early = self.compared < COMPARED_FIRST;
+        self.compared += u32::from(is_early);
+        is_early || is_new || self.random.below(SAMPLED) == 0
+    }
+
     /// Compares states that were met with their normal forms. Refuses the system when they differ, or when a normal
     /// form is not its own normal form.
     pub fn originals(&mut self, forms: &mut NormalForms<'_>, ground: &mut Ground<'_, '_>) {
@@ -99,7 +128,8 @@ impl<'a> Guard<'a> {
                 not_normal(forms, &original, Difference::shown(why, forms.normalises.state(&again)));
             }
             let quiescent = ground.rules.quiescent(ground.cells, &original);
-            if let Some(difference) = self.judged_differently(ground, &original, &form, quiescent) {
+            let verdicts = self.verdicts(ground, &original, quiescent);
+            if let Some(difference) = self.judged_differently(ground, &verdicts, &form, quiescent) {
                 not_normal(forms, &original, difference);
             }
             let expected = futures_in_form(forms, ground, &original);
@@ -117,25 +147,29 @@ impl<'a> Guard<'a> {
         }
     }
 
-    /// Returns a difference between the verdicts on two states.
+    /// Returns the result of each condition on a state; `None` after a panic.
+    fn verdicts(&self, ground: &mut Ground<'_, '_>, state: &Numbers, quiescent: bool) -> Vec<Option<bool>> {
+        let verdict = |index| {
+            // A `finally` says nothing of states that are not quiescent, and may panic in them.
+            let applies = quiescent || self.conditions.properties.get(index) != Some(&Kind::Finally);
+            applies.then(|| ground.judge.holds(index, self.source, state).ok()).flatten()
+        };
+        (0..self.conditions.reads.len()).map(verdict).collect()
+    }
+
+    /// Returns a difference between the verdicts on a state and those on `other`.
     fn judged_differently(
         &self,
         ground: &mut Ground<'_, '_>,
-        state: &Numbers,
+        verdicts: &[Option<bool>],
         other: &Numbers,
         quiescent: bool,
     ) -> Option<Difference> {
-        let Conditions { properties, reads, .. } = &self.conditions;
-        for index in 0..reads.len() {
-            // A `finally` says nothing of states that are not quiescent, and may panic in them.
-            if properties.get(index) == Some(&Kind::Finally) && !quiescent {
-                continue;
-            }
-            let mut holds = |state| ground.judge.holds(index, self.source, state).ok();
-            if holds(state) != holds(other) {
-                return Some(Difference::of(format!("{} gives different results", self.conditions.name(index))));
-            }
+        let others = self.verdicts(ground, other, quiescent);
+        if let Some(index) = verdicts.iter().zip(&others).position(|(one, other)| one != other) {
+            return Some(Difference::of(format!("{} gives different results", self.conditions.name(index))));
         }
+        let properties = &self.conditions.properties;
         let is_quiescent = properties.contains(&Kind::Finally) && ground.rules.quiescent(ground.cells, other);
         let differs = properties.contains(&Kind::Finally) && is_quiescent != quiescent;
         differs.then(|| Difference::of("only one of them is quiescent"))

@@ -160,7 +160,8 @@ impl Graph {
             }
             let Some(classes) = &mut classes else { continue };
             for swap in classes.members.adjacent_pairs() {
-                let image = self.place(classes.members.swapped_id(id, swap), classes.item(Item::Process(process), &[swap]));
+                let image =
+                    self.place(classes.members.swapped_id(id, swap), classes.item(Item::Process(process), &[swap]));
                 self.add(image, &new.iter().map(|message| classes.item(Item::Message(message), &[swap])).collect());
             }
         }

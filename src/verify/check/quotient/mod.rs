@@ -2,7 +2,7 @@
 //! same normal form. The search visits one state per class.
 //!
 //! `classes` and `normal` compute a canonical representative, which is the same for all states of a class. The system
-//! declares that equivalent states have equivalent futures. `guard` tests this on every state that the search reaches,
+//! declares that equivalent states have equivalent futures. `guard` tests this on the states that the search reaches,
 //! and rejects the system if it is false.
 //!
 //! States that differ only in dead messages are a class too. `dead` drops those messages, `ledger` validates the
@@ -11,6 +11,7 @@
 mod classes;
 mod dead;
 mod guard;
+mod images;
 mod ledger;
 mod normal;
 mod parts;
