@@ -65,7 +65,7 @@ pub fn run(
             Ok(checked) => checked,
             Err(refusal) => {
                 refusal.tell(out);
-                refused.push(chosen.name());
+                refused.push(chosen.title());
                 continue;
             }
         };
@@ -95,7 +95,7 @@ fn effort(args: &args::Check) -> Effort {
 }
 
 fn check<'a>(chosen: Chosen<'a>, walks: Option<Walks>, search: &Search) -> Result<Checked<'a>, Refusal> {
-    let (name, case) = (chosen.name(), chosen.case);
+    let (name, case) = (chosen.title(), chosen.case);
     let report = search.run(&name, case.states(), |options| match walks {
         Some(walks) => case.walk(options, walks),
         None => case.try_check(options),
@@ -108,7 +108,7 @@ fn check<'a>(chosen: Chosen<'a>, walks: Option<Walks>, search: &Search) -> Resul
 }
 
 fn names(chosen: &[Chosen<'_>]) -> Vec<String> {
-    chosen.iter().map(Chosen::name).collect()
+    chosen.iter().map(Chosen::title).collect()
 }
 
 /// Returns the worst of the outcomes. Systems that were not checked count as incomplete.

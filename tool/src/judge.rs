@@ -20,7 +20,7 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
     let judgement = |exit, words| Judgement { exit, words };
     let found = finding(report);
     if case.is_met_by(report) {
-        return judgement(Exit::Fine, found_as_expected(case.expects));
+        return judgement(Exit::Fine, found_as_expected(with_steps_of(report, case.expects)));
     }
     let verdict_is_expected = match case.expects {
         Expectation::Verified => report.verdict == Verdict::Verified,
@@ -28,6 +28,9 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
     };
     match (report.verdict, report.limit, case.expects) {
         (Verdict::Incomplete, _, _) => judgement(Exit::Incomplete, found),
+        (_, _, Expectation::Violated { property, .. }) if case.system.is_resized() => {
+            judgement(Exit::NotSo, format!("{found}; expected: violated, {property}"))
+        }
         (_, Some(limit), _) if verdict_is_expected => {
             let words = format!("{}; the state count is incomplete: {}", found_as_expected(case.expects), cut(limit));
             judgement(Exit::Incomplete, words)
@@ -48,6 +51,14 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
         (_, _, Expectation::Violated { property, steps }) => {
             judgement(Exit::NotSo, format!("{found}; expected: violated, {property} in {}", text::steps(steps)))
         }
+    }
+}
+
+/// Returns an expectation that `report` meets, with the length of its counterexample: a resized system pins none.
+fn with_steps_of(report: &Report, expects: Expectation) -> Expectation {
+    match (expects, report.first_violation().and_then(|first| first.steps)) {
+        (Expectation::Violated { property, .. }, Some(steps)) => Expectation::Violated { property, steps },
+        _ => expects,
     }
 }
 

@@ -7,6 +7,7 @@ use crate::output::{Output, program};
 use crate::select::{self, full_name};
 use crate::text;
 use serde::Serialize;
+use synod::system::Parameter;
 use synod_testkit::{Algorithm, Case, Expectation};
 
 /// A system, as `--json` prints it.
@@ -21,6 +22,15 @@ struct Row<'a> {
     properties: Vec<&'static str>,
     mutants: Vec<&'static str>,
     spec: &'a str,
+    parameters: Vec<ParameterRow>,
+}
+
+#[derive(Serialize)]
+struct ParameterRow {
+    name: &'static str,
+    default: usize,
+    min: usize,
+    max: usize,
 }
 
 /// The number of columns that the overview fills.
@@ -84,7 +94,13 @@ fn row<'a>(algorithm: &'a Algorithm, case: &'a Case) -> Row<'a> {
         properties: case.system.properties().into_iter().map(|(name, _)| name).collect(),
         mutants: mutants(algorithm),
         spec: algorithm.spec,
+        parameters: case.system.parameters().iter().map(parameter_row).collect(),
     }
+}
+
+fn parameter_row(parameter: &Parameter) -> ParameterRow {
+    let (min, max) = parameter.range().into_inner();
+    ParameterRow { name: parameter.name(), default: parameter.default(), min, max }
 }
 
 /// Returns the names of an algorithm's mutants, whether this program contains them or not.
@@ -113,6 +129,10 @@ fn describe(algorithm: &Algorithm, out: &mut Output<'_>) {
         let unknown = if case.endless { "too many states" } else { "not pinned" };
         let unique = case.states().map_or(unknown.to_string(), |states| text::counted(states, "state"));
         out.line(format_args!("  {name:<width$}  {unique:>18}  {properties:>13}{}", remarks(case)));
+        let parameters = Vec::from_iter(case.system.parameters().iter().map(Parameter::to_string));
+        if !parameters.is_empty() {
+            out.line(format_args!("      --set {}", parameters.join(", ")));
+        }
     }
 }
 
@@ -149,7 +169,7 @@ mod tests {
         let first =
             r#"{"name":"flood","family":"broadcast","system":"flood/holds","slow":false,"unique":3,"orbits":null,"#;
         let properties = r#""properties":["delivered at most twice","delivered once","delivered twice"],"#;
-        let rest = r#""mutants":["deaf","missed"],"spec":"Flood.tla"}"#;
+        let rest = r#""mutants":["deaf","missed"],"spec":"Flood.tla","parameters":[]}"#;
         assert_eq!(text.lines().next(), Some(format!("{first}{properties}{rest}").as_str()));
         assert_eq!(text.lines().count(), samples::algorithms()[0].systems.len());
     }

@@ -44,7 +44,10 @@ impl Search {
         let progress = Arc::new(Progress::default());
         let options = Options { progress: Some(progress.clone()), ..self.options.clone() };
         let found = progress::show_while(title, states, &progress, || search(&options));
-        found.map_err(|refused| Refusal(format!("{title} cannot be checked: {}", refused.why)))
+        found.map_err(|refused| {
+            let why = if refused.trace.is_some() { refused.to_string() } else { refused.why };
+            Refusal(format!("{title} cannot be checked: {why}"))
+        })
     }
 }
 

@@ -106,6 +106,7 @@ fn subject_of_mutant<'a>(name: &str, chosen: Chosen<'a>) -> Result<Subject<'a>, 
         return Err(Refusal(format!("mutant {name} applies to {system}; use '{command}'")));
     }
     let mutant = mutant.mutant;
+    let system = mutant.system().into_iter().fold(system, select::titled);
     Ok(Subject {
         title: format!("{system} with {name}"),
         system,
@@ -117,7 +118,7 @@ fn subject_of_mutant<'a>(name: &str, chosen: Chosen<'a>) -> Result<Subject<'a>, 
 }
 
 fn subject_of_system<'a>(property: Option<&str>, chosen: Chosen<'a>) -> Result<Subject<'a>, Refusal> {
-    let (name, case) = (chosen.name(), chosen.case);
+    let (name, case) = (chosen.title(), chosen.case);
     let properties = case.system.properties();
     let names = || properties.iter().map(|(name, _)| *name).chain([NO_PANIC]);
     if let Some(property) = property.filter(|property| names().all(|name| name != *property)) {

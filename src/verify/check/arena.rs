@@ -33,6 +33,25 @@ pub(super) struct Arena {
 #[repr(align(128))]
 pub(super) struct Apart<T>(pub T);
 
+/// Quads in an arena, to be compared with a row.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Stored<'a>(&'a [AtomicU64]);
+
+impl Stored<'_> {
+    /// Reads the first and the last quad, which brings a short row into the cache.
+    #[inline(always)]
+    pub fn touch(self) -> Quad {
+        let read = |quad: Option<&AtomicU64>| quad.map_or(0, |quad| quad.load(Ordering::Relaxed));
+        read(self.0.first()) ^ read(self.0.last())
+    }
+
+    #[inline(always)]
+    pub fn is(self, row: &[Quad]) -> bool {
+        // The first quad contains the length of the row, so rows of different lengths differ there.
+        self.0.iter().zip(row).all(|(quad, other)| quad.load(Ordering::Relaxed) == *other)
+    }
+}
+
 impl Arena {
     /// Creates an arena without rows.
     pub fn new() -> Self {
@@ -49,6 +68,7 @@ impl Arena {
     /// # Panics
     ///
     /// When the rows of one thread take more than 128 GiB.
+    #[inline]
     pub fn append(&self, row: &[Quad]) -> u64 {
         let mut place = self.end();
         let left = BLOCK - place % BLOCK;
@@ -77,20 +97,15 @@ impl Arena {
         chunk[..length(first(chunk))].iter().map(|quad| quad.load(Ordering::Relaxed))
     }
 
-    /// Returns whether this row stands at a place.
-    #[inline]
-    pub fn is_at(&self, place: u64, row: &[Quad]) -> bool {
-        // The first quad contains the length of the row.
-        self.chunk(place).iter().zip(row).all(|(quad, other)| quad.load(Ordering::Relaxed) == *other)
-    }
-
-    /// Reads the first quad of a row, so that the row is in the cache when it is needed.
-    #[inline]
-    pub fn touch(&self, place: u64) -> Quad {
-        first(self.chunk(place))
+    /// Returns `length` quads from a place on, or fewer at the end of a chunk.
+    #[inline(always)]
+    pub fn stored(&self, place: u64, length: usize) -> Stored<'_> {
+        let chunk = self.chunk(place);
+        Stored(&chunk[..length.min(chunk.len())])
     }
 
     /// Returns the first place of a row from `place` on and before `end`.
+    #[inline]
     pub fn next(&self, place: u64, end: u64) -> Option<u64> {
         if place >= end || first(self.chunk(place)) != 0 {
             return (place < end).then_some(place);
@@ -100,12 +115,13 @@ impl Arena {
     }
 
     /// Returns the place behind the row at `place`.
+    #[inline]
     pub fn behind(&self, place: u64) -> u64 {
         place + length(first(self.chunk(place))) as u64
     }
 
     /// Returns the quads from a place on, at least to the end of its block.
-    #[inline]
+    #[inline(always)]
     fn chunk(&self, place: u64) -> &[AtomicU64] {
         let (chunk, start, _) = locate(place);
         let chunk = self.chunks[chunk].get().expect("what is read was written");
@@ -167,7 +183,8 @@ mod tests {
         let (mut place, mut number) = (0, 0);
         while let Some(found) = arena.next(place, arena.end()) {
             assert_eq!(found, places[number]);
-            assert!(arena.is_at(found, row(number).quads()) && !arena.is_at(found, row(number + 1).quads()));
+            let is_at = |row: Row| arena.stored(found, row.quads().len()).is(row.quads());
+            assert!(is_at(row(number)) && !is_at(row(number + 1)));
             place = arena.behind(found);
             number += 1;
         }

@@ -9,7 +9,7 @@ use crate::check::conditions::Conditions;
 use crate::check::pools::Pools;
 use crate::check::refused::refuse;
 use crate::check::source::{Drops, Numbers, Reduction, Source};
-use crate::system::{Cause, DeadMessages, Limit, Rules, Spent, Standing, caught, reads_messages};
+use crate::system::{Cause, DeadMessages, Limit, Rules, Spent, Standing, Timing, caught, reads_messages};
 
 /// Drops dead messages for one thread, and caches the declaration's results.
 pub(in crate::verify::check) struct Dead<'a> {
@@ -150,7 +150,7 @@ pub(in crate::verify::check) fn contradiction(
     reduction: &Reduction,
 ) -> Option<String> {
     rules.dead.as_ref()?;
-    let why = if !rules.has_ordinary_steps() {
+    let why = if rules.network.is_fifo() || rules.timing != Timing::Asynchronous {
         "on a FIFO network or with synchronous timing, where later messages or time wait for them"
     } else if conditions.properties.iter().any(|kind| kind.is_liveness()) {
         "in a system with a liveness property, where delivering them is a step that fairness requires"

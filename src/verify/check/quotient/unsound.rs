@@ -9,7 +9,7 @@ use super::ledger::Breach;
 use crate::check::hash::Set;
 use crate::check::interned::Interned;
 use crate::check::judge::Judge;
-use crate::check::refused::refuse;
+use crate::check::refused::{refuse, refuse_after};
 use crate::check::source::{Drops, Item, NumberedStep, Numbers, Part, Reduction, Source};
 use crate::system::{Cells, DeadMessages, Kind, Standing, Step};
 use std::collections::VecDeque;
@@ -59,7 +59,7 @@ pub(super) fn explain(source: &dyn Source, breach: Breach) -> ! {
             "the last step revives it, and another run drops it in the same state of the receiver",
         ),
     };
-    refuse(format!("`dead_messages` is unsound: {dead}, but {what}"), format!("{last}:\n{}", source.trace(&run)));
+    refuse_after(format!("`dead_messages` is unsound: {dead}, but {what}"), &format!("{last}:"), source.trace(&run));
 }
 
 /// Refuses the system if the run that decides a property does so only because dead messages were hidden from it.
@@ -75,7 +75,7 @@ pub(in crate::verify::check) fn confirm(source: &dyn Source, property: usize, ru
     if source.holds(property, &state) != Ok(*kind == Kind::Sometimes) {
         let name = conditions.name(property);
         let why = format!("{name} gives a different result without the dead messages: remove .dead_messages");
-        refuse(why, format!("after this run:\n{}", source.trace(run)));
+        refuse_after(why, "after this run:", source.trace(run));
     }
 }
 
@@ -105,7 +105,7 @@ impl<'a> Search<'a> {
 
     fn witness(&mut self) -> Option<Witness> {
         let (source, conditions) = (self.source, self.source.conditions());
-        let (rules, mut judge) = (source.rules(), Judge::new(&conditions));
+        let (rules, mut judge) = (source.rules(), Judge::new(&conditions, source.rules().processes));
         let initial = rules.initial(&mut self.cells);
         let mut seen = Set::from_iter([self.class(&initial)]);
         let (mut open, mut elsewhere) = (VecDeque::from([(0, initial)]), None);
