@@ -1,7 +1,8 @@
 //! Raft's safety properties, named as in the paper, and reachability properties that show they do not hold vacuously.
 //!
 //! Every message that a server has sent stays in the modeled network. A property that relates two points in time, such
-//! as "no server votes twice in a term", can therefore be checked on a single state.
+//! as "no server votes twice in a term", can therefore be checked on a single state. A system that drops dead messages
+//! checks such a property on the remaining ones.
 
 use super::answers::{self, Answers};
 use super::{Journal, Known, Server};
@@ -21,9 +22,9 @@ pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
 pub fn safe_elections<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .always("election safety")
-        .everything(|view| one_per_key(leaders(view)))
+        .everything(|view| is_function(leaders(view)))
         .always("one vote per term")
-        .everything(|view| one_per_key(votes(view)))
+        .everything(|view| is_function(votes(view)))
         .always("leader append-only")
         .everything(leaders_append_only)
 }
@@ -60,16 +61,17 @@ fn of_what_is_committed() -> [Named; 3] {
     ]
 }
 
-/// Returns whether no key is paired with two different servers. It runs in every state, on a few distinct keys.
-fn one_per_key<K: PartialEq>(mut pairs: impl Iterator<Item = (K, Id)>) -> bool {
-    let mut seen: Vec<(K, Id)> = Vec::with_capacity(16);
-    pairs.all(|(key, id)| match seen.iter().find(|(other, _)| *other == key) {
-        Some((_, first)) => *first == id,
-        None => {
-            seen.push((key, id));
-            true
+/// Returns `true` if no key has two different values.
+fn is_function<K: PartialEq>(pairs: impl Iterator<Item = (K, Id)>) -> bool {
+    let mut known: Vec<(K, Id)> = Vec::with_capacity(16);
+    for (key, value) in pairs {
+        match known.iter().find(|(other, _)| *other == key) {
+            Some((_, other)) if *other != value => return false,
+            Some(_) => {}
+            None => known.push((key, value)),
         }
-    })
+    }
+    true
 }
 
 /// Who leads each term, or has led it and said so.

@@ -50,9 +50,9 @@ struct Planned {
 }
 
 impl<'a> Direct<'a> {
-    /// Returns `None` if the steps of a system with these rules are not local.
+    /// Returns `None` if the steps of a system with these rules are not local. Dropping dead messages is not.
     pub fn new(rules: &'a Rules) -> Option<Self> {
-        (rules.has_local_steps() && rules.processes <= PROCESSES_MAX).then(|| Direct {
+        (rules.has_local_steps() && rules.dead.is_none() && rules.processes <= PROCESSES_MAX).then(|| Direct {
             moves: Moves::new(rules),
             processes: rules.processes,
             is_set: rules.network.is_set(),

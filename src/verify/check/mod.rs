@@ -38,8 +38,8 @@
 //! [`System::fairness`](crate::system::System::fairness).
 //!
 //! With [interchangeable] processes or a [normal form], each state is replaced by its class representative, and the
-//! declaration is validated on every state. A counterexample is then rebuilt from the initial state, so it is a run of
-//! the unreduced system.
+//! declaration is validated during the search. A counterexample is then rebuilt from the initial state, so it is a run
+//! of the unreduced system. The same holds where [dead messages](crate::system::System::dead_messages) are dropped.
 //!
 //! Counts, verdicts and counterexamples do not depend on threads, hash seeds or build flags. A search that finds a
 //! violation finishes its breadth-first level, and reports the shortest counterexample that is least in step order.
@@ -498,6 +498,7 @@ impl Findings<'_> {
         let decided = self.explored.shares.iter().filter_map(|share| share.decided[index].as_ref());
         let targets = decided.filter(|(at, _)| *at == level).flat_map(|(_, places)| places.iter().copied());
         let run = paths::shortest_run(self.source, self.explored, level, targets);
+        quotient::confirm(self.source, index, &run);
         let mut trace = self.source.trace(&run);
         let is_of_panics = index == self.source.conditions().properties.len();
         if let Some(panic) = is_of_panics.then(|| self.panic_after(&run)).flatten() {

@@ -3,6 +3,7 @@
 //! Any search thread may find a false declaration, deep in its call stack. The error therefore unwinds to the caller of
 //! the check, bypassing the code that would report a panic as a violation.
 
+use crate::system::Trace;
 use std::any::Any;
 use std::error::Error;
 use std::fmt;
@@ -16,6 +17,8 @@ pub struct Refused {
     pub why: String,
     /// An example, in several lines; empty where none is needed.
     pub shown: String,
+    /// A run that shows why a declaration is false, if there is one.
+    pub trace: Option<Box<Trace>>,
 }
 
 impl Error for Refused {}
@@ -23,14 +26,22 @@ impl Error for Refused {}
 impl fmt::Display for Refused {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.why)?;
-        if self.shown.is_empty() { Ok(()) } else { write!(f, "\n{}", self.shown) }
+        if !self.shown.is_empty() {
+            write!(f, "\n{}", self.shown)?;
+        }
+        self.trace.iter().try_for_each(|trace| write!(f, "\n{}", trace.to_string().trim_end()))
     }
 }
 
 /// Ends the check with a refusal.
 pub(super) fn refuse(why: impl Into<String>, shown: impl Into<String>) -> ! {
     // This is no panic, so nothing is printed: the caller of the check gets the reason.
-    resume_unwind(Box::new(Refused { why: why.into(), shown: shown.into() }))
+    resume_unwind(Box::new(Refused { why: why.into(), shown: shown.into(), trace: None }))
+}
+
+/// Ends the check with a refusal, and the run that shows its reason.
+pub(super) fn refuse_after(why: String, shown: &str, trace: Trace) -> ! {
+    resume_unwind(Box::new(Refused { why, shown: shown.to_string(), trace: Some(Box::new(trace)) }))
 }
 
 /// Runs a check that may be refused.

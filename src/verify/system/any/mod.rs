@@ -13,6 +13,7 @@ mod cells;
 mod checkers;
 mod digested;
 mod model;
+mod parameters;
 mod recent;
 mod scoped;
 mod value;
@@ -21,6 +22,7 @@ mod value;
 pub use actor::AnyActor;
 pub use checkers::StaterightChecker;
 pub use model::{AnyState, AnyStep, AnySystem};
+pub use parameters::{Parameter, ResizeError};
 
 /// A type-erased value. Clones share the value.
 #[cfg(feature = "runtime")]
@@ -28,7 +30,7 @@ pub type AnyData = value::Value;
 
 pub(crate) use behaviour::{Behaviour, Chosen, Item, Reduced, Seen, Untyped};
 pub(crate) use cells::in_words;
-pub(crate) use value::Content;
+pub(crate) use value::{Content, known};
 
 #[cfg(doc)]
 use super::System;

@@ -1,0 +1,117 @@
+//! Reads the TLC runs and pinned counts in `manifest.toml`.
+
+use super::error::{Error, or_panic};
+use super::source::{File, Source};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The TLC runs of all manifests.
+#[derive(Clone, Debug)]
+pub struct Manifest {
+    pub(super) runs: Vec<Run>,
+    actions: BTreeMap<String, Vec<String>>,
+}
+
+/// The parts of a TLC run that conformance checking needs. The rest is for TLC.
+#[derive(Clone, Debug)]
+pub struct Run {
+    /// The specification, without ".tla".
+    pub spec: String,
+    /// The name of the run.
+    pub config: String,
+    /// The constants, as TLA+ expressions.
+    pub constants: BTreeMap<String, String>,
+    /// The number of distinct states that TLC finds, if the run has no violation.
+    pub distinct: Option<u64>,
+    /// The number of specification states that the actors reach with the same constants.
+    pub mapped_states: Option<u64>,
+}
+
+/// The table of a specification: what its runs have in common, and each run.
+#[derive(Deserialize)]
+struct SpecificationTable {
+    actions: Option<Vec<String>>,
+    #[serde(default)]
+    constants: BTreeMap<String, toml::Value>,
+    #[serde(default)]
+    run: BTreeMap<String, RunTable>,
+}
+
+#[derive(Deserialize)]
+struct RunTable {
+    #[serde(default)]
+    constants: BTreeMap<String, toml::Value>,
+    distinct: Option<u64>,
+    mapped_states: Option<u64>,
+}
+
+impl Manifest {
+    /// Reads the manifests in `tla/` and its subdirectories.
+    ///
+    /// # Panics
+    ///
+    /// Panics if a manifest is malformed.
+    #[track_caller]
+    pub fn read() -> Self {
+        or_panic(Manifest::of(&Source::Default))
+    }
+
+    fn of(source: &Source) -> Result<Self, Error> {
+        let mut manifest = Manifest { runs: Vec::new(), actions: BTreeMap::new() };
+        for File { place, text } in source.files("manifest.toml")? {
+            let tables: BTreeMap<String, SpecificationTable> = toml::from_str(&text).map_err(|error| {
+                let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
+                Error::new(format!("{place}:{}: {}", before.matches('\n').count() + 1, error.message()))
+            })?;
+            tables.into_iter().for_each(|(spec, table)| manifest.add(&spec, table));
+        }
+        Ok(manifest)
+    }
+
+    /// Reads the run named `config` from the manifests of `source`.
+    pub(super) fn find(source: &Source, config: &str) -> Result<Run, Error> {
+        let run = Manifest::of(source)?.runs.into_iter().find(|run| run.config == config);
+        run.ok_or_else(|| Error::new(format!("no manifest has a run {config} in {}", source.place())))
+    }
+
+    fn add(&mut self, spec: &str, table: SpecificationTable) {
+        let in_tla = |(name, value): (&String, &toml::Value)| match value {
+            toml::Value::String(text) => (name.clone(), text.clone()),
+            toml::Value::Boolean(value) => (name.clone(), value.to_string().to_uppercase()),
+            value => (name.clone(), value.to_string()),
+        };
+        let runs = table.run.into_iter().map(|(config, run)| Run {
+            spec: spec.to_string(),
+            config,
+            constants: table.constants.iter().chain(&run.constants).map(in_tla).collect(),
+            distinct: run.distinct,
+            mapped_states: run.mapped_states,
+        });
+        self.runs.extend(runs);
+        self.actions.extend(table.actions.map(|actions| (spec.to_string(), actions)));
+    }
+
+    /// Returns the run named `config`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if there is no such run.
+    pub fn run(&self, config: &str) -> &Run {
+        let run = self.runs.iter().find(|run| run.config == config);
+        run.unwrap_or_else(|| panic!("no manifest has a run {config}"))
+    }
+
+    /// Returns the actions of `spec`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if no manifest lists them.
+    pub fn actions(&self, spec: &str) -> &[String] {
+        self.actions.get(spec).unwrap_or_else(|| panic!("no manifest lists the actions of {spec}"))
+    }
+
+    /// Returns the runs that have a conformance instance.
+    pub fn mapped(&self) -> impl Iterator<Item = &Run> {
+        self.runs.iter().filter(|run| run.mapped_states.is_some())
+    }
+}
