@@ -2,6 +2,7 @@
 
 mod joined;
 mod json;
+mod schedule;
 mod table;
 
 use crate::args::{self, Effort};
@@ -12,6 +13,7 @@ use crate::output::Output;
 use crate::search::Search;
 use crate::select::{self, Chosen};
 pub use json::Row;
+use schedule::Schedule;
 use std::num::NonZeroUsize;
 use synod::check::{Report, Walks};
 use synod_testkit::Algorithm;
@@ -57,29 +59,32 @@ pub fn run(
     let search = Search::new(&effort(args), interrupt, out)?;
     let table = (!args.json).then(|| table::Table::begin(&wanted, out));
     let (mut done, mut refused) = (Vec::new(), Vec::new());
-    for (place, chosen) in wanted.iter().enumerate() {
-        if interrupt.has_come() || !out.is_read() {
-            break;
-        }
-        let checked = match check(*chosen, walks, &search) {
-            Ok(checked) => checked,
-            Err(refusal) => {
-                refusal.tell(out);
-                refused.push(chosen.title());
-                continue;
+    std::thread::scope(|scope| {
+        let mut schedule = Schedule::new(scope, &wanted, search.options(), schedule::width(&effort(args)));
+        for (place, chosen) in wanted.iter().enumerate() {
+            if interrupt.has_come() || !out.is_read() {
+                break;
             }
-        };
-        match &table {
-            Some(table) => table.row(&checked, out),
-            None => {
-                let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
-                let command = format!("check {}", args.walking.whole());
-                let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
-                out.json(&Row::new(&checked, origin));
+            let checked = match check(place, *chosen, walks, &search, &mut schedule) {
+                Ok(checked) => checked,
+                Err(refusal) => {
+                    refusal.tell(out);
+                    refused.push(chosen.title());
+                    continue;
+                }
+            };
+            match &table {
+                Some(table) => table.row(&checked, out),
+                None => {
+                    let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
+                    let command = format!("check {}", args.walking.whole());
+                    let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
+                    out.json(&Row::new(&checked, origin));
+                }
             }
+            done.push(checked);
         }
-        done.push(checked);
-    }
+    });
     let others = Others { left: names(&wanted[done.len() + refused.len()..]), skipped: names(&skipped), refused };
     match table {
         Some(table) => table.end(&done, &others, out),
@@ -94,12 +99,21 @@ fn effort(args: &args::Check) -> Effort {
     Effort { threads: if walks { Some(NonZeroUsize::MIN) } else { args.effort.threads }, ..args.effort.clone() }
 }
 
-fn check<'a>(chosen: Chosen<'a>, walks: Option<Walks>, search: &Search) -> Result<Checked<'a>, Refusal> {
+fn check<'a>(
+    place: usize,
+    chosen: Chosen<'a>,
+    walks: Option<Walks>,
+    search: &Search,
+    schedule: &mut Schedule<'_, '_>,
+) -> Result<Checked<'a>, Refusal> {
     let (name, case) = (chosen.title(), chosen.case);
-    let report = search.run(&name, case.states(), |options| match walks {
-        Some(walks) => case.walk(options, walks),
-        None => case.try_check(options),
-    })?;
+    let report = match schedule.take(place) {
+        Some((progress, wait)) => Search::watch(&name, case.states(), &progress, wait),
+        None => search.run(&name, case.states(), |options| match walks {
+            Some(walks) => case.walk(options, walks),
+            None => case.try_check(options),
+        }),
+    }?;
     let judgement = match &report.walked {
         Some(walked) => crate::walks::judge(case, &report, walked),
         None => judge(case, &report),

@@ -43,7 +43,22 @@ impl Search {
     ) -> Result<Report, Refusal> {
         let progress = Arc::new(Progress::default());
         let options = Options { progress: Some(progress.clone()), ..self.options.clone() };
-        let found = progress::show_while(title, states, &progress, || search(&options));
+        Search::watch(title, states, &progress, || search(&options))
+    }
+
+    /// Returns the options of each search.
+    pub fn options(&self) -> &Options {
+        &self.options
+    }
+
+    /// Like [`Search::run`], for a search that has its options already and reports to `progress`.
+    pub fn watch(
+        title: &str,
+        states: Option<u64>,
+        progress: &Progress,
+        search: impl FnOnce() -> Result<Report, Refused>,
+    ) -> Result<Report, Refusal> {
+        let found = progress::show_while(title, states, progress, search);
         found.map_err(|refused| {
             let why = if refused.trace.is_some() { refused.to_string() } else { refused.why };
             Refusal(format!("{title} cannot be checked: {why}"))

@@ -189,7 +189,8 @@ impl<'a> Expander<'a> {
     /// successor is the current state. Returns the number of steps, and whether the state is quiescent.
     pub fn expand(&mut self, mut found: impl FnMut(&NumberedStep, &Row)) -> (u64, bool) {
         let (mut mail, mut steps) = self.spare.take().unwrap_or_default();
-        let result = self.expand_into(&mut mail, |step, fate| steps.extend((fate == Fate::Written).then(|| step.clone())));
+        let result =
+            self.expand_into(&mut mail, |step, fate| steps.extend((fate == Fate::Written).then(|| step.clone())));
         for (index, step) in steps.drain(..).enumerate() {
             self.row.read(mail.row(index).iter().copied());
             found(&step, &self.row);
@@ -228,7 +229,12 @@ impl<'a> Expander<'a> {
     }
 
     /// Performs the steps that the fast path has planned.
-    fn expand_directly(&mut self, steps: usize, mail: &mut Mail, mut note: impl FnMut(&NumberedStep, Fate)) -> (u64, bool) {
+    fn expand_directly(
+        &mut self,
+        steps: usize,
+        mail: &mut Mail,
+        mut note: impl FnMut(&NumberedStep, Fate),
+    ) -> (u64, bool) {
         let Expander { direct, cells, codec, judge, next, quotient, .. } = self;
         let direct = direct.as_ref().expect("it has planned the steps");
         let (mut taken, mut quiescent) = (0, true);

@@ -122,7 +122,14 @@ impl<'a> Moves<'a> {
     /// Returns the indices of the moves of `owner` in the current state, whose row is `row`. `process` is the number of
     /// the owner or of its receiver, or zero if there is none.
     #[inline(always)]
-    pub fn of(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context, owner: Owner, process: Word) -> Range<u32> {
+    pub fn of(
+        &mut self,
+        cells: &mut Interned<'a>,
+        row: &[Word],
+        context: Context,
+        owner: Owner,
+        process: Word,
+    ) -> Range<u32> {
         let (kind, which) = match owner {
             Owner::Message(envelope) => (0, envelope),
             Owner::Lie(envelope) => (1, envelope),
@@ -204,7 +211,8 @@ impl<'a> Moves<'a> {
             Owner::Network => unreachable!("no process reacts to a partition"),
         });
         let is_set = rules.network.is_set();
-        let has_left = |id: usize| matches!(cells.standing(&next.processes[id]), Standing::Stopped | Standing::Byzantine);
+        let has_left =
+            |id: usize| matches!(cells.standing(&next.processes[id]), Standing::Stopped | Standing::Byzantine);
         let is_wide = |number: &u32| *number >= u32::from(LARGE);
         Move {
             step: enabled.step.clone(),

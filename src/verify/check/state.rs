@@ -142,8 +142,8 @@ fn read(row: &mut &[Word]) -> u32 {
     }
 }
 
-/// The faults so far, as a row has them. Most are zero: a word says which bytes are not, and only those follow, two to a
-/// word.
+/// The faults so far, as a row has them. Most are zero: a word says which bytes are not, and only those follow, two to
+/// a word.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct SpentWords {
     present: u8,

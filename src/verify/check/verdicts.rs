@@ -89,7 +89,8 @@ impl Verdicts {
             self.count = 0;
             return;
         }
-        let larger = Verdicts { count: self.count, ..Self::with_capacity(self.processes, self.width, self.capacity * 2) };
+        let larger =
+            Verdicts { count: self.count, ..Self::with_capacity(self.processes, self.width, self.capacity * 2) };
         let old = std::mem::replace(self, larger);
         for entry in old.cells.chunks(old.width).filter(|entry| entry[0] != EMPTY) {
             let (Ok(place) | Err(place)) = self.find(&entry[..old.processes]);
@@ -117,7 +118,8 @@ mod tests {
     #[test]
     fn verdicts_are_kept_apart_through_every_growth() {
         let mut verdicts = Verdicts::new(2, 40);
-        let expected = |number: u32, condition: usize| [None, Some(false), Some(true)][(number as usize + condition) % 3];
+        let expected =
+            |number: u32, condition: usize| [None, Some(false), Some(true)][(number as usize + condition) % 3];
         let all = || (0..500).flat_map(|number| (0..40).map(move |condition| (number, condition)));
         for (number, condition) in all() {
             let processes = [number % 7, number / 7];

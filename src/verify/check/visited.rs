@@ -171,7 +171,12 @@ impl Visited {
     pub fn insert_piece(&self, thread: usize, mail: &Mail, rows: Range<usize>) {
         debug_assert!(rows.len() <= PIECE);
         let mut new = 0;
-        self.sift(mail, rows, |_, _| {}, |index, hash| new += usize::from(self.insert(thread, hash, mail.row(index)).1));
+        self.sift(
+            mail,
+            rows,
+            |_, _| {},
+            |index, hash| new += usize::from(self.insert(thread, hash, mail.row(index)).1),
+        );
         self.count.0.fetch_add(new, Ordering::Relaxed);
     }
 
@@ -187,7 +192,13 @@ impl Visited {
     /// Calls `known` with the index and the place of most rows that are in the set, and `other` with the index and the
     /// hash of all other rows.
     #[inline]
-    fn sift(&self, mail: &Mail, rows: Range<usize>, mut known: impl FnMut(usize, Place), mut other: impl FnMut(usize, u64)) {
+    fn sift(
+        &self,
+        mail: &Mail,
+        rows: Range<usize>,
+        mut known: impl FnMut(usize, Place),
+        mut other: impl FnMut(usize, u64),
+    ) {
         let (slots, mask) = (&*self.table.0, self.table.mask());
         let (mut hashes, mut entries) = ([0; BATCH], [0; BATCH]);
         // The rows of the batch whose tag was found, and the rest.
