@@ -2,7 +2,8 @@
 //! counts.
 //!
 //! The sides run alternately, and the median of five runs is printed. The counts must be equal. Baselines that take
-//! stateright minutes are recorded with their date; `--anew` measures them again.
+//! stateright minutes are recorded with their date; `--anew` measures them again. With `--quick`, the output is the
+//! table in `docs/performance.md`: the smaller examples, on one thread.
 
 #[path = "../measure.rs"]
 mod measure;
@@ -89,15 +90,18 @@ fn main() {
         return measure::measured(|| counts(words));
     }
     let is_said = |flag| arguments.iter().any(|argument| argument == flag);
-    println!("{:<30}{:<28}{:>9}{:>9}{:>14}{:>10}{:>9}", "", "", "CPU s", "wall s", "generated/s", "B/state", "ratio");
-    for row in ROWS.iter().filter(|row| row.quick || !is_said("--quick")) {
-        compare(row, is_said("--anew"));
+    let quick = is_said("--quick");
+    println!("| example | checker | states | generated | CPU s | wall s | B/state | speedup |");
+    println!("| --- | --- | --- | --- | --- | --- | --- | --- |");
+    for row in ROWS.iter().filter(|row| row.quick || !quick) {
+        compare(row, quick, is_said("--anew"));
     }
 }
 
-fn compare(row: &Row, anew: bool) {
+fn compare(row: &Row, one_thread: bool, anew: bool) {
     let recorded = row.recorded.as_ref().filter(|_| !anew);
-    let mut sides: Vec<(String, Vec<Cost>)> = row.engine.iter().map(|words| (words.to_string(), Vec::new())).collect();
+    let engine = row.engine.iter().filter(|words| !(one_thread && words.ends_with("two-threads")));
+    let mut sides: Vec<(String, Vec<Cost>)> = engine.map(|words| (words.to_string(), Vec::new())).collect();
     if recorded.is_none() {
         sides.insert(0, (row.stateright.to_string(), Vec::new()));
     }
@@ -118,16 +122,27 @@ fn compare(row: &Row, anew: bool) {
 fn tell(row: &Row, costs: &[(String, Cost)]) {
     let name = row.name;
     let stateright = costs[0].1;
-    for (words, cost) in costs {
+    for (side, (words, cost)) in costs.iter().enumerate() {
+        let checker = if side == 0 { "stateright" } else { "Synod" };
+        let (_, settings) = words.split_once(' ').expect("the system is followed by settings");
         let wall = if cost.wall.is_nan() { String::new() } else { format!("{:.2}", cost.wall) };
         println!(
-            "{name:<30}{words:<28}{:>9.2}{wall:>9}{:>14.0}{:>10.0}{:>8.1}x",
+            "| {name} | {checker}, {settings} | {} | {} | {:.2} | {wall} | {:.0} | {:.1} × |",
+            grouped(cost.unique),
+            grouped(cost.generated),
             cost.seconds,
-            cost.generated / cost.seconds,
             cost.bytes / cost.unique,
             stateright.seconds / cost.seconds
         );
         assert!(row.conflated || cost.unique == stateright.unique, "{name}: {words} finds other states");
+    }
+}
+
+/// Returns a count with commas between its thousands.
+fn grouped(count: f64) -> String {
+    match count as u64 {
+        small @ ..1000 => small.to_string(),
+        large => format!("{},{:03}", grouped((large / 1000) as f64), large % 1000),
     }
 }
 

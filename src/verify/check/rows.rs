@@ -1,7 +1,7 @@
 //! Rows: states encoded as sequences of small integers, packed four to a machine word.
 
 use super::hash;
-use std::ops::{Deref, DerefMut};
+use std::ops::Deref;
 
 /// An element of a row. Numbers below 2^16 - 1 take one word each, and systems seldom have more cells.
 pub(super) type Word = u16;
@@ -55,14 +55,6 @@ impl Deref for Row {
     }
 }
 
-impl DerefMut for Row {
-    #[inline]
-    fn deref_mut(&mut self) -> &mut [Word] {
-        let (words, rest) = self.all().split_first_mut().expect("a row has its length");
-        &mut rest[..usize::from(*words)]
-    }
-}
-
 impl Row {
     /// Returns the hash of the row for this seed.
     pub fn hashed(&self, seed: u64) -> u64 {
@@ -71,11 +63,6 @@ impl Row {
 
     pub fn quads(&self) -> &[Quad] {
         &self.quads
-    }
-
-    /// Returns the length, the words, and the padding.
-    fn all(&mut self) -> &mut [Word] {
-        bytemuck::cast_slice_mut(&mut self.quads)
     }
 
     /// Replaces the row by the one with these quads.
@@ -91,11 +78,6 @@ impl Row {
         self.quads.clone_from(&other.quads);
     }
 
-    pub fn clear(&mut self) {
-        self.quads.clear();
-        self.quads.push(0);
-    }
-
     /// Replaces the row by one of this many zeros, and returns its words.
     ///
     /// # Panics
@@ -106,37 +88,9 @@ impl Row {
         assert_fits(words);
         self.quads.clear();
         self.quads.resize(words / WORDS + 1, 0);
-        let all = self.all();
+        let all: &mut [Word] = bytemuck::cast_slice_mut(&mut self.quads);
         all[0] = words as Word;
         &mut all[1..=words]
-    }
-
-    /// Makes the row this long; new words are zero.
-    ///
-    /// # Panics
-    ///
-    /// When the row becomes too long.
-    pub fn lengthen(&mut self, words: usize) {
-        assert_fits(words);
-        debug_assert!(self.len() <= words);
-        self.quads.resize(words / WORDS + 1, 0);
-        self.all()[0] = words as Word;
-    }
-
-    #[inline]
-    pub fn push(&mut self, word: Word) {
-        let place = self.len();
-        self.lengthen(place + 1);
-        self[place] = word;
-    }
-
-    /// Adds words at the end.
-    pub fn extend(&mut self, words: impl ExactSizeIterator<Item = Word>) {
-        let place = self.len();
-        self.lengthen(place + words.len());
-        for (to, word) in self[place..].iter_mut().zip(words) {
-            *to = word;
-        }
     }
 }
 
@@ -229,7 +183,7 @@ impl Mail {
 impl From<Vec<Word>> for Row {
     fn from(words: Vec<Word>) -> Self {
         let mut row = Row::default();
-        row.extend(words.into_iter());
+        row.reset(words.len()).copy_from_slice(&words);
         row
     }
 }
@@ -237,7 +191,6 @@ impl From<Vec<Word>> for Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::random::Random;
 
     #[test]
     fn rows_come_out_of_quads_as_they_went_in() {
@@ -263,34 +216,6 @@ mod tests {
             mail.push(&row);
             assert_eq!([mail.row(2 * length), mail.row(2 * length + 1)], [row.quads(); 2]);
             assert_eq!((mail.len(), mail.last()), (2 * length + 2, &*row));
-        }
-    }
-
-    #[test]
-    fn rows_change_as_vectors_do_and_are_equal_when_their_words_are() {
-        let mut random = Random::new(3);
-        let (mut changed, mut words) = (Row::default(), Vec::new());
-        for _ in 0..10_000 {
-            let word = random.below(9) as Word;
-            match random.below(5) {
-                0 if words.len() > 20 => {
-                    changed.reset(word.into());
-                    words = vec![0; word.into()];
-                }
-                2 if words.len() > 30 => {
-                    changed.clear();
-                    words.clear();
-                }
-                3 => {
-                    changed.lengthen(words.len() + 2);
-                    words.extend([0, 0]);
-                }
-                _ => {
-                    changed.push(word);
-                    words.push(word);
-                }
-            }
-            assert_eq!(changed, Row::from(words.clone()));
         }
     }
 }
