@@ -116,12 +116,13 @@ impl Case {
     ///
     /// Fails if the system does not accept the values.
     pub fn resize(&self, values: &[(&str, usize)]) -> Result<Self, ResizeError> {
-        Ok(Case { system: self.system.resize(values)?, ..*self })
+        let case = Case { system: self.system.resize(values)?, ..*self };
+        Ok(if case.system.is_resized() { Case { unique: u64::MAX, orbits: None, ..case } } else { case })
     }
 
-    /// Returns the expected number of states, or `None` if it is not pinned, or the system is endless or resized.
+    /// Returns the expected number of states, or `None` if it is not pinned or the system is endless.
     pub fn states(&self) -> Option<u64> {
-        (!self.endless && self.unique != u64::MAX && !self.system.is_resized()).then_some(self.unique)
+        (!self.endless && self.unique != u64::MAX).then_some(self.unique)
     }
 
     /// Returns `true` if a violation found by simulation is consistent with the expectation. In a system that expects a

@@ -1,6 +1,6 @@
 //! Assembles a program from algorithms, the built-in commands and the program's own commands.
 
-use crate::args::{Command, Trace};
+use crate::args::Command;
 use crate::catalog::{self, Catalog};
 use crate::{Algorithm, Exit, Output, Refusal, panics, validate};
 use clap::{ArgMatches, FromArgMatches, Subcommand};
@@ -252,7 +252,7 @@ fn parse<C: FromArgMatches>(matches: &ArgMatches) -> Result<C, Refusal> {
 fn needs_mutants(command: &Command) -> bool {
     match command {
         Command::Mutants(args) => !args.generated,
-        Command::Trace(Trace { mutant, .. }) => mutant.is_some(),
+        Command::Trace(args) => args.mutant.is_some(),
         _ => false,
     }
 }

@@ -17,6 +17,9 @@ pub fn judge(case: &Case, report: &Report, walked: &Walked) -> Judgement {
             judgement(Exit::NotSo, format!("it has more states than the expected {}", grouped(case.unique)))
         }
         (None, _) => Judgement { exit: Exit::Incomplete, words: format!("incomplete: {seen}") },
+        (Some(first), _) if case.system.is_resized() => {
+            judgement(Exit::Incomplete, format!("violated: {}", violation(first)))
+        }
         (Some(_), Expectation::Violated { property, steps }) if report.violates(property, steps) => {
             judgement(Exit::Incomplete, found_as_expected(case.expects))
         }

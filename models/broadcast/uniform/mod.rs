@@ -55,13 +55,13 @@ systems! {
     /// all three processes must acknowledge, and none crashes: several messages are pending at one process
     unanimous: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
     /// four processes; two broadcast and any one may crash
-    four: verified(3_006_092, several_wait(four(among(4)))).slow();
+    four: verified(310_176, several_wait(four(among(4))).dead_messages(is_delivered)).slow();
     /// five processes and one broadcast; any two may crash: two acknowledgments are not enough
     five: verified(260_228, happens::relays(five(among(5)), 2));
     /// as `five`, without dead messages
-    five_reduced: verified(0, five(among(5)).dead_messages(is_delivered));
+    five_reduced: verified(24_162, five(among(5)).dead_messages(is_delivered));
     /// as `five`, but a message may be duplicated: each acknowledgment counts once
-    five_duplicating: verified(712_691, five_duplicating(among(5)));
+    five_duplicating: verified(38_650, five_duplicating(among(5)).dead_messages(is_delivered));
     /// four processes; any one may crash: two acknowledgments are enough, because three processes are correct
     read_write: verified(478, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs

@@ -15,7 +15,7 @@ const SIZES: [Parameter; 4] = [
 
 systems! {
     /// the ballots are dealt to the proposers in turn, each with its own value; unlimited loss and duplication
-    cluster: resizable(0, SIZES, cluster);
+    cluster: resizable(14_254, SIZES, cluster);
 }
 
 fn cluster([acceptors, ballots, proposers, crashes]: [usize; 4]) -> System<Paxos<Value, Majority>, Decisions> {

@@ -13,7 +13,7 @@ const SIZES: [Parameter; 4] = [
 
 systems! {
     /// one leader per term, and commands that are proposed to the first; each timer fires once (candidates: 0, 1, 2)
-    cluster: resizable(0, SIZES, cluster);
+    cluster: resizable(70_411, SIZES, cluster);
 }
 
 fn cluster([count, terms, commands, crashes]: [usize; 4]) -> System<Server, Answers> {
@@ -28,7 +28,7 @@ fn cluster([count, terms, commands, crashes]: [usize; 4]) -> System<Server, Answ
 }
 
 /// Returns `true` for a message of an earlier term, and for a response that tells the server nothing new.
-pub(super) fn is_obsolete(state: &Known, sent: &Envelope<MessageOf<Journal>>) -> bool {
+fn is_obsolete(state: &Known, sent: &Envelope<MessageOf<Journal>>) -> bool {
     let matched = || match &state.role {
         Role::Leader { followers, .. } => followers.get(&sent.from).map(|progress| progress.matched),
         _ => None,

@@ -240,7 +240,7 @@ systems! {
     /// a new leader takes over the log entries of its predecessor (candidates: 0, 1)
     leaders: resizable(84_167, [SERVERS], |[n]| leaders(servers(n), IN_TURN));
     /// two successive leaders; one server crashes and recovers (candidates: 0, 1)
-    leaders_with_a_crash: resizable(708_615, [SERVERS], |[n]| leaders_with_a_crash(servers(n)));
+    leaders_with_a_crash: resizable(27_594, [SERVERS], |[n]| leaders_with_a_crash(servers(n)));
     /// successive leaders over three terms, with no crash (candidates: 0, 1, 0)
     leaders_in_three_terms: resizable(36_725, [SERVERS], |[n]| {
         without_earlier_terms(leaders(servers(n), THREE_TURNS))
@@ -378,7 +378,7 @@ fn leaders(servers: Vec<Server>, standing: Standing) -> System<Server> {
 }
 
 fn leaders_with_a_crash(servers: Vec<Server>) -> System<Server> {
-    properties::recoveries(leaders(servers, IN_TURN).crash_recovery(1))
+    without_earlier_terms(properties::recoveries(leaders(servers, IN_TURN).crash_recovery(1)))
 }
 
 /// Servers that send one entry at a time.

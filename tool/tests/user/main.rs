@@ -2,6 +2,7 @@
 
 mod commands;
 mod conformance;
+mod parameters;
 mod tlc;
 
 use synod::broadcast::Broadcast;
