@@ -81,7 +81,8 @@ const STATES_MAX: u64 = 100_000;
 
 /// The two largest systems of an algorithm that all explorers explore completely, and find to be the same.
 fn compared(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
-    let assumes_nothing = |case: &&Case| !case.system.assumptions().iter().any(|line| line.contains("normal form"));
+    let reduces = |line: &String| line.contains("normal form") || line.contains("dead messages");
+    let assumes_nothing = |case: &&Case| !case.system.assumptions().iter().any(reduces);
     let is_whole = |case: &&Case| case.expects == Expectation::Verified && case.orbits.is_none() && !case.slow;
     let of_states = |case: &&Case| !case.system.properties().iter().any(|(_, kind)| kind.is_liveness());
     let systems = algorithm.systems.iter().filter(is_whole).filter(of_states).filter(assumes_nothing);

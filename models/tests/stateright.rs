@@ -46,7 +46,8 @@ fn systems() -> Vec<(String, Case)> {
 /// Whether a search finds all states: those of systems that are verified, and of those in which a property of whole
 /// runs is violated, which is known when all states are found. But stateright takes no states for one another.
 fn is_explored_wholly(case: &Case) -> bool {
-    let in_normal_form = case.system.assumptions().iter().any(|line| line.contains("normal form"));
+    let reduces = |line: &String| line.contains("normal form") || line.contains("dead messages");
+    let in_normal_form = case.system.assumptions().iter().any(reduces);
     let in_classes = case.orbits.is_some();
     let of_whole_runs = |violated| {
         let mut properties = case.system.properties().into_iter();

@@ -52,7 +52,8 @@ fn a_dropped_message_must_stay_dead_after_a_restart() {
     };
     check(&restarting(true)).verified();
     let refusal = check(&restarting(false)).try_run().expect_err("the epoch is forgotten");
-    let why = "`dead_messages` is unsound: (1, 0) from p0 to p1 is declared dead, but it is alive again after p1 restarts";
+    let why =
+        "`dead_messages` is unsound: (1, 0) from p0 to p1 is declared dead, but it is alive again after p1 restarts";
     assert_eq!(refusal.why.replace("(1, 1)", "(1, 0)"), why);
     assert_eq!(refusal.trace.unwrap().steps.last().unwrap().kind, "recover");
 }

@@ -105,7 +105,8 @@ fn symmetry_counts_the_same_states_and_refuses_the_same_declarations() {
         let random = &mut Random::new(seed);
         for system in environments(&Epochs::new(3, table(random)), 1) {
             let (phase, kind) = (random.below(3) as u8, random.below(2) as u8);
-            let system = system.dead_messages(move |state, sent| (state.epoch, state.phase, sent.message.1) == (1, phase, kind));
+            let system =
+                system.dead_messages(move |state, sent| (state.epoch, state.phase, sent.message.1) == (1, phase, kind));
             let alone = check(&system).try_run().map(|report| u128::from(report.unique));
             let classes = check(&system.interchangeable(1..3)).try_run().map(|report| report.orbits.unwrap());
             assert_eq!(alone.as_ref().ok(), classes.as_ref().ok(), "seed {seed}");
@@ -144,7 +145,8 @@ fn a_dead_message_can_still_use_up_a_budget() {
     // Process 0 is in epoch 1 and ignores every reply, so losing one changes only the budget.
     let replies: Table = [[None, Some((1, Some(0)))], [None; 2], [None; 2]];
     let system = Epochs::new(2, replies).system(1).network(Network::unordered().loss(2));
-    let system = system.sometimes("two losses and a reply").everything(|view| view.spent.losses == 2 && *view.history != 0);
+    let system =
+        system.sometimes("two losses and a reply").everything(|view| view.spent.losses == 2 && *view.history != 0);
     check(&system.dead_messages(|state, sent| state.epoch == 1 && sent.message.1 == 0)).verified();
 }
 

@@ -87,10 +87,16 @@ fn run(command: &Command, algorithms: Algorithms, out: &mut Output<'_>) -> Resul
     match command {
         Command::Mutants(args) if args.generated => generated::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::List(args) => list::run(args, &algorithms()?, out),
-        Command::Check(args) => check::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out),
+        Command::Check(args) => {
+            check::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out)
+        }
         Command::Mutants(args) => mutants::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Trace(args) => trace::run(args, &args.resize(algorithms()?, [&args.name], out)?, &Interrupt::listen()?, out),
-        Command::Simulate(args) => simulate::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out),
+        Command::Trace(args) => {
+            trace::run(args, &args.resize(algorithms()?, [&args.name], out)?, &Interrupt::listen()?, out)
+        }
+        Command::Simulate(args) => {
+            simulate::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out)
+        }
         Command::Conform(args) => conform::run(args, &algorithms()?, out),
         Command::Tlc(args) => tlc::run(args, &Interrupt::listen()?, out),
         Command::Join(args) => join::run(args, out),

@@ -32,7 +32,7 @@ fn cluster([acceptors, ballots, proposers, crashes]: [usize; 4]) -> System<Paxos
 }
 
 /// Returns `true` for a request below the acceptor's promise, and for a response that the proposer no longer awaits.
-pub(super) fn is_obsolete(state: &State<Value>, sent: &Envelope<Message<Value>>) -> bool {
+fn is_obsolete(state: &State<Value>, sent: &Envelope<Message<Value>>) -> bool {
     let phase = |ballot| state.proposal.as_ref().filter(|own| own.ballot == ballot).map(|own| &own.phase);
     match sent.message {
         Message::Prepare { ballot } => Some(ballot) <= state.acceptor.promised,

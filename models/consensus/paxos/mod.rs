@@ -6,7 +6,6 @@ mod interchangeable;
 pub mod properties;
 pub mod spec;
 
-use self::cluster::is_obsolete;
 use self::properties::Synod;
 use super::{Decisions, Value};
 use crate::live::any_network;
@@ -65,7 +64,7 @@ systems! {
     /// a single proposer, and a minority crashes: every correct process decides
     leader: resizable(191, [ACCEPTORS], |[n]| leader(group(n)));
     /// two proposers on perfect links: the highest ballot is not preempted, so every process decides
-    rivals: resizable(18_513, [ACCEPTORS], |[n]| rivals(group(n)).dead_messages(is_obsolete));
+    rivals: resizable(793_415, [ACCEPTORS], |[n]| rivals(group(n)));
     /// liveness of `leader`: every correct process eventually decides
     leader_eventually: resizable(255, [ACCEPTORS], |[n]| leader_eventually(group(n)));
     /// liveness with two proposers of one ballot each, on perfect links: every process eventually decides

@@ -285,7 +285,7 @@ impl<'a> Expander<'a> {
         for enabled in &steps {
             let changed = self.perform(enabled);
             quiescent &= !(changed && enabled.duty == Duty::Due);
-            if !self.next_is_explored() {
+            if changed && !self.next_is_explored() {
                 note(&enabled.step, Fate::LeftOut);
                 continue;
             }

@@ -84,7 +84,10 @@ fn errors_say_what_is_allowed() {
     let see = "(see 'synod-tool list flood')";
     let unknown = format!("no system of flood has a parameter \"n\"; the parameters are broadcasts, extra {see}");
     assert_eq!(error("flood", "n=2"), unknown);
-    assert_eq!(error("flood", "extra=1,broadcasts=2"), format!("no system of flood has all of extra, broadcasts {see}"));
+    assert_eq!(
+        error("flood", "extra=1,broadcasts=2"),
+        format!("no system of flood has all of extra, broadcasts {see}")
+    );
     assert!(error("flood", "broadcasts").contains("expected PARAMETER=VALUE"));
     assert!(error("flood", "broadcasts=-1").contains("a whole number"));
     assert!(refusal(algorithm(), &["explore", "flood/any", "--set", "broadcasts=9"]).contains("out of range"));

@@ -54,6 +54,7 @@ impl<'a> Dead<'a> {
         remains(self.rules.network.loss, spent.losses) || remains(self.rules.omissions.total, spent.omissions)
     }
 
+    #[inline]
     pub(super) fn receiver(&mut self, message: u32) -> usize {
         if message as usize >= self.ends.len() {
             self.drops.ends(&mut self.ends);
@@ -66,6 +67,7 @@ impl<'a> Dead<'a> {
         self.cached(process, message).unwrap_or_else(|| self.evaluate(process, message))
     }
 
+    #[inline]
     fn cached(&self, process: u32, message: u32) -> Option<bool> {
         let byte = self.results.get(process as usize)?.get(message as usize / PER_BYTE)?;
         let bits = byte >> (message as usize % PER_BYTE * 2);
