@@ -1,7 +1,7 @@
 //! Rows: states encoded as sequences of small integers, packed four to a machine word.
 
 use super::hash;
-use std::ops::{Deref, DerefMut};
+use std::ops::Deref;
 
 /// An element of a row. Numbers below 2^16 - 1 take one word each, and systems seldom have more cells.
 pub(super) type Word = u16;
@@ -27,6 +27,11 @@ pub(super) fn words(first: Quad) -> usize {
     words.into()
 }
 
+#[inline]
+fn assert_fits(words: usize) {
+    assert!(words <= LONGEST, "a state of {words} words exceeds the limit of {LONGEST}: send fewer messages");
+}
+
 /// A row that is being written or read, as words and as the quads that are stored.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Row {
@@ -50,14 +55,6 @@ impl Deref for Row {
     }
 }
 
-impl DerefMut for Row {
-    #[inline]
-    fn deref_mut(&mut self) -> &mut [Word] {
-        let (words, rest) = self.all().split_first_mut().expect("a row has its length");
-        &mut rest[..usize::from(*words)]
-    }
-}
-
 impl Row {
     /// Returns the hash of the row for this seed.
     pub fn hashed(&self, seed: u64) -> u64 {
@@ -66,11 +63,6 @@ impl Row {
 
     pub fn quads(&self) -> &[Quad] {
         &self.quads
-    }
-
-    /// Returns the length, the words, and the padding.
-    fn all(&mut self) -> &mut [Word] {
-        bytemuck::cast_slice_mut(&mut self.quads)
     }
 
     /// Replaces the row by the one with these quads.
@@ -86,92 +78,104 @@ impl Row {
         self.quads.clone_from(&other.quads);
     }
 
-    pub fn clear(&mut self) {
-        self.quads.clear();
-        self.quads.push(0);
-    }
-
-    /// Makes the row this long; new words are zero.
+    /// Replaces the row by one of this many zeros, and returns its words.
     ///
     /// # Panics
     ///
-    /// When the row becomes too long.
-    pub fn lengthen(&mut self, words: usize) {
-        assert!(words <= LONGEST, "a state of {words} words exceeds the limit of {LONGEST}: send fewer messages");
-        debug_assert!(self.len() <= words);
+    /// When the row is too long.
+    #[inline]
+    pub fn reset(&mut self, words: usize) -> &mut [Word] {
+        assert_fits(words);
+        self.quads.clear();
         self.quads.resize(words / WORDS + 1, 0);
-        self.all()[0] = words as Word;
-    }
-
-    #[inline]
-    pub fn push(&mut self, word: Word) {
-        let place = self.len();
-        self.lengthen(place + 1);
-        self[place] = word;
-    }
-
-    /// Adds words at the end.
-    pub fn extend(&mut self, words: impl ExactSizeIterator<Item = Word>) {
-        let place = self.len();
-        self.lengthen(place + words.len());
-        for (to, word) in self[place..].iter_mut().zip(words) {
-            *to = word;
-        }
-    }
-
-    #[inline]
-    pub fn insert(&mut self, place: usize, word: Word) {
-        let words = self.len();
-        self.lengthen(words + 1);
-        self.copy_within(place..words, place + 1);
-        self[place] = word;
-    }
-
-    #[inline]
-    pub fn remove(&mut self, place: usize) {
-        let words = self.len();
-        self.copy_within(place + 1..words, place);
-        // The padding is zero.
-        self[words - 1] = 0;
-        self.all()[0] -= 1;
-        self.quads.truncate((words - 1) / WORDS + 1);
+        let all: &mut [Word] = bytemuck::cast_slice_mut(&mut self.quads);
+        all[0] = words as Word;
+        &mut all[1..=words]
     }
 }
 
-/// Rows that a thread has found, with their hashes, before they are inserted into the set of visited states.
-#[derive(Default)]
+/// Rows that a thread has found, before they are inserted into the set of visited states.
 pub(super) struct Mail {
-    hashes: Vec<u64>,
-    ends: Vec<u32>,
+    /// The first quad of each row, and of the next one.
+    begins: Vec<usize>,
+    /// The rows, and spare room.
     quads: Vec<Quad>,
+    /// The number of quads in use.
+    used: usize,
+}
+
+impl Default for Mail {
+    fn default() -> Self {
+        Mail { begins: vec![0], quads: Vec::new(), used: 0 }
+    }
 }
 
 impl Mail {
     /// Returns the number of rows.
+    #[inline]
     pub fn len(&self) -> usize {
-        self.hashes.len()
+        self.begins.len() - 1
     }
 
-    pub fn hashes(&self) -> &[u64] {
-        &self.hashes
+    pub fn push(&mut self, row: &Row) {
+        self.room(row.len());
+        let end = self.used + row.quads.len();
+        self.quads[self.used..end].copy_from_slice(&row.quads);
+        self.used = end;
+        self.begins.push(end);
     }
 
-    /// Adds a row, with its hash for this seed.
-    pub fn push(&mut self, seed: u64, row: &Row) {
-        self.quads.extend_from_slice(row.quads());
-        self.hashes.push(row.hashed(seed));
-        self.ends.push(self.quads.len() as u32);
+    /// Returns room for the next row to be written in place: at least `words` words, with arbitrary contents.
+    #[inline(always)]
+    pub fn room(&mut self, words: usize) -> &mut [Word] {
+        let end = self.used + words / WORDS + 2;
+        if self.quads.len() < end {
+            self.grow(end);
+        }
+        &mut bytemuck::cast_slice_mut(&mut self.quads[self.used..])[1..]
+    }
+
+    #[cold]
+    fn grow(&mut self, quads: usize) {
+        self.quads.resize(quads * 2, 0);
+    }
+
+    /// Adds the first `words` words of the [room](Mail::room) as a row.
+    ///
+    /// # Panics
+    ///
+    /// When the row is too long.
+    #[inline(always)]
+    pub fn keep(&mut self, words: usize) {
+        assert_fits(words);
+        let all: &mut [Word] = bytemuck::cast_slice_mut(&mut self.quads[self.used..]);
+        all[0] = words as Word;
+        *all[words + 1..].first_chunk_mut().expect("the room has a spare quad") = [0; WORDS];
+        self.used += words / WORDS + 1;
+        self.begins.push(self.used);
+    }
+
+    /// Removes the last row.
+    pub fn pop(&mut self) {
+        self.begins.pop();
+        self.used = self.begins[self.len()];
     }
 
     pub fn clear(&mut self) {
-        self.hashes.clear();
-        self.ends.clear();
-        self.quads.clear();
+        self.begins.truncate(1);
+        self.used = 0;
     }
 
+    #[inline]
     pub fn row(&self, index: usize) -> &[Quad] {
-        let begin = if index == 0 { 0 } else { self.ends[index - 1] };
-        &self.quads[begin as usize..self.ends[index] as usize]
+        &self.quads[self.begins[index]..self.begins[index + 1]]
+    }
+
+    /// Returns the words of the last row.
+    #[inline]
+    pub fn last(&self) -> &[Word] {
+        let all: &[Word] = bytemuck::cast_slice(self.row(self.len() - 1));
+        &all[1..=usize::from(all[0])]
     }
 }
 
@@ -179,7 +183,7 @@ impl Mail {
 impl From<Vec<Word>> for Row {
     fn from(words: Vec<Word>) -> Self {
         let mut row = Row::default();
-        row.extend(words.into_iter());
+        row.reset(words.len()).copy_from_slice(&words);
         row
     }
 }
@@ -187,7 +191,6 @@ impl From<Vec<Word>> for Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::random::Random;
 
     #[test]
     fn rows_come_out_of_quads_as_they_went_in() {
@@ -202,36 +205,17 @@ mod tests {
     }
 
     #[test]
-    fn rows_change_as_vectors_do_and_are_equal_when_their_words_are() {
-        let mut random = Random::new(3);
-        let (mut changed, mut words) = (Row::default(), Vec::new());
-        for _ in 0..10_000 {
-            let word = random.below(9) as Word;
-            match random.below(5) {
-                0 if !words.is_empty() => {
-                    let place = random.below(words.len());
-                    changed.remove(place);
-                    words.remove(place);
-                }
-                1 => {
-                    let place = random.below(words.len() + 1);
-                    changed.insert(place, word);
-                    words.insert(place, word);
-                }
-                2 if words.len() > 30 => {
-                    changed.clear();
-                    words.clear();
-                }
-                3 => {
-                    changed.lengthen(words.len() + 2);
-                    words.extend([0, 0]);
-                }
-                _ => {
-                    changed.push(word);
-                    words.push(word);
-                }
-            }
-            assert_eq!(changed, Row::from(words.clone()));
+    fn rows_written_in_place_equal_those_that_are_pushed() {
+        let mut mail = Mail::default();
+        for length in 0..20 {
+            let row = Row::from(vec![7; length]);
+            mail.push(&Row::from(vec![9; 30]));
+            mail.pop();
+            mail.room(length)[..length].fill(7);
+            mail.keep(length);
+            mail.push(&row);
+            assert_eq!([mail.row(2 * length), mail.row(2 * length + 1)], [row.quads(); 2]);
+            assert_eq!((mail.len(), mail.last()), (2 * length + 2, &*row));
         }
     }
 }
