@@ -42,7 +42,10 @@ fn list_has_a_line_of_json_for_each_system() {
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""));
     let rows = ended.json();
     for row in &rows {
-        assert_fields(row, &["name", "family", "system", "slow", "unique", "orbits", "properties", "mutants", "spec"]);
+        assert_fields(
+            row,
+            &["name", "family", "system", "slow", "unique", "orbits", "properties", "mutants", "spec", "parameters"],
+        );
         let (name, system) = (row["name"].as_str().expect("a name"), row["system"].as_str().expect("a system"));
         assert!(system.starts_with(&format!("{name}/")));
         assert!(row["slow"].is_boolean() && row["spec"].is_string());
