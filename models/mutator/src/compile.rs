@@ -1,15 +1,39 @@
 //! Runs a cargo build and parses its output.
 
 use serde::Deserialize;
+use std::env;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
+/// Returns a command that runs cargo.
+///
+/// The command does not inherit the variables that cargo sets for the programs that it runs. Build scripts that saw
+/// them would run again, and most packages would be rebuilt.
+pub fn cargo() -> Command {
+    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    for (name, _) in env::vars_os() {
+        if ["OUT_DIR", "CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|own| name.to_string_lossy().starts_with(own)) {
+            cargo.env_remove(name);
+        }
+    }
+    cargo
+}
+
+/// An executable that cargo has built.
+#[derive(Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Executable {
+    /// The executable's path.
+    pub path: PathBuf,
+    /// The directory of its package, in which cargo would run it as a test.
+    pub package: PathBuf,
+}
+
 /// The result of a build.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Built {
-    /// The path of the executable.
-    Program(PathBuf),
+    Program(Executable),
     /// The compiler's errors.
     Refused(Vec<Complaint>),
 }
@@ -27,6 +51,8 @@ pub struct Complaint {
 struct Line {
     message: Option<Message>,
     executable: Option<PathBuf>,
+    #[serde(default)]
+    manifest_path: PathBuf,
 }
 
 #[derive(Deserialize)]
@@ -47,24 +73,29 @@ struct Span {
 
 /// Runs `cargo`, which must build a single executable.
 pub fn build(cargo: &mut Command) -> Result<Built, String> {
-    let output = cargo.arg("--message-format=json").stdin(Stdio::null()).output();
+    let output = cargo.args(["--message-format=json", "--color=never"]).stdin(Stdio::null()).output();
     let output = output.map_err(|error| format!("cannot start cargo: {error}"))?;
     let (program, complaints) = read(&String::from_utf8_lossy(&output.stdout));
     match program {
         Some(program) if output.status.success() => Ok(Built::Program(program)),
-        _ if complaints.is_empty() => {
-            let said = String::from_utf8_lossy(&output.stderr);
-            let why = said.lines().find(|line| line.starts_with("error")).unwrap_or("it printed no error");
-            Err(format!("cargo cannot build the mutants: {why}"))
-        }
+        _ if complaints.is_empty() => Err(format!("cargo cannot build the mutants: {}", cause(&output.stderr))),
         _ => Ok(Built::Refused(complaints)),
     }
 }
 
-fn read(output: &str) -> (Option<PathBuf>, Vec<Complaint>) {
+/// Returns cargo's error and its causes on one line.
+pub fn cause(stderr: &[u8]) -> String {
+    let stderr = String::from_utf8_lossy(stderr);
+    let lines = stderr.lines().skip_while(|line| !line.starts_with("error")).map(str::trim);
+    let lines: Vec<&str> = lines.filter(|line| !line.is_empty() && *line != "Caused by:").take(4).collect();
+    if lines.is_empty() { "it printed no error".to_string() } else { lines.join(": ").replacen("error: ", "", 1) }
+}
+
+fn read(output: &str) -> (Option<Executable>, Vec<Complaint>) {
     let (mut program, mut complaints) = (None, Vec::new());
     for line in output.lines().filter_map(|line| serde_json::from_str::<Line>(line).ok()) {
-        program = line.executable.or(program);
+        let package = line.manifest_path.parent().map(PathBuf::from).unwrap_or_default();
+        program = line.executable.map(|path| Executable { path, package }).or(program);
         // The last message only counts the others, and speaks of no place.
         let complaint = line.message.filter(|message| message.level == "error").map(complaint);
         complaints.extend(complaint.filter(|complaint| !complaint.places.is_empty()));
@@ -109,11 +140,11 @@ mod tests {
                 r#""children":[]}}"#
             ),
             r#"{"reason":"compiler-artifact","executable":null}"#,
-            r#"{"reason":"compiler-artifact","executable":"/target/debug/synod"}"#,
+            r#"{"reason":"compiler-artifact","executable":"/target/debug/synod","manifest_path":"/cli/Cargo.toml"}"#,
             r#"{"reason":"build-finished","success":true}"#,
         ];
         let (program, complaints) = read(&lines.join("\n"));
-        assert_eq!(program, Some(PathBuf::from("/target/debug/synod")));
+        assert_eq!(program, Some(Executable { path: "/target/debug/synod".into(), package: "/cli".into() }));
         let places = vec![("src/a.rs".into(), 7..9), ("src/a.rs".into(), 1..2)];
         assert_eq!(complaints, [Complaint { text: "moved".to_string(), places }]);
     }

@@ -78,6 +78,7 @@ pub fn errors(source: &Source, signatures: &Signatures) -> Vec<Found> {
         known: BTreeSet::new(),
     };
     finder.visit_file(&source.syntax);
+    finder.found.retain(|found| !source.skipped.iter().any(|range| range.contains(&found.range.start)));
     finder.found.sort_by_key(|found| (found.range.start, found.range.end));
     finder.found
 }
@@ -433,9 +434,7 @@ mod tests {
 
     /// What can go wrong in a file, each with its function.
     fn found(text: &str) -> Vec<(String, String)> {
-        let syntax = syn::parse_file(text).expect("it is Rust");
-        let source =
-            Source { path: PathBuf::new(), inner: PathBuf::new(), text: text.to_string(), syntax, is_for_tests: false };
+        let source = Source::parse(PathBuf::new(), text).expect("it is Rust");
         let signatures = Signatures::of(std::slice::from_ref(&source));
         errors(&source, &signatures).into_iter().map(|found| (found.function, found.change)).collect()
     }

@@ -6,6 +6,9 @@ use std::cmp::Reverse;
 use std::iter::Peekable;
 use std::ops::Range;
 
+/// Starts the first line of a spliced file, because the inserted code must not fail a build that denies warnings.
+const HEADER: &str = "#![allow(warnings, unused)] ";
+
 /// Code that replaces a range of a file when its mutant is active.
 #[derive(Clone, Debug)]
 pub struct Alternative {
@@ -37,7 +40,7 @@ pub fn splice(source: &str, mut alternatives: Vec<Alternative>, translate: &dyn 
     alternatives.sort_by_key(|a| (a.range.start, Reverse(a.range.end), a.shape, a.number));
     let places: Vec<&[Alternative]> =
         alternatives.chunk_by(|one, next| one.range == next.range && one.shape == next.shape).collect();
-    let mut writer = Writer { source, translate, spliced: Spliced { text: String::new(), regions: Vec::new() } };
+    let mut writer = Writer { source, translate, spliced: Spliced { text: HEADER.to_string(), regions: Vec::new() } };
     writer.write(0..source.len(), &mut places.into_iter().peekable());
     writer.spliced
 }
@@ -130,6 +133,13 @@ impl Spliced {
         self.innermost(range, false)
     }
 
+    /// Returns the mutants whose replacement code is inside `range`, in source order.
+    pub fn within(&self, range: &Range<usize>) -> Vec<u32> {
+        let is_inside = |region: &&Region| range.start <= region.range.start && region.range.end <= range.end;
+        let regions = self.regions.iter().filter(|region| region.is_error).filter(is_inside);
+        regions.flat_map(|region| region.numbers.iter().copied()).collect()
+    }
+
     fn innermost(&self, range: &Range<usize>, is_error: bool) -> Option<&[u32]> {
         let around = |region: &&Region| region.range.start <= range.start && range.end <= region.range.end;
         let regions = self.regions.iter().filter(|region| region.is_error == is_error).filter(around);
@@ -169,7 +179,7 @@ mod tests {
         let call = format!("(if erring::comes_to(4) {{ g(b) }} else {{ g({comparison}) }})");
         let statement = format!("if erring::comes_to(2) {{}} else {{ {call}; }};");
         let chain = "if let Some(x) = y && !erring::comes_to(5) {}";
-        assert_eq!(spliced.text, format!("pub fn f() {{ {statement} {chain} }}"));
+        assert_eq!(spliced.text, format!("{HEADER}pub fn f() {{ {statement} {chain} }}"));
 
         let at = |piece: &str| {
             let start = spliced.text.find(piece).expect("it is there");
