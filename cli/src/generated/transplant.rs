@@ -4,7 +4,7 @@
 //! in the algorithm's family with the rewritten ones. The library is unchanged, and the mutated algorithm is a separate
 //! module, `altered`.
 
-use crate::target::Target;
+use super::target::Target;
 use std::path::Path;
 
 /// Rewrites the algorithm's source to refer to the library by its crate name.

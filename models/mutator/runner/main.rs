@@ -1,28 +1,27 @@
-//! Model-checks one mutant of an algorithm. The first argument is the mutant's number.
+//! Model-checks the generated mutants of one of Synod's algorithms. `synod mutants --generated` builds and runs it.
 //!
-//! The remaining arguments name systems. The runner searches them from smallest to largest until a property is
-//! violated, and prints a line of JSON for each system with an unexpected result. The last line is `"end"`. If it is
-//! missing, the mutant terminated the program.
-//!
-//! Number 0 selects no mutant. The runner then searches all the systems, and reports for each which mutants would
-//! change its behavior.
+//! To run it by hand, pass a mutant's number and the names of systems.
 
 #![allow(missing_docs, dead_code, unused, clippy::all)]
 
-// As the systems are used to find them.
+// The systems use its macros.
 #[macro_use]
 extern crate synod_models;
 extern crate self as erring;
 
-mod errors;
-mod search;
-
 include!(env!("SYNOD_MUTATED_ROOT"));
 
-pub use errors::{comes_to, compare, makes};
+pub use synod_mutator::switch::{comes_to, compare, makes};
 
 fn main() {
-    let mut arguments = std::env::args().skip(1);
-    errors::choose(arguments.next().and_then(|number| number.parse().ok()).expect("the number of an error"));
-    search::all(systems(), &arguments.collect::<Vec<_>>());
+    let (job, names) = match synod_tool::generated::Job::of_this_process() {
+        Some(job) => (job.clone(), vec![job.system().to_string()]),
+        None => {
+            let mut arguments = std::env::args().skip(1);
+            let number = arguments.next().and_then(|number| number.parse().ok());
+            synod_mutator::switch::choose(number.expect("the first argument must be a mutant's number"));
+            (Default::default(), arguments.collect())
+        }
+    };
+    systems().iter().filter(|case| names.iter().any(|name| name == case.name)).for_each(|case| job.run(case));
 }

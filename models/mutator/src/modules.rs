@@ -118,7 +118,8 @@ impl Reader<'_> {
             scope.directory.push(&name);
             scope.module.push(name);
             scope.is_for_tests |= has_tests_alone(&module.attrs);
-            let is_conditional = module.attrs.iter().any(|it| it.path().is_ident("cfg") || it.path().is_ident("cfg_attr"));
+            let is_conditional =
+                module.attrs.iter().any(|it| it.path().is_ident("cfg") || it.path().is_ident("cfg_attr"));
             match (&module.content, explicit) {
                 (Some((_, items)), explicit) => {
                     scope.directory = explicit.unwrap_or(scope.directory);

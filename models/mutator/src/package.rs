@@ -121,7 +121,9 @@ impl Package {
     /// Restricts mutation to the sources with these indices, and returns the other sources.
     pub fn select(&mut self, indices: &[usize]) -> Vec<Source> {
         let mut others = Vec::new();
-        for (index, (source, of)) in mem::take(&mut self.sources).into_iter().zip(mem::take(&mut self.crates)).enumerate() {
+        for (index, (source, of)) in
+            mem::take(&mut self.sources).into_iter().zip(mem::take(&mut self.crates)).enumerate()
+        {
             if indices.contains(&index) {
                 self.sources.push(source);
                 self.crates.push(of);

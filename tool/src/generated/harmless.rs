@@ -1,4 +1,4 @@
-//! The list of harmless mutants, each with its justification: `models/FAMILY/ALGORITHM/harmless.txt`.
+//! The list of harmless mutants, each with its justification: `harmless.txt`.
 //!
 //! ```text
 //! # A remark.
@@ -14,23 +14,24 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// How a reason begins that is none: what is missing follows.
+/// The start of a reason that marks a harmful mutant, and says what would detect it.
 pub const OPEN: &str = "Open:";
 
-/// The errors of an algorithm that do no harm.
+/// The mutants that may survive.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Harmless {
-    /// Where they are listed, in the project.
+    /// The list's path, relative to the current directory if it is inside it.
     pub file: PathBuf,
-    /// The reason of each, by its name.
+    /// The reason of each mutant, by its name.
     pub reasons: BTreeMap<String, String>,
 }
 
 impl Harmless {
-    /// Reads the list of an algorithm. Where there is none, nothing is harmless.
-    pub fn of(project: &Path, (family, algorithm): (&str, &str)) -> Result<Self, String> {
-        let file = ["models", family, algorithm, "harmless.txt"].iter().collect::<PathBuf>();
-        let text = match fs::read_to_string(project.join(&file)) {
+    /// Reads a list. A missing file is an empty list.
+    pub fn read(path: &Path) -> Result<Self, String> {
+        let here = std::env::current_dir().unwrap_or_default();
+        let file = path.strip_prefix(here).unwrap_or(path).to_path_buf();
+        let text = match fs::read_to_string(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
             text => text.map_err(|error| format!("cannot read {}: {error}", file.display()))?,
         };

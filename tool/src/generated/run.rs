@@ -1,125 +1,166 @@
-//! Runs the runner on each mutant, and reads whether a system detected it.
+//! Runs the mutated program on each mutant, and determines what detects it.
 
-use super::program::{Mutation, Program};
-use serde::Deserialize;
-use std::collections::BTreeMap;
-use std::process::{Command, Stdio};
+use super::process::{self, Ended, Limits};
+use super::search::{self, Finding, GRACE, JOB, Job};
+use crate::interrupt::Interrupt;
+use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroUsize;
+use std::process::Command;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
-use std::thread;
+use std::time::{Duration, Instant};
+use std::{env, thread};
+use synod_mutator::{Executable, Mutation, Program, switch};
 
-/// Who notices an error.
+/// The address space of a mutated program, in addition to the memory of its search.
+const ADDRESS_SPACE: u64 = 2 << 30;
+
+/// What detects a mutant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// A property: something falls that should hold, or does not fall that should.
+    /// A property: it is violated, or its expected violation has disappeared.
     Caught(Seen),
-    /// No property; but a system has another number of states than is pinned.
+    /// No property, but a system has a different number of states.
     Counted(Seen),
-    /// No system, but a test of the algorithm's own.
+    /// No system, but a unit test.
     Tested(Seen),
-    /// Nobody.
+    /// Nothing.
     Missed,
-    /// Nobody, since it changes nothing in any system.
+    /// Nothing, because it changes nothing in any system.
     Unmet,
 }
 
-/// Where something was noticed.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+/// Where a mutant was detected, and how.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Seen {
-    /// The system, if it was one.
     pub system: Option<String>,
-    /// What is wrong there.
     pub why: String,
 }
 
-/// A line that the program prints.
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum Line {
-    Noticed {
-        falls: bool,
-        #[serde(flatten)]
-        seen: Seen,
-    },
-    Surveyed(Surveyed),
-    End(End),
-}
-
-/// The errors that would change something in a system.
-#[derive(Deserialize)]
+/// A system that has been searched without a mutant.
 struct Surveyed {
-    system: String,
-    errors: Vec<u32>,
+    label: String,
+    job: Job,
+    /// The mutants that would change its behavior.
+    reached: BTreeSet<u32>,
 }
 
-/// The systems that an error changes something in, from the smallest up.
-pub type Survey = BTreeMap<u32, Vec<String>>;
-
-#[derive(Deserialize)]
-enum End {
-    #[serde(rename = "end")]
-    End,
+/// Runs a program's mutants in its systems and tests.
+pub struct Runner<'a> {
+    program: &'a Program,
+    interrupt: &'a Interrupt,
+    /// From the smallest to the largest.
+    systems: Vec<Surveyed>,
+    /// Each with the time that it takes without a mutant.
+    tests: Vec<(&'a Executable, Duration)>,
 }
 
-impl Program {
-    /// Has the program make no error. It tells which errors would change something in which of these systems; or what
-    /// is wrong without any.
-    pub fn survey(&self, systems: &[String]) -> Result<Result<Survey, Seen>, String> {
-        let output = self.run(0, systems)?;
-        Ok(match read(&output) {
-            Outcome::Caught(seen) | Outcome::Counted(seen) | Outcome::Tested(seen) => Err(seen),
-            Outcome::Missed | Outcome::Unmet => {
-                let failing = self.failing_test(0)?;
-                failing.map_or(Ok(survey(&output)), |why| Err(Seen { system: None, why }))
+impl<'a> Runner<'a> {
+    pub fn new(program: &'a Program, interrupt: &'a Interrupt) -> Self {
+        Runner { program, interrupt, systems: Vec::new(), tests: Vec::new() }
+    }
+
+    /// Searches a system without a mutant. If the result is as expected, mutants are later compared with it.
+    pub fn survey(&mut self, label: &str, job: Job) -> Result<Finding, String> {
+        let (finding, output) = self.search(0, &job, Limits::default())?;
+        if let Finding::Expected(baseline) = finding {
+            let reached = output.lines().filter_map(|line| line.strip_prefix(switch::REACHED)?.parse().ok()).collect();
+            let job = Job { threads: Some(NonZeroUsize::MIN), baseline: Some(baseline), ..job };
+            self.systems.push(Surveyed { label: label.to_string(), job, reached });
+            self.systems.sort_by_key(|system| system.job.baseline.map(|baseline| baseline.states));
+        }
+        Ok(finding)
+    }
+
+    pub fn has_systems(&self) -> bool {
+        !self.systems.is_empty()
+    }
+
+    /// Runs the unit tests without a mutant, and returns the first failure.
+    pub fn survey_tests(&mut self) -> Result<Option<String>, String> {
+        for tests in self.program.tests.iter().flatten() {
+            let started = Instant::now();
+            if let Some(failure) = self.test(None, tests, None)? {
+                return Ok(Some(failure));
             }
+            self.tests.push((tests, started.elapsed()));
+        }
+        Ok(None)
+    }
+
+    /// The program gets this process's arguments, so that its `main` reaches this command again.
+    fn search(&self, number: u32, job: &Job, limits: Limits) -> Result<(Finding, String), String> {
+        let mut command = Command::new(&self.program.path);
+        command.args(env::args_os().skip(1)).env(switch::VARIABLE, number.to_string());
+        command.env(JOB, serde_json::to_string(job).expect("a job is valid JSON"));
+        let caught = |why: &str| Finding::Caught(why.to_string());
+        Ok(match process::run(&mut command, limits, self.interrupt)? {
+            Some(Ended { output, .. }) => (Finding::read(&output).unwrap_or(caught("the process crashed")), output),
+            None => (caught("a step does not terminate"), String::new()),
         })
     }
 
-    /// Has the program make an error, and tells who notices: one of these systems, or else a test.
-    fn make(&self, number: u32, systems: &[String]) -> Result<Outcome, String> {
-        let outcome = if systems.is_empty() { Outcome::Unmet } else { read(&self.run(number, systems)?) };
-        if !matches!(outcome, Outcome::Missed | Outcome::Unmet) {
-            return Ok(outcome);
+    /// Returns the first test that fails with this mutant.
+    fn test(&self, number: Option<u32>, tests: &Executable, time: Option<Duration>) -> Result<Option<String>, String> {
+        let mut command = Command::new(&tests.path);
+        command.args(["--quiet", "--test-threads=1"]).current_dir(&tests.package).env_remove(switch::VARIABLE);
+        command.envs(number.map(|number| (switch::VARIABLE, number.to_string())));
+        command.env("CARGO_MANIFEST_DIR", &tests.package);
+        Ok(match process::run(&mut command, Limits { time, memory: Some(2 * ADDRESS_SPACE) }, self.interrupt)? {
+            Some(Ended { success, output }) => (!success).then(|| first_failure(&output)),
+            None => Some("the tests do not end".to_string()),
+        })
+    }
+
+    /// Searches the systems that a mutant affects until one catches it. If none detects it, runs the unit tests.
+    fn run(&self, number: u32) -> Result<Outcome, String> {
+        let (mut counted, mut outcome) = (None, Outcome::Unmet);
+        for Surveyed { label, job, .. } in self.systems.iter().filter(|system| system.reached.contains(&number)) {
+            let time = job.baseline.map(|baseline| baseline.max_time() + GRACE);
+            let memory = job.baseline.map(|baseline| baseline.max_memory() + ADDRESS_SPACE);
+            let seen = |why: &str| Seen { system: Some(label.clone()), why: why.to_string() };
+            match self.search(number, job, Limits { time, memory })?.0 {
+                Finding::Caught(why) => return Ok(Outcome::Caught(seen(&why))),
+                Finding::Counted(why) => counted = counted.or(Some(seen(&why))),
+                Finding::Incomplete => counted = counted.or(Some(seen("the search exceeded its limits"))),
+                Finding::Expected(_) => outcome = Outcome::Missed,
+            }
         }
-        let failing = self.failing_test(number)?;
-        Ok(failing.map_or(outcome, |why| Outcome::Tested(Seen { system: None, why })))
+        if let Some(seen) = counted {
+            return Ok(Outcome::Counted(seen));
+        }
+        for (tests, time) in &self.tests {
+            if let Some(why) = self.test(Some(number), tests, Some(search::time_limit(*time) + GRACE))? {
+                return Ok(Outcome::Tested(Seen { system: None, why }));
+            }
+        }
+        Ok(outcome)
     }
 
-    fn run(&self, number: u32, systems: &[String]) -> Result<String, String> {
-        let mut program = Command::new(&self.path);
-        // What its handlers say when they panic is found by the search.
-        let output = program.arg(number.to_string()).args(systems).stdin(Stdio::null()).stderr(Stdio::null()).output();
-        let output = output.map_err(|error| format!("cannot start {}: {error}", self.path.display()))?;
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
-    }
-
-    /// Makes these errors, so many at a time, and tells of each in their order. Who is told says whether to go on.
-    pub fn run_all<'a>(
+    /// Runs `mutants` on `threads` threads, and reports their outcomes in order until `report` returns `false`.
+    pub fn run_all(
         &self,
-        errors: &[&'a Mutation],
-        survey: &Survey,
+        mutants: &[&Mutation],
         threads: usize,
-        mut tell: impl FnMut(&'a Mutation, Outcome) -> bool,
+        mut report: impl FnMut(&Mutation, Outcome) -> bool,
     ) -> Result<(), String> {
         let next = AtomicUsize::new(0);
-        let (sender, outcomes) = mpsc::channel();
         thread::scope(|scope| {
+            // Dropping the receiver stops the workers.
+            let (sender, outcomes) = mpsc::channel();
             for _ in 0..threads {
                 let (sender, next) = (sender.clone(), &next);
                 scope.spawn(move || {
-                    while let Some(error) = errors.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        let systems = survey.get(&error.number).map_or(&[][..], Vec::as_slice);
-                        if sender.send((error.number, self.make(error.number, systems))).is_err() {
-                            break;
-                        }
-                    }
+                    while let Some(mutant) = mutants.get(next.fetch_add(1, Ordering::Relaxed))
+                        && sender.send((mutant.number, self.run(mutant.number))).is_ok()
+                    {}
                 });
             }
             drop(sender);
             let mut early = BTreeMap::new();
-            for error in errors {
+            for mutant in mutants {
                 let outcome = loop {
-                    if let Some(outcome) = early.remove(&error.number) {
+                    if let Some(outcome) = early.remove(&mutant.number) {
                         break outcome;
                     }
                     match outcomes.recv() {
@@ -127,79 +168,31 @@ impl Program {
                         Err(_) => return Ok(()),
                     };
                 };
-                if !tell(error, outcome?) {
+                if !report(mutant, outcome?) {
                     break;
                 }
             }
-            // Whoever is at work finds nobody listening, and ends.
-            drop(outcomes);
             Ok(())
         })
     }
 }
 
-fn read(output: &str) -> Outcome {
-    let lines = output.lines().filter_map(|line| serde_json::from_str(line).ok());
-    let (mut counted, mut ended) = (None, false);
-    for line in lines {
-        match line {
-            Line::Noticed { falls: true, seen } => return Outcome::Caught(seen),
-            Line::Noticed { falls: false, seen } => counted = counted.or(Some(seen)),
-            Line::Surveyed(_) => {}
-            Line::End(_) => ended = true,
-        }
-    }
-    match counted {
-        _ if !ended => Outcome::Caught(Seen { system: None, why: "the process crashed".to_string() }),
-        Some(seen) => Outcome::Counted(seen),
-        None => Outcome::Missed,
-    }
-}
-
-fn survey(output: &str) -> Survey {
-    let mut survey = Survey::new();
-    for line in output.lines().filter_map(|line| serde_json::from_str(line).ok()) {
-        if let Line::Surveyed(Surveyed { system, errors }) = line {
-            errors.into_iter().for_each(|error| survey.entry(error).or_default().push(system.clone()));
-        }
-    }
-    survey
+/// Names the first test in the list of failures that ends the output.
+fn first_failure(output: &str) -> String {
+    let names = output.rsplit_once("failures:\n").map_or("", |(_, names)| names);
+    let name = names.lines().next().map_or("", str::trim);
+    if name.is_empty() { "the tests crash".to_string() } else { format!("the test {name} fails") }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const COUNTS: &str = r#"{"system":"small","falls":false,"why":"3 states, expected 4"}"#;
-    const FALLS: &str = r#"{"system":"large","falls":true,"why":"agreement is violated"}"#;
-
-    fn seen(system: &str, why: &str) -> Seen {
-        Seen { system: Some(system.to_string()), why: why.to_string() }
-    }
-
     #[test]
-    fn a_property_tells_more_than_a_count() {
-        let caught = Outcome::Caught(seen("large", "agreement is violated"));
-        assert_eq!(read(&format!("{COUNTS}\n{FALLS}\n\"end\"\n")), caught);
-        let counted = Outcome::Counted(seen("small", "3 states, expected 4"));
-        assert_eq!(read(&format!("{COUNTS}\n\"end\"\n")), counted);
-        assert_eq!(read("\"end\"\n"), Outcome::Missed);
-    }
-
-    #[test]
-    fn an_error_is_made_where_it_changes_something() {
-        let output = r#"{"system":"small","errors":[1,3]}
-{"system":"large","errors":[3]}
-"end""#;
-        assert_eq!(read(output), Outcome::Missed);
-        let small = || "small".to_string();
-        assert_eq!(survey(output), Survey::from([(1, vec![small()]), (3, vec![small(), "large".to_string()])]));
-    }
-
-    #[test]
-    fn a_program_that_does_not_end_as_it_should_has_noticed() {
-        for output in ["", COUNTS, "{\"sys"] {
-            assert!(matches!(read(output), Outcome::Caught(Seen { system: None, .. })), "{output}");
-        }
+    fn the_first_test_that_fails_is_named() {
+        let output = "running 3 tests\n.FF\nfailures:\n\n---- a::b stdout ----\n\
+                      failures:\n    a::b\n    a::c\n\ntest result: FAILED.";
+        assert_eq!(first_failure(output), "the test a::b fails");
+        assert_eq!(first_failure("running 3 tests\n."), "the tests crash");
     }
 }

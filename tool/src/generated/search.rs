@@ -1,99 +1,159 @@
-//! Searches systems until a property is violated, with limits on states, time and memory.
+//! The part that runs in the mutated program: searches one system, and prints what it found.
 
-use crate::errors;
+use serde::{Deserialize, Serialize};
+use std::io::Write;
 use std::num::NonZeroUsize;
-use std::process::exit;
-use std::sync::Mutex;
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use synod::check::{Options, Report, Verdict};
 use synod::system::Kind;
-use synod_models::{Case, Expectation};
+use synod_testkit::{Case, Expectation};
 
-/// A search may find so many times the states that are pinned, and some.
+/// The environment variable that holds a [`Job`], as JSON.
+pub const JOB: &str = "SYNOD_MUTANT_JOB";
+/// The start of the line that has the [`Finding`].
+const RESULT: &str = "synod: result ";
+
+/// A mutant's search may find this multiple of the original states, plus `EXTRA_STATES`.
 const GROWTH: u64 = 4;
-const STATES: u64 = 1_000;
-/// The slowest searches find more states in a second, on a busy machine too, which may stop for a while.
-const SLOW: u64 = 200;
-const PAUSE: Duration = Duration::from_secs(10);
+const EXTRA_STATES: u64 = 1_000;
+/// A run with a mutant may take this multiple of the original time, plus `GRACE`, because the machine may be busy.
+const SLOWDOWN: u32 = 20;
+pub const GRACE: Duration = Duration::from_secs(10);
 
-/// Until when the present search has to end, and what it is of.
-static END: Mutex<Option<(Instant, &'static str)>> = Mutex::new(None);
+/// A request to search one system.
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
+pub struct Job {
+    pub(super) algorithm: String,
+    pub(super) system: String,
+    pub(super) threads: Option<NonZeroUsize>,
+    pub(super) max_states: Option<u64>,
+    /// The search without a mutant, if it has run.
+    pub(super) baseline: Option<Baseline>,
+}
 
-/// Searches the named systems from smallest to largest.
-pub fn all(mut cases: Vec<Case>, names: &[String]) {
-    errors::limit_memory();
-    thread::spawn(watch);
-    let surveys = errors::is_none_made();
-    cases.retain(|case| names.iter().any(|name| name == case.name));
-    cases.sort_by_key(|case| case.unique);
-    // What matters when systems are made matters in each of them.
-    let always = errors::that_matter();
-    for case in &cases {
-        let time = Duration::from_secs(case.unique / SLOW) + PAUSE;
-        *END.lock().expect("nobody panics with it") = Some((Instant::now() + time + PAUSE, case.name));
+/// The size and cost of a search.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub struct Baseline {
+    pub states: u64,
+    /// The length of the expected counterexample.
+    steps: Option<usize>,
+    bytes: u64,
+    /// The elapsed time, multiplied by the number of threads.
+    time: Duration,
+}
+
+impl Baseline {
+    pub fn max_time(&self) -> Duration {
+        time_limit(self.time)
+    }
+
+    pub fn max_memory(&self) -> u64 {
+        (1 << 30) + self.bytes * GROWTH * 2
+    }
+}
+
+/// Returns the time limit for a run with a mutant, given the time of the run without one.
+pub fn time_limit(original: Duration) -> Duration {
+    original * SLOWDOWN + GRACE
+}
+
+/// The result of a search.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub enum Finding {
+    /// The verdict and the number of states are as expected.
+    Expected(Baseline),
+    /// Only the number of states differs.
+    Counted(String),
+    /// The search has reached a limit.
+    Incomplete,
+    /// The verdict differs.
+    Caught(String),
+}
+
+impl Finding {
+    /// Reads the output of a search. There is no finding if the program has crashed.
+    pub fn read(output: &str) -> Option<Finding> {
+        output.lines().rev().find_map(|line| serde_json::from_str(line.strip_prefix(RESULT)?).ok())
+    }
+}
+
+impl Job {
+    /// Returns the job that this process was started for, if any.
+    pub fn of_this_process() -> Option<Job> {
+        serde_json::from_str(&std::env::var(JOB).ok()?).ok()
+    }
+
+    /// Returns the name of the system to search.
+    pub fn system(&self) -> &str {
+        &self.system
+    }
+
+    /// Searches `case`, and prints the finding.
+    pub fn run(&self, case: &Case) {
+        let finding = serde_json::to_string(&self.search(case)).expect("a finding is valid JSON");
+        // The mutated code may have printed part of a line.
+        let _ = writeln!(std::io::stdout(), "\n{RESULT}{finding}");
+    }
+
+    fn search(&self, case: &Case) -> Finding {
+        let states = self.baseline.map(|baseline| baseline.states).or(case.states());
         let options = Options {
-            threads: (!surveys).then_some(NonZeroUsize::MIN),
-            max_states: Some(case.unique * GROWTH + STATES),
-            max_time: Some(time),
+            threads: self.threads,
+            max_states: states.map(|states| states * GROWTH + EXTRA_STATES).or(self.max_states),
+            max_time: self.baseline.as_ref().map(Baseline::max_time),
+            max_memory: self.baseline.as_ref().map(Baseline::max_memory),
             ..Options::default()
         };
-        let result = case.try_check(&options);
-        if surveys {
-            let mut errors = errors::that_matter();
-            errors.extend(&always);
-            println!("{}", serde_json::json!({ "system": case.name, "errors": errors }));
+        match case.try_check(&options) {
+            Ok(report) => self.classify(case, &report, states.unwrap_or(report.unique)),
+            Err(refused) => Finding::Caught(refused.to_string()),
         }
-        let (falls, why) = match result {
-            Ok(report) if case.is_met_by(&report) => continue,
-            Ok(report) => judge(case, &report),
-            Err(refused) => (true, refused.to_string()),
+    }
+
+    fn classify(&self, case: &Case, report: &Report, states: u64) -> Finding {
+        let expected = match case.expects {
+            Expectation::Verified => None,
+            Expectation::Violated { property, steps } => {
+                Some((property, self.baseline.and_then(|baseline| baseline.steps).unwrap_or(steps)))
+            }
         };
-        tell(case.name, falls, &why);
-        if falls {
-            break;
+        if case.is_met_by(report) && report.unique == states {
+            let steps = expected.and_then(|(property, _)| report.property(property).steps);
+            let bytes = (report.bytes_per_state * states as f64) as u64;
+            return Finding::Expected(Baseline { states, steps, bytes, time: report.time * report.threads as u32 });
+        }
+        let disappeared = || Finding::Caught("the expected violation did not occur".to_string());
+        let counted = || Finding::Counted(format!("{} states, expected {states}", report.unique));
+        match (expected, report.first_violation()) {
+            (Some((property, steps)), None) if is_overdue(report, property, steps) => disappeared(),
+            _ if report.verdict == Verdict::Incomplete && report.limit.is_some() => Finding::Incomplete,
+            (None, _) if report.verdict == Verdict::Verified => counted(),
+            (Some((property, steps)), _) if report.violates(property, steps) => counted(),
+            (_, Some(first)) => Finding::Caught(format!("{} is violated", first.name)),
+            (Some(_), None) => disappeared(),
+            (None, None) => {
+                let unverified = report.properties.iter().find(|property| property.verdict != Verdict::Verified);
+                Finding::Caught(format!("{} is not verified", unverified.map_or("the system", |it| it.name)))
+            }
         }
     }
-    println!("\"end\"");
-    exit(0);
 }
 
-/// Whether a property says that something is wrong, and not only the number of states; and what is wrong.
-fn judge(case: &Case, report: &Report) -> (bool, String) {
-    let as_expected = match case.expects {
-        Expectation::Verified => report.verdict == Verdict::Verified,
-        Expectation::Violated { property, steps } => report.violates(property, steps),
-    };
-    match report.first_violation() {
-        _ if is_overdue(case, report) => (true, "the expected violation did not occur".to_string()),
-        _ if report.verdict == Verdict::Incomplete => (false, "the search exceeded its limits".to_string()),
-        _ if as_expected => (false, format!("{} states, expected {}", report.unique, case.unique)),
-        Some(first) => (true, format!("{} is violated", first.name)),
-        None => (true, "the expected violation did not occur".to_string()),
-    }
+/// Returns whether a search has passed the depth at which an invariant should be violated. The initial state has depth
+/// 1.
+fn is_overdue(report: &Report, property: &str, steps: usize) -> bool {
+    let is_invariant = report.properties.iter().any(|known| known.name == property && known.kind == Kind::Always);
+    is_invariant && report.depth > steps.saturating_add(1)
 }
 
-/// Whether a search has gone beyond the states in which something should be wrong. A state after so many steps is one
-/// deeper than that.
-fn is_overdue(case: &Case, report: &Report) -> bool {
-    let Expectation::Violated { property, steps } = case.expects else { return false };
-    let is_always = report.properties.iter().any(|known| known.name == property && known.kind == Kind::Always);
-    is_always && report.first_violation().is_none() && report.depth > steps + 1
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-fn tell(system: &str, falls: bool, why: &str) {
-    println!("{}", serde_json::json!({ "system": system, "falls": falls, "why": why }));
-}
-
-/// Ends the program when a handler does not end.
-fn watch() {
-    loop {
-        thread::sleep(Duration::from_millis(50));
-        let end = *END.lock().expect("nobody panics with it");
-        if let Some((_, system)) = end.filter(|(end, _)| *end < Instant::now()) {
-            tell(system, true, "a step does not terminate");
-            println!("\"end\"");
-            exit(0);
-        }
+    #[test]
+    fn a_finding_is_read_among_other_output() {
+        let output = format!("{{\"printed\":1}}\n{RESULT}{{\"Caught\":\"agreement is violated\"}}\nmore\n");
+        assert_eq!(Finding::read(&output), Some(Finding::Caught("agreement is violated".to_string())));
+        assert_eq!(Finding::read(&output[..30]), None);
     }
 }

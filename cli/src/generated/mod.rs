@@ -1,0 +1,148 @@
+//! The targets of `synod mutants --generated`: this repository's algorithms and shared code.
+//!
+//! Rebuilding the library and the models for each algorithm would take minutes. So only the algorithm and its systems
+//! are compiled again, as modules of `synod-mutator-runner`.
+
+mod target;
+mod transplant;
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use synod_mutator::{Host, Source, write_if_changed};
+use synod_tool::nearest::unknown;
+use synod_tool::{Algorithm, Refusal, complete, generated};
+use target::Target;
+
+const RUNNER: &str = "synod-mutator-runner";
+/// The variable that gives the runner's build the path of its root file.
+const ROOT: &str = "SYNOD_MUTATED";
+
+/// Shared code: its directory below `src/`, its name, and the algorithm whose systems check it.
+const SHARED: [(&str, &str, &str); 4] = [
+    ("util", "quorum", "paxos"),
+    ("actor", "stack", "fifo"),
+    ("consensus", "replicated_log", "raft"),
+    ("shared_memory", "multiple_writer", "lazy_release"),
+];
+
+/// A module's directory below `src/`, its name, and the algorithm whose systems check it.
+type Module<'a> = (&'a str, &'a str, &'a Algorithm);
+
+/// Returns the modules with these names, or all.
+pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<generated::Target<'a>>, Refusal> {
+    let modules = chosen(algorithms, names)?;
+    let project = complete::checkout("generate mutants")?;
+    let generated = complete::built_in().unwrap_or_else(|| project.join("target")).join("generated");
+    let target = |(parent, name, algorithm): Module<'a>| {
+        let target = Target::new(algorithm.family, algorithm.name, &format!("src/{parent}/{name}"));
+        let sources = Source::read_module(&project, &target.mutated.parent, name).map_err(Refusal)?;
+        Ok(generated::Target {
+            name: name.to_string(),
+            algorithms: vec![algorithm],
+            harmless: project.join("models").join(parent).join(name).join("harmless.txt"),
+            other_files: Vec::new(),
+            host: Box::new(Runner { project: project.clone(), directory: generated.join(name), target, sources }),
+        })
+    };
+    modules.into_iter().map(target).collect()
+}
+
+fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Module<'a>>, Refusal> {
+    let own = algorithms.iter().map(|it| (it.family, it.name, it));
+    let shared = SHARED
+        .into_iter()
+        .filter_map(|(parent, name, user)| Some((parent, name, algorithms.iter().find(|it| it.name == user)?)));
+    let mut all: Vec<_> = own.chain(shared).collect();
+    let own_name = |name: &String| Algorithm::find(algorithms, name).map_or(name.clone(), |it| it.name.to_string());
+    let names: Vec<String> = names.iter().map(own_name).collect();
+    if let Some(name) = names.iter().find(|name| all.iter().all(|(_, known, _)| known != name)) {
+        return Err(Refusal(unknown("algorithm", name, all.iter().map(|(_, known, _)| *known))));
+    }
+    all.retain(|(_, known, _)| names.is_empty() || names.iter().any(|name| name == known));
+    Ok(all)
+}
+
+/// Builds the runner with one module mutated.
+struct Runner {
+    project: PathBuf,
+    directory: PathBuf,
+    target: Target,
+    sources: Vec<Source>,
+}
+
+impl Runner {
+    /// The algorithm has its own directory, because its systems use the same file names.
+    fn altered(&self) -> PathBuf {
+        self.directory.join("altered")
+    }
+
+    /// Copies a module of the project into the directory `to`.
+    fn copy(&self, parent: &Path, name: &str, to: &Path, adapt: fn(&str, &Target) -> String) -> Result<(), String> {
+        let sources = Source::read_module(&self.project, parent, name)?;
+        sources.iter().try_for_each(|it| write_if_changed(&to.join(nested(it)), &adapt(it.text(), &self.target)))
+    }
+
+    fn cargo(&self, command: &str, options: &[&str]) -> Command {
+        let mut cargo = complete::cargo(command);
+        cargo.args(options).args(["--bin", RUNNER]).env(ROOT, self.directory.join("root.rs"));
+        cargo
+    }
+}
+
+/// Returns a file's path with the module's root inside the module's directory, which `#[path]` needs: `uniform/mod.rs`.
+fn nested(source: &Source) -> PathBuf {
+    let name = source.name();
+    if name.iter().count() == 1 { name.with_extension("").join("mod.rs") } else { name.to_path_buf() }
+}
+
+impl Host for Runner {
+    fn directory(&self) -> PathBuf {
+        self.directory.clone()
+    }
+
+    fn sources(&self) -> &[Source] {
+        &self.sources
+    }
+
+    fn prepare(&self) -> Result<(), String> {
+        let Target { family, algorithm, mutated, copied } = &self.target;
+        let (altered, systems) = (self.altered(), self.directory.join("systems"));
+        self.copy(&Path::new("models").join(family), algorithm, &systems, transplant::systems)?;
+        for module in copied.iter().filter(|module| *module != mutated) {
+            self.copy(&module.parent, &module.name, &altered, transplant::algorithm)?;
+        }
+        write_if_changed(&self.directory.join("root.rs"), &transplant::root(&self.target, &altered, &systems))
+    }
+
+    fn destination(&self, source: &Source) -> PathBuf {
+        self.altered().join(nested(source))
+    }
+
+    fn translate(&self, text: &str) -> String {
+        transplant::algorithm(text, &self.target)
+    }
+
+    fn build_program(&self) -> Command {
+        self.cargo("build", &[])
+    }
+
+    fn build_tests(&self) -> Vec<Command> {
+        vec![self.cargo("test", &["--no-run"])]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whole_algorithms_and_shared_modules_are_mutated() {
+        let algorithms = synod_models::algorithms();
+        let users = |name: &str| {
+            chosen(&algorithms, &[name.to_string()]).map(|all| Vec::from_iter(all.iter().map(|(_, _, it)| it.name)))
+        };
+        assert_eq!([users("2pc"), users("quorum")], [Ok(vec!["two_phase"]), Ok(vec!["paxos"])]);
+        let why = "unknown algorithm \"uniform/five\"; did you mean uniform?";
+        assert_eq!(users("uniform/five"), Err(Refusal(why.to_string())));
+    }
+}
