@@ -4,6 +4,7 @@
 //! It is a [`Tool`] for the algorithms of `synod-models`, with additional commands. Results go to standard output,
 //! progress and remarks to standard error. [`Exit`] lists the exit codes.
 
+mod generated;
 mod help;
 mod history;
 mod replay;
@@ -39,6 +40,7 @@ fn tool() -> Tool {
     #[cfg(not(feature = "mutants"))]
     let tool =
         Tool::new(synod_models::algorithms).external_mutants(MUTANTS, || synod_tool::complete::run_with("mutants"));
+    let tool = tool.mutation_targets(generated::targets);
     let tool = tool.name("synod").version(env!("CARGO_PKG_VERSION")).about(help::ABOUT).after_help(help::AFTER);
     tool.examples(help::EXAMPLES).topics(synod_models::TOPICS).commands(run)
 }

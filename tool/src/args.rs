@@ -86,9 +86,13 @@ pub struct Check {
 #[derive(Debug, Default, clap::Args)]
 #[command(after_help = "\
 Examples:
-  synod mutants                    every mutant of every algorithm
-  synod mutants NAME/MUTANT        one mutant
-  synod mutants --generated NAME   generated mutants of one algorithm
+  synod mutants                           every hand-written mutant
+  synod mutants NAME/MUTANT               one hand-written mutant
+  synod mutants --generated               mutate the files that implement Actor or Layer
+  synod mutants --generated src/log.rs    mutate a file, a directory or a module
+  synod mutants --generated NAME          use only the systems of one algorithm
+--generated needs cargo and this program's source, which it never changes. It reads harmless.txt
+from the directory of the program's Cargo.toml.
 
 A mutant is caught if its property is violated first, at the expected number of steps and with the
 expected last step. To see the run: synod trace NAME/SYSTEM --mutant MUTANT
@@ -98,15 +102,15 @@ comparison by one, deletes a statement or swaps two arguments. It then checks th
 systems, except slow ones. Each mutant has one of these outcomes:
 
   caught     a property is violated, which is the goal
-  counted    only a state count differs from the pinned one
+  counted    only a state count differs from that of the original code
   tested     no system detects it, but one of the algorithm's unit tests does
-  harmless   models/FAMILY/NAME/harmless.txt explains why it may survive
+  harmless   harmless.txt explains why it may survive
   open       harmless.txt describes the check that would detect it
   missed     nothing detects it: a system or property is missing, and the exit code is 1
 
 The exit code is also 1 if harmless.txt lists a mutant that is caught or does not exist.")]
 pub struct Mutants {
-    /// Algorithms or mutants [default: all]
+    /// Algorithms or mutants, or what --generated mutates [default: all]
     #[arg(value_name = "NAME[/MUTANT]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Generate mutants from the source and report survivors

@@ -9,6 +9,8 @@ pub struct Catalog {
     pub topics: &'static [(&'static str, &'static [&'static str])],
     /// The mutants that are not compiled in, each after its algorithm.
     pub mutants: &'static [(&'static str, &'static str)],
+    /// What `mutants --generated` mutates, in place of the program's own package.
+    pub mutation_targets: Option<crate::generated::Targets>,
 }
 
 static CATALOG: OnceLock<Catalog> = OnceLock::new();
@@ -30,6 +32,6 @@ pub fn topic(name: &str) -> Option<&'static [&'static str]> {
 /// Returns Synod's own algorithms, and makes their topics known.
 #[cfg(test)]
 pub fn of_synod() -> Vec<synod_testkit::Algorithm> {
-    set(Catalog { topics: synod_models::TOPICS, mutants: &[] });
+    set(Catalog { topics: synod_models::TOPICS, ..Catalog::default() });
     synod_models::algorithms()
 }

@@ -40,17 +40,7 @@ fn checkout_around(directory: &Path) -> Option<PathBuf> {
 
 /// Returns a cargo command for the [checkout](project), which must exist.
 pub fn cargo(command: &str) -> Command {
-    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    // Cargo sets variables for the programs that it runs. Build scripts that see them would run again, and most
-    // packages after them.
-    for (name, _) in env::vars_os() {
-        if name
-            .to_str()
-            .is_some_and(|name| ["OUT_DIR", "CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|own| name.starts_with(own)))
-        {
-            cargo.env_remove(name);
-        }
-    }
+    let mut cargo = synod_mutator::cargo();
     cargo.args([command, "--manifest-path"]).arg(project().unwrap_or_default().join("Cargo.toml"));
     // The first build takes minutes, so its progress is shown on a terminal.
     if !std::io::stderr().is_terminal() {

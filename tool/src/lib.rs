@@ -5,7 +5,6 @@ mod catalog;
 mod check;
 mod explore;
 mod former;
-mod generated;
 mod interrupt;
 mod join;
 mod judge;
@@ -25,6 +24,8 @@ mod walks;
 pub mod amount;
 #[doc(hidden)]
 pub mod complete;
+#[doc(hidden)]
+pub mod generated;
 #[doc(hidden)]
 pub mod nearest;
 #[doc(hidden)]

@@ -129,6 +129,13 @@ impl Tool {
         Tool { run_mutants: Some(run), ..self }
     }
 
+    /// Replaces what `mutants --generated` mutates. Not a stable interface.
+    #[doc(hidden)]
+    pub fn mutation_targets(mut self, targets: crate::generated::Targets) -> Self {
+        self.catalog.mutation_targets = Some(targets);
+        self
+    }
+
     /// Adds the commands of `C`, which derives [`clap::Subcommand`]. `run` is called if the user chooses one of them.
     /// Their names must differ from those of all other commands.
     pub fn commands<C: Subcommand>(
