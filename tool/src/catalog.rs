@@ -11,6 +11,8 @@ pub struct Catalog {
     pub mutants: &'static [(&'static str, &'static str)],
     /// What `mutants --generated` mutates, in place of the program's own package.
     pub mutation_targets: Option<crate::generated::Targets>,
+    /// Parts of former names, each with its replacement.
+    pub renamed: &'static [(&'static str, &'static str)],
 }
 
 static CATALOG: OnceLock<Catalog> = OnceLock::new();
