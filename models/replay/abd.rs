@@ -1,9 +1,7 @@
 //! Checks recordings of the ABD register against `tla/register/Abd.tla`.
 
-use crate::either::Either;
+use crate::Either;
 use crate::lossy::without_timers;
-use crate::retold::Ordinal;
-use crate::specification::{crashes, follow};
 use crate::{Actor, Held, Json, Unheld};
 use synod::consistency::Operation;
 use synod::quorum::Majority;
@@ -13,6 +11,7 @@ use synod::runtime::replay::Merged;
 use synod_models::conformance::Conformance;
 use synod_models::register::abd::spec::sharing;
 use synod_models::register::{Keeping, Value};
+use synod_testkit::replay::{Ordinal, crashes, follow};
 
 /// Returns the checker for a multi-writer atomic register with majority quorums, with or without retransmission.
 pub fn judge() -> Either<Stubborn<Json, Majority>, Abd<Json, Majority>> {
