@@ -4,6 +4,7 @@
 
 use crate::amount;
 use crate::former;
+use crate::resize::WithSet;
 use crate::shard::Sharding;
 use clap::Subcommand;
 use std::num::NonZeroUsize;
@@ -17,15 +18,15 @@ pub enum Command {
     /// List the algorithms and their systems
     List(List),
     /// Model-check systems and compare each result with the expected one
-    Check(Check),
+    Check(WithSet<Check>),
     /// Run mutation tests
     Mutants(Mutants),
     /// Explore the algorithms and their states in a browser
-    Explore(Explore),
+    Explore(WithSet<Explore>),
     /// Print a shortest run that violates or reaches a property
-    Trace(Trace),
+    Trace(WithSet<Trace>),
     /// Simulate systems with random faults, checking every step
-    Simulate(Simulate),
+    Simulate(WithSet<Simulate>),
     /// Check that the actors conform to their TLA+ specification
     Conform(crate::conform::Args),
     /// Model-check TLA+ specifications with TLC
@@ -62,6 +63,7 @@ Examples:
   synod check                                   every system that is not slow
   synod check NAME/SYSTEM                       one system, with its properties
   synod check NAME --max-memory 2GiB --json     with a memory limit, as JSON
+  synod check NAME --set servers=5,terms=2      the systems with these parameters, at that size
   synod check NAME/SYSTEM --walks 50 --seed 7   reproducible random walks
 
 A system is as expected if all its properties hold, or if the violation it declares is found first,

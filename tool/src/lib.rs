@@ -46,6 +46,7 @@ mod panics;
 mod program;
 mod progress;
 mod recordings;
+mod resize;
 mod search;
 mod shard;
 mod simulate;
@@ -88,13 +89,13 @@ fn run(command: &Command, algorithms: Algorithms, out: &mut Output<'_>) -> Resul
     match command {
         Command::Mutants(args) if args.generated => generated::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::List(args) => list::run(args, &algorithms()?, out),
-        Command::Check(args) => check::run(args, &algorithms()?, &Interrupt::listen()?, out),
+        Command::Check(args) => check::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out),
         Command::Mutants(args) => mutants::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Trace(args) => trace::run(args, &algorithms()?, &Interrupt::listen()?, out),
-        Command::Simulate(args) => simulate::run(args, &algorithms()?, &Interrupt::listen()?, out),
+        Command::Trace(args) => trace::run(args, &args.resize(algorithms()?, [&args.name], out)?, &Interrupt::listen()?, out),
+        Command::Simulate(args) => simulate::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out),
         Command::Conform(args) => conform::run(args, &algorithms()?, out),
         Command::Tlc(args) => tlc::run(args, &Interrupt::listen()?, out),
         Command::Join(args) => join::run(args, out),
-        Command::Explore(args) => explore::run(args, &algorithms()?, out),
+        Command::Explore(args) => explore::run(args, &args.resize(algorithms()?, &args.name, out)?, out),
     }
 }

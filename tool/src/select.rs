@@ -6,6 +6,7 @@
 use crate::catalog::{self, topic};
 use crate::exit::Refusal;
 use crate::nearest::{plain, unknown};
+use synod::system::AnySystem;
 use synod_testkit::{Algorithm, Case, Mutant};
 
 /// A system, and the algorithm that it belongs to.
@@ -24,6 +25,11 @@ impl Chosen<'_> {
     pub fn name(&self) -> String {
         full_name(self.algorithm, self.case.name)
     }
+
+    /// Returns the name under which results are shown. That of a resized system includes its parameters.
+    pub fn title(&self) -> String {
+        titled(self.name(), &self.case.system)
+    }
 }
 
 /// A mutant, and the algorithm that it belongs to.
@@ -40,6 +46,11 @@ impl ChosenMutant<'_> {
     pub fn system(&self) -> String {
         full_name(self.algorithm, self.mutant.alters)
     }
+}
+
+/// Returns `name`, followed by the parameters of `system` if it is resized: `raft/cluster[servers=5,terms=2]`.
+pub fn titled(name: String, system: &AnySystem) -> String {
+    system.resized_to().into_iter().fold(name, |name, values| format!("{name}[{values}]"))
 }
 
 /// Returns a full name: NAME/SYSTEM or NAME/MUTANT.

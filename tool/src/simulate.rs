@@ -46,7 +46,7 @@ fn simulate(
     interrupt: &Interrupt,
     out: &mut Output<'_>,
 ) -> Exit {
-    let (name, system) = (chosen.name(), &chosen.case.system);
+    let (name, system) = (chosen.title(), &chosen.case.system);
     let simulated = match args.runs {
         None => system.simulate(args.seed, args.events, &interrupt.flag()),
         Some(runs) => {

@@ -6,13 +6,15 @@
 
 use super::conditions::Conditions;
 use super::pool::Pool;
-use super::source::{NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
+use super::quotient::{Fact, Ledger};
+use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::told::told;
 use crate::system::{
     Behaviour, Cause, Chosen, Content, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local, LocalInWords,
     Mark, Outcome, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught, in_words, readable,
 };
 use std::cmp::Ordering;
+use std::sync::Arc;
 use std::sync::atomic::{self, AtomicU64};
 
 /// The values of a system, by number.
@@ -25,6 +27,7 @@ pub(super) struct Pools<'a> {
     seen: Pool<dyn Content>,
     fair_actions: Pool<FairAction>,
     handler_calls: AtomicU64,
+    pub(super) ledger: Ledger,
 }
 
 impl<'a> Pools<'a> {
@@ -38,6 +41,7 @@ impl<'a> Pools<'a> {
             seen: Pool::new(),
             fair_actions: Pool::new(),
             handler_calls: AtomicU64::new(0),
+            ledger: Ledger::default(),
         };
         let nothing = pools.seen.number_shared(system.nothing_seen());
         debug_assert_eq!(nothing, NOTHING_SEEN);
@@ -56,6 +60,18 @@ impl<'a> Pools<'a> {
             Local::Random(key, ()) => Local::Random(key, ()),
             Local::Recover => Local::Recover,
         }
+    }
+
+    /// Evaluates a condition, given the processes, messages and histories by number.
+    fn evaluate(&self, condition: usize, state: &Numbers, values: [&[Arc<dyn Content>]; 3]) -> Result<bool, String> {
+        let [processes, envelopes, histories] = values;
+        let seen = Seen {
+            processes: Chosen { values: processes, places: &state.processes },
+            messages: Chosen { values: envelopes, places: &state.network },
+            history: &*histories[state.history as usize],
+            spent: &state.spent,
+        };
+        self.unaffected(condition, || caught(|| self.system.holds(condition, seen)))
     }
 
     /// Returns a state in values.
@@ -91,6 +107,10 @@ impl Source for Pools<'_> {
         }
     }
 
+    fn dead_messages(&self) -> Option<&dyn Drops> {
+        self.rules().dead.is_some().then_some(self)
+    }
+
     fn standings(&self, known: &mut Vec<Standing>) {
         self.processes.tell(known, |process| self.system.standing(process));
     }
@@ -109,7 +129,7 @@ impl Source for Pools<'_> {
     }
 
     fn react(&self, id: usize, process: u32, cause: Cause<u32, u32>) -> Vec<Outcome<u32, u32, u32>> {
-        let process = self.processes.get(process);
+        let (before, process) = (process, self.processes.get(process));
         let outcomes = match cause {
             Cause::Message(envelope) => self.system.react(id, &process, Cause::Message(&self.envelopes.get(envelope))),
             Cause::Local(local) => self.system.react(id, &process, Cause::Local(&self.locals.get(local))),
@@ -127,7 +147,13 @@ impl Source for Pools<'_> {
             death,
             ignored,
         };
-        outcomes.into_iter().map(numbered).collect()
+        let outcomes: Vec<_> = outcomes.into_iter().map(numbered).collect();
+        if self.rules().dead.is_some() {
+            for outcome in outcomes.iter().filter(|outcome| outcome.process != before) {
+                self.ledger.report(Fact::Step { id, process: before, next: outcome.process });
+            }
+        }
+        outcomes
     }
 
     fn tick(&self, process: u32, time: Tick) -> u32 {
@@ -164,13 +190,15 @@ impl Source for Pools<'_> {
 
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
         let (processes, envelopes, histories) = (self.processes.read(), self.envelopes.read(), self.histories.read());
-        let seen = Seen {
-            processes: Chosen { values: &processes.values, places: &state.processes },
-            messages: Chosen { values: &envelopes.values, places: &state.network },
-            history: &*histories.values[state.history as usize],
-            spent: &state.spent,
-        };
-        caught(|| self.system.holds(condition, seen))
+        self.evaluate(condition, state, [&processes.values, &envelopes.values, &histories.values])
+    }
+
+    fn holds_among(&self, condition: usize, state: &Numbers, copies: &mut Copies) -> Result<bool, String> {
+        let Copies { processes, envelopes, histories } = copies;
+        self.processes.copy_up_to(&state.processes, processes);
+        self.envelopes.copy_up_to(&state.network, envelopes);
+        self.histories.copy_up_to(&[state.history], histories);
+        self.evaluate(condition, state, [processes, envelopes, histories])
     }
 
     fn choice(&self, step: &NumberedStep) -> Option<u32> {

@@ -5,12 +5,14 @@
 //! caches the results, and [`search`](super::search) explores the states.
 
 use super::conditions::Conditions;
+use super::quotient::Ledger;
 use crate::rename::Renaming;
 use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
     Trace,
 };
 use std::cmp::Ordering;
+use std::sync::Arc;
 
 /// A step in numbers.
 pub(super) type NumberedStep = Step<u32, u32>;
@@ -20,6 +22,15 @@ pub(super) const NOTHING_SEEN: u32 = 0;
 
 /// A state in numbers.
 pub(super) type Numbers = Global<u32, u32, u32>;
+
+/// One thread's pointers to the processes, messages and histories, by number. Even a read lock on the shared pools
+/// would move a cache line between the cores for each state.
+#[derive(Default)]
+pub(super) struct Copies {
+    pub processes: Vec<Arc<dyn system::Content>>,
+    pub envelopes: Vec<Arc<dyn system::Content>>,
+    pub histories: Vec<Arc<dyn system::Content>>,
+}
 
 /// A fair action that a step takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -48,6 +59,10 @@ pub(super) trait Source: Sync {
     fn reduction(&self) -> Reduction<'_> {
         Reduction::None
     }
+    /// Returns the declaration of dead messages, if there is one.
+    fn dead_messages(&self) -> Option<&dyn Drops> {
+        None
+    }
     /// Adds the standing of each process that `known` does not cover yet.
     fn standings(&self, known: &mut Vec<Standing>);
     /// Adds the sender and the receiver of each message that `known` does not cover yet.
@@ -66,6 +81,10 @@ pub(super) trait Source: Sync {
     ///
     /// The message of the condition's panic.
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String>;
+    /// Like [`Source::holds`], but may keep values in the calling thread's `copies`, to avoid locks.
+    fn holds_among(&self, condition: usize, state: &Numbers, _copies: &mut Copies) -> Result<bool, String> {
+        self.holds(condition, state)
+    }
     /// Returns the number of the random choice that is made in a step, if one is. Asked where a probability is claimed,
     /// which no model of stateright does.
     fn choice(&self, _step: &NumberedStep) -> Option<u32> {
@@ -147,12 +166,23 @@ pub(super) trait Normalises: Values {
     fn normalise(&self, state: &Numbers) -> Numbers;
 }
 
+/// Evaluates the declaration of dead messages. Each `process` is a state of the message's receiver.
+pub(super) trait Drops: Source {
+    fn is_dead(&self, process: u32, message: u32) -> bool;
+    /// Returns whether the message cannot be delivered, or changes nothing and causes no output.
+    fn ignores(&self, process: u32, message: u32) -> bool;
+    fn ledger(&self) -> &Ledger;
+}
+
 /// A value that occurs in a state, by its number.
 pub(super) type Item = system::Item<u32>;
 
 impl Reduction<'_> {
     /// Returns how the system contradicts itself, if it does, in one line that says what to change.
     pub fn contradiction(&self, rules: &Rules, conditions: &Conditions) -> Option<String> {
+        if let Some(why) = super::quotient::contradiction(rules, conditions, self) {
+            return Some(why);
+        }
         if rules.timing.is_in_ticks() && !matches!(self, Reduction::None) {
             let why = "tick-based timing does not support state reduction: remove .interchangeable or .normalise";
             return Some(why.to_string());

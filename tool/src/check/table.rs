@@ -17,7 +17,7 @@ pub struct Table {
 impl Table {
     /// Prints the heading.
     pub fn begin(systems: &[Chosen<'_>], out: &mut Output<'_>) -> Self {
-        let names = systems.iter().map(|chosen| chosen.name().len());
+        let names = systems.iter().map(|chosen| chosen.title().len());
         let table = Table { name_width: names.chain(["system".len()]).max().unwrap_or(0), started: Instant::now() };
         if !systems.is_empty() {
             out.line(table.columns("system", ["states", "generated", "depth", "seconds", "B/state"], "verdict"));
