@@ -35,7 +35,7 @@ pub fn run(command: &mut Command, limits: Limits, interrupt: &Interrupt) -> Resu
 }
 
 fn wait(mut child: Child, limits: Limits, interrupt: &Interrupt) -> io::Result<Option<Ended>> {
-    limits.memory.inspect(|bytes| limit_memory(&child, *bytes));
+    restrict(&child, limits);
     let (started, stdout) = (Instant::now(), child.stdout.take().expect("it is piped"));
     let (sender, receiver) = mpsc::channel();
     thread::spawn(move || sender.send(read_tail(stdout)));
@@ -60,16 +60,22 @@ fn read_tail(mut input: impl Read) -> io::Result<String> {
     Ok(kept + &String::from_utf8_lossy(&tail))
 }
 
+/// Sets the kernel's limits. The one on CPU time ends a loop even if this process is killed first.
 #[cfg(target_os = "linux")]
-fn limit_memory(child: &Child, bytes: u64) {
-    use rustix::process::{Pid, Resource, Rlimit, getrlimit, prlimit};
-    let limit = Rlimit { current: Some(bytes), ..getrlimit(Resource::As) };
-    // This fails only if the process has ended, or if it has a lower limit already.
-    let _ = prlimit(Some(Pid::from_child(child)), Resource::As, limit);
+fn restrict(child: &Child, limits: Limits) {
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+    let cores = thread::available_parallelism().map_or(1, |cores| cores.get() as u64);
+    let seconds = limits.time.map(|time| (time.as_secs() + 2) * cores);
+    for (resource, limit) in [(Resource::As, limits.memory), (Resource::Cpu, seconds), (Resource::Core, Some(0))] {
+        if limit.is_some() {
+            // This fails only if the process has ended, or if it has a lower limit already.
+            let _ = prlimit(Some(Pid::from_child(child)), resource, Rlimit { current: limit, maximum: limit });
+        }
+    }
 }
 
 #[cfg(not(target_os = "linux"))]
-fn limit_memory(_: &Child, _: u64) {}
+fn restrict(_: &Child, _: Limits) {}
 
 #[cfg(test)]
 mod tests {
