@@ -252,6 +252,8 @@ fn programs_on_pages_are_those_that_run() {
     let programs = sources(&root.join("examples"), "rs");
     let mut pages = sources(&root.join("docs"), "md");
     pages.extend(sources(root, "md"));
+    // The test `tutorial` compares this page with its crate.
+    pages.retain(|(page, _)| !page.ends_with("tutorial.md"));
     let mut shown = 0;
     for (page, text) in &pages {
         for block in text.split("\n```rust\n").skip(1) {
