@@ -137,7 +137,9 @@ fn a_path_dependency_is_mutated_and_no_file_changes() {
     let ran = project.run("run -- mutants --generated tools/verify/src/main.rs");
     assert_eq!((ran.code, ran.output.as_str()), (Some(0), "counter: 1 mutant: 1 tested\n"), "{ran:#?}");
 
-    for (arguments, cause) in [("src/none.rs", "unknown algorithm, file or module"), ("main.rs --max-states 2", "no system")] {
+    for (arguments, cause) in
+        [("src/none.rs", "unknown algorithm, file or module"), ("main.rs --max-states 2", "no system")]
+    {
         let ran = project.run(&format!("run -- mutants --generated {arguments}"));
         assert!(ran.code == Some(2) && ran.errors.contains(cause), "{ran:#?}");
     }

@@ -56,10 +56,12 @@ impl Actor for Arbiter {
                 }
                 out.wire(from, Wire::Chosen(state.chosen.unwrap_or(value)));
             }
-            Event::Wire(Wire::Chosen(value)) if state.decision.is_none() => {
-                state.to_mut().decision = Some(value);
+            Event::Wire(Wire::Chosen(value)) => {
                 out.cancel_timer(());
-                out.indicate(id, Decide(value));
+                if state.decision.is_none() {
+                    state.to_mut().decision = Some(value);
+                    out.indicate(id, Decide(value));
+                }
             }
             _ => {}
         }

@@ -16,8 +16,13 @@ fn system([processes, crashes]: [usize; 2]) -> System<Arbiter, Decisions> {
     let system = consensus::system(vec![Arbiter; processes])
         .network(Network::unordered().fair_loss().copies(1))
         .crash_recovery(crashes as u8)
-        .finally("every proposer decides")
-        .processes(|all| all.states().all(|(_, state)| state.proposal.is_none() || state.decision.is_some()));
+        .sometimes("a process decides")
+        .history(|decisions| !decisions.decided.is_empty())
+        .finally("every proposer decides, unless a process is down")
+        .processes(move |all| {
+            let is_waiting = all.states().any(|(_, state)| state.proposal.is_some() && state.decision.is_none());
+            !is_waiting || all.states().count() < processes
+        });
     (1..processes).fold(system, |system, id| system.script(id, Script::at_any_time([Propose(id as u8)])))
 }
 

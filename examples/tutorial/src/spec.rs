@@ -17,7 +17,7 @@ pub fn conformance(system: System<Arbiter>) -> Conformance {
 
 pub fn suite() -> Suite {
     let system = System::new([Arbiter, Arbiter, Arbiter])
-        .network(Network::unordered().copies(1))
+        .network(Network::unordered().fair_loss().copies(1))
         .crash_recovery(1)
         .script(1, Script::at_any_time([Propose(1)]))
         .script(2, Script::at_any_time([Propose(2)]));
