@@ -14,14 +14,13 @@ include!(env!("SYNOD_MUTATED_ROOT"));
 pub use synod_mutator::switch::{comes_to, compare, makes};
 
 fn main() {
-    let (job, names) = match synod_tool::generated::Job::of_this_process() {
-        Some(job) => (job.clone(), vec![job.system().to_string()]),
-        None => {
-            let mut arguments = std::env::args().skip(1);
-            let number = arguments.next().and_then(|number| number.parse().ok());
-            synod_mutator::switch::choose(number.expect("the first argument must be a mutant's number"));
-            (Default::default(), arguments.collect())
-        }
-    };
-    systems().iter().filter(|case| names.iter().any(|name| name == case.name)).for_each(|case| job.run(case));
+    use synod_tool::generated::Job;
+    if let Some(job) = Job::of_this_process() {
+        return job.run(&systems());
+    }
+    let mut arguments = std::env::args().skip(1);
+    let number = arguments.next().and_then(|number| number.parse().ok());
+    synod_mutator::switch::choose(number.expect("the first argument must be a mutant's number"));
+    let systems = systems();
+    arguments.for_each(|name| Job::new(name).run(&systems));
 }

@@ -31,8 +31,7 @@ pub(crate) fn run(
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
     if let Some(job) = Job::of_this_process() {
-        let cases = algorithms.iter().filter(|it| it.name == job.algorithm).flat_map(|it| &it.systems);
-        cases.filter(|case| case.name == job.system).for_each(|case| job.run(case));
+        job.run(algorithms.iter().find(|it| it.name == job.algorithm).map_or(&[], |it| &it.systems));
         return Ok(Exit::Fine);
     }
     let mut exit = Exit::Fine;

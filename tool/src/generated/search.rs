@@ -83,14 +83,18 @@ impl Job {
         serde_json::from_str(&std::env::var(JOB).ok()?).ok()
     }
 
-    /// Returns the name of the system to search.
-    pub fn system(&self) -> &str {
-        &self.system
+    /// Creates a job that compares a system with its pinned result.
+    pub fn new(system: String) -> Self {
+        Job { system, ..Job::default() }
     }
 
-    /// Searches `case`, and prints the finding.
-    pub fn run(&self, case: &Case) {
-        let finding = serde_json::to_string(&self.search(case)).expect("a finding is valid JSON");
+    /// Searches the job's system, which is one of `cases`, and prints the finding.
+    pub fn run(&self, cases: &[Case]) {
+        let finding = match cases.iter().find(|case| case.name == self.system) {
+            Some(case) => self.search(case),
+            None => Finding::Caught("the rebuilt program, with default and required features, lacks it".to_string()),
+        };
+        let finding = serde_json::to_string(&finding).expect("a finding is valid JSON");
         // The mutated code may have printed part of a line.
         let _ = writeln!(std::io::stdout(), "\n{RESULT}{finding}");
     }
@@ -105,6 +109,10 @@ impl Job {
             ..Options::default()
         };
         match case.try_check(&options) {
+            // A search may overshoot its limit, but every shard must choose the same systems.
+            Ok(report) if states.is_none() && self.max_states.is_some_and(|limit| report.unique > limit) => {
+                Finding::Incomplete
+            }
             Ok(report) => self.classify(case, &report, states.unwrap_or(report.unique)),
             Err(refused) => Finding::Caught(refused.to_string()),
         }
