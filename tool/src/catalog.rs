@@ -9,6 +9,8 @@ pub struct Catalog {
     pub topics: &'static [(&'static str, &'static [&'static str])],
     /// The mutants that are not compiled in, each after its algorithm.
     pub mutants: &'static [(&'static str, &'static str)],
+    /// What `mutants --generated` mutates, in place of the program's own package.
+    pub mutation_targets: Option<crate::generated::Targets>,
     /// Parts of former names, each with its replacement.
     pub renamed: &'static [(&'static str, &'static str)],
 }

@@ -37,7 +37,6 @@ mod check;
 mod conform;
 mod explore;
 mod former;
-mod generated;
 mod interrupt;
 mod join;
 mod judge;
@@ -61,6 +60,8 @@ mod walks;
 pub mod amount;
 #[doc(hidden)]
 pub mod complete;
+#[doc(hidden)]
+pub mod generated;
 #[doc(hidden)]
 pub mod nearest;
 #[doc(hidden)]
