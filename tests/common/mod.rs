@@ -3,6 +3,7 @@
 
 pub mod found;
 pub mod sample;
+pub mod view_change;
 
 use stateright::actor::{Actor, Id, Out};
 use stateright::{Checker, Model};
