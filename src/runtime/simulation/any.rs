@@ -8,8 +8,9 @@ impl AnySystem {
     ///
     /// # Errors
     ///
-    /// Returns an error if the system uses a feature that the simulation does not support, or its settings conflict.
+    /// Returns an error if the system's settings conflict.
     pub fn simulation(&self) -> Result<Simulation<AnyActor, AnyData>, Unsimulated> {
-        Simulation::new(self.system.of_any_actors())
+        let simulation = Simulation::new(self.system.of_any_actors())?;
+        Ok(Simulation { original: Some(self.system.clone()), scope: self.system.scope(), ..simulation })
     }
 }

@@ -1,8 +1,9 @@
 //! Counterexamples from a simulation, and their shrinking.
 
-use super::{Run, Simulation, scripted};
+use super::swarm::Plan;
+use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
-use crate::system::{Action, Kind, NO_PANIC, Plain, Property, State, Step, System, Trace, caught, last_panic};
+use crate::system::{Action, Kind, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope, last_panic};
 use stateright::Model;
 use std::fmt;
 
@@ -25,6 +26,10 @@ pub struct Failure<A: Module, H: Data> {
     panic: Option<String>,
     system: System<A, H>,
     unscripted: bool,
+    /// Whether the run must stay within the bounds of `explore_while`.
+    bounded: bool,
+    scope: Option<Scope>,
+    before: Summary,
 }
 
 /// A counterexample after shrinking.
@@ -40,20 +45,29 @@ pub struct Shrunk {
 }
 
 impl<A: Module, H: Data> Failure<A, H> {
-    pub(super) fn new(
-        simulation: &Simulation<A, H>,
-        property: &'static str,
-        run: Run<H>,
-        runs_before: u64,
-        events_before: u64,
-    ) -> Self {
+    pub(super) fn new(simulation: &Simulation<A, H>, property: &'static str, run: Run<H>, before: Summary) -> Self {
         // The property may have fallen in a commit, after the last event.
         let record = simulation.record(run.seed, run.events + 1);
         let with_place = |message: &String| last_panic().filter(|last| last.ends_with(message));
         let panic = run.panic.as_ref().map(|message| with_place(message).unwrap_or(message.clone()));
-        let unscripted = simulation.requests.is_some();
-        let system = simulation.system.clone();
-        Failure { property, run, runs_before, events_before, steps: record.steps, panic, system, unscripted }
+        Failure {
+            property,
+            bounded: matches!(simulation.plan(run.seed).0, Plan::Stepwise(_)),
+            run: Run { reached: record.run.reached, ..run },
+            runs_before: before.runs,
+            events_before: before.events,
+            steps: record.steps,
+            panic,
+            system: simulation.system.clone(),
+            unscripted: simulation.requests.is_some(),
+            scope: simulation.scope.clone(),
+            before,
+        }
+    }
+
+    /// Returns the summary of the earlier runs in the search.
+    pub fn summary_before(&self) -> &Summary {
+        &self.before
     }
 
     /// Shrinks the counterexample: removes steps until no single step or pair of steps can be removed, or until two
@@ -62,6 +76,10 @@ impl<A: Module, H: Data> Failure<A, H> {
     /// The result is a run of the system that violates the same property. It is not always a shortest one; the [model
     /// checker](crate::check) finds that.
     pub fn shrink(&self) -> Shrunk {
+        in_scope(self.scope.as_ref(), || self.minimize())
+    }
+
+    fn minimize(&self) -> Shrunk {
         let mut effort = EFFORT;
         let mut steps = self.attempt(&self.steps, &mut effort);
         let mut chunk = steps.as_ref().map_or(0, |steps| steps.len().div_ceil(2));
@@ -163,6 +181,9 @@ impl<A: Module, H: Data> Failure<A, H> {
                 continue;
             }
             system.rules.perform(&mut Plain(&system), &mut state, step);
+            if self.bounded && caught(|| system.within_boundary(&state)) == Ok(false) {
+                return None;
+            }
             taken.push(step.clone());
             if falls(&system, property, &state) {
                 return Some(taken);
@@ -188,6 +209,7 @@ fn falls<A: Module, H: Data>(system: &System<A, H>, property: Option<&Property<A
 
 fn a_property_panics<A: Module, H: Data>(system: &System<A, H>, state: &State<A, H>) -> bool {
     system.properties().iter().any(|property| judged(system, property, state).is_err())
+        || caught(|| system.within_boundary(state)).is_err()
 }
 
 /// Whether a property holds in a state, or the message of its panic. A `finally` is asked only where nothing more has

@@ -16,6 +16,17 @@ pub enum Judging {
     Every(u32),
 }
 
+impl Judging {
+    /// Returns the number of steps between two checks, or 0 for no checks.
+    pub(super) fn interval(self) -> u32 {
+        match self {
+            Judging::Never => 0,
+            Judging::EveryStep => 1,
+            Judging::Every(steps) => steps.max(1),
+        }
+    }
+}
+
 /// How much of the system's state is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Depth {
@@ -43,11 +54,7 @@ pub(super) struct Judge<'a, A: Module, H: Data> {
 
 impl<'a, A: Module, H: Data> Judge<'a, A, H> {
     pub fn new(system: &'a System<A, H>, judging: Judging) -> Self {
-        let every = match judging {
-            Judging::Never => 0,
-            Judging::EveryStep => 1,
-            Judging::Every(steps) => steps.max(1),
-        };
+        let every = judging.interval();
         let of = |kind| system.properties().iter().filter(move |property| every > 0 && property.kind == kind).collect();
         Judge {
             system,

@@ -55,6 +55,9 @@ mod process;
 mod queue;
 mod run;
 mod schedule;
+mod search;
+mod stepwise;
+mod swarm;
 mod world;
 
 pub use conditions::{Conditions, Disk, Link, Partitions};
@@ -62,14 +65,23 @@ pub use failure::{Failure, Shrunk};
 pub use judge::Judging;
 pub use run::{Counts, End, Record, Run};
 pub use schedule::{Incident, Point, Schedule};
+pub use search::Summary;
 
 use crate::event::{Data, Module};
-use crate::system::{Action, Local, Script, Step, System, Timing, caught};
+use crate::random::Random;
+use crate::system::{
+    Action, Behaviour, Life, Local, NO_PANIC, Plain, Rules, Scope, Script, Step, System, Timing, caught, in_scope,
+    last_panic, shared,
+};
 use judge::Judge;
 use mirror::Mirror;
 use stateright::actor::Id;
+use std::any::Any;
 use std::fmt;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+use stepwise::Runner;
+use swarm::Plan;
 use world::World;
 
 /// The maximum number of events in each run of a [search](Simulation::search).
@@ -78,17 +90,24 @@ pub const RUN_EVENTS: u64 = 10_000;
 /// The `number`-th request of a process's application, counted from 0, if there is one.
 type Requests<A> = Arc<dyn Fn(Id, u64) -> Option<<A as Module>::Request> + Send + Sync>;
 
-/// A simulation of a system under given conditions.
+/// A simulation of a system.
 #[doc(alias = "DST", alias = "deterministic simulation testing")]
 pub struct Simulation<A: Module, H: Data = ()> {
     system: System<A, H>,
-    conditions: Conditions,
+    /// The fixed conditions, or `None` if each run draws its own.
+    conditions: Option<Conditions>,
     schedule: Schedule,
     requests: Option<Requests<A>>,
     judging: Judging,
+    /// The durations of the protocol's timers, once they are known.
+    timeouts: OnceLock<Vec<Duration>>,
+    /// The system that `system` is the type-erased copy of. It has the same stepwise runs, and makes them faster.
+    original: Option<Arc<dyn Behaviour>>,
+    /// The scope in which the system's code must run.
+    scope: Option<Scope>,
 }
 
-/// The reason why a system cannot be simulated.
+/// The reason why a system cannot be simulated. Only [`Unsimulated::Contradiction`] occurs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unsimulated {
@@ -117,67 +136,71 @@ impl fmt::Display for Unsimulated {
 
 impl std::error::Error for Unsimulated {}
 
-/// The summary of a search that found no violation.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Summary {
-    /// The number of runs.
-    pub runs: u64,
-    /// The number of events in all runs.
-    pub events: u64,
-    /// The number of runs that became quiescent.
-    pub rests: u64,
-    /// The `sometimes` properties that were satisfied, in order of first occurrence.
-    pub reached: Vec<&'static str>,
-}
-
 impl<A: Module, H: Data> Simulation<A, H> {
-    /// Creates a simulation of `system` under the default [`Conditions`].
+    /// Creates a simulation of `system` in which each run draws its own conditions.
     ///
     /// # Errors
     ///
-    /// Returns [`Unsimulated`] if the system uses an unsupported feature, or its settings are inconsistent.
+    /// Returns [`Unsimulated::Contradiction`] if the system's settings are inconsistent.
     pub fn new(system: System<A, H>) -> Result<Self, Unsimulated> {
-        let rules = &system.rules;
-        if let Some(why) = rules.contradiction() {
+        if let Some(why) = system.rules.contradiction() {
             return Err(Unsimulated::Contradiction(why));
         }
-        if rules.byzantine.possible() {
-            return Err(Unsimulated::Byzantine);
-        }
-        if rules.omissions.possible() {
-            return Err(Unsimulated::Omission);
-        }
-        let conditions = match rules.timing {
-            Timing::Asynchronous => Conditions::default(),
-            Timing::Ticks { unit } | Timing::PartialTicks { unit } => Conditions::default().scaled(unit),
-            Timing::Synchronous { .. } | Timing::PartiallySynchronous { .. } => return Err(Unsimulated::Synchrony),
-        };
-        Ok(Simulation { system, conditions, schedule: Schedule::new(), requests: None, judging: Judging::EveryStep })
+        Ok(Simulation {
+            system,
+            conditions: None,
+            schedule: Schedule::new(),
+            requests: None,
+            judging: Judging::EveryStep,
+            timeouts: OnceLock::new(),
+            original: None,
+            scope: None,
+        })
     }
 
-    /// Sets the fault rates and durations.
+    /// Fixes the fault rates and durations: every run is then a timed run under these conditions.
+    ///
+    /// For a system without [timed runs](self#two-kinds-of-runs), only the rates of loss, duplication and crashes
+    /// apply. Each is rounded down to a power of two, and becomes the weight of that fault relative to a delivery.
     pub fn conditions(self, conditions: Conditions) -> Self {
-        Simulation { conditions, ..self }
+        Simulation { conditions: Some(conditions), ..self }
     }
 
-    /// Sets the faults to inject.
+    /// Sets the faults to inject. A schedule needs a fixed time scale, so unless [`Simulation::conditions`] sets
+    /// others, every run is then a timed run under [`Conditions::default`].
     ///
     /// # Panics
     ///
-    /// Panics if `schedule` names a process that does not exist.
+    /// Panics if `schedule` names a process that does not exist, or if it is not empty and the system has no [timed
+    /// runs](self#two-kinds-of-runs).
     pub fn schedule(self, schedule: Schedule) -> Self {
         let n = self.system.process_count();
         for (_, incident) in &schedule.incidents {
             let stranger = incident.processes().into_iter().find(|process| *process >= n);
             assert!(stranger.is_none(), "{incident:?} names a process that does not exist: there are only {n}");
         }
-        Simulation { schedule, ..self }
+        if !self.system.rules.has_timed_runs() {
+            let why = "a system with Byzantine or omission faults or `Timing::Synchronous` has no virtual time";
+            assert!(schedule == Schedule::new(), "cannot schedule faults: {why}");
+            return self;
+        }
+        let conditions = self.conditions.clone().or_else(|| Some(self.usual_conditions()));
+        Simulation { schedule, conditions, ..self }
     }
 
     /// Replaces the system's scripts with a request generator. `requests(id, n)` returns request `n` (from 0) of
     /// process `id`, or `None` if there is none. Requests are made at any time, and may be unlimited in number.
+    ///
+    /// Every run is then a timed run. In a system without [timed runs](self#two-kinds-of-runs), each process makes at
+    /// most its first [`RUN_EVENTS`] requests.
     pub fn requests(self, requests: impl Fn(Id, u64) -> Option<A::Request> + Send + Sync + 'static) -> Self {
-        Simulation { requests: Some(Arc::new(requests)), ..self }
+        if self.system.rules.has_timed_runs() {
+            return Simulation { requests: Some(Arc::new(requests)), timeouts: OnceLock::new(), ..self };
+        }
+        let script = |id: usize| Script::at_any_time((0..RUN_EVENTS).map_while(|number| requests(id.into(), number)));
+        let ids = 0..self.system.process_count();
+        let system = ids.fold(self.system, |system, id| system.replace_script(id, script(id)));
+        Simulation { system, original: None, ..self }
     }
 
     /// Sets how often the properties are checked.
@@ -201,11 +224,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
     ///
     /// Panics if a rate in the [`Conditions`] is not a probability, or if a link names a process that does not exist.
     pub fn run(&self, seed: u64, events: u64) -> Run<H> {
-        // A cap on copies asks what is in a batch that is not committed yet.
-        let held_against_system = self.judging != Judging::Never || self.system.rules.network.copies.is_some();
-        let mirror = held_against_system.then(|| self.mirror(false));
-        let mut world = World::new(self, seed, mirror, false);
-        Self::drive(seed, events, &mut world)
+        self.in_scope(|| self.follow(self.plan(seed).0, &mut self.runner(), seed, events, &[]))
     }
 
     /// Runs the system once, and returns the run with all its steps. This takes several times as long as
@@ -215,7 +234,44 @@ impl<A: Module, H: Data> Simulation<A, H> {
     ///
     /// See [`Simulation::run`].
     pub fn record(&self, seed: u64, events: u64) -> Record<A, H> {
-        let mut world = World::new(self, seed, Some(self.mirror(true)), true);
+        self.in_scope(|| match self.plan(seed).0 {
+            Plan::Timed(conditions) => self.record_timed(&conditions, seed, events),
+            Plan::Stepwise(random) => self.record_stepwise(random, seed, events),
+        })
+    }
+
+    fn in_scope<T>(&self, call: impl FnOnce() -> T) -> T {
+        in_scope(self.scope.as_ref(), call)
+    }
+
+    fn runner(&self) -> Runner<'_> {
+        Runner::new(self.original.as_deref().unwrap_or(&self.system), self.judging, self.conditions.as_ref())
+    }
+
+    /// Makes the run of a plan. It need not check the `sometimes` properties that are already `reached`.
+    fn follow(&self, plan: Plan<'_>, runner: &mut Runner<'_>, seed: u64, events: u64, reached: &[&str]) -> Run<H> {
+        match plan {
+            Plan::Timed(conditions) => {
+                // A cap on copies asks what is in a batch that is not committed yet.
+                let held_against_system = self.judging != Judging::Never || self.system.rules.network.copies.is_some();
+                let mirror = held_against_system.then(|| self.mirror(false));
+                Self::drive(seed, events, &mut World::new(self, &conditions, seed, mirror, false))
+            }
+            Plan::Stepwise(random) => {
+                let run = runner.run(seed, random.clone(), events, reached);
+                if run.violated() == Some(NO_PANIC) && run.panic.is_none() {
+                    return self.record_stepwise(random, seed, events).run;
+                }
+                // The history of the original system is already the type-erased history of this one.
+                let history: &dyn Any = if self.original.is_some() { &run.history } else { &*run.history };
+                let history = history.downcast_ref::<H>().expect("a history has the type of its system").clone();
+                run.with_history(history)
+            }
+        }
+    }
+
+    fn record_timed(&self, conditions: &Conditions, seed: u64, events: u64) -> Record<A, H> {
+        let mut world = World::new(self, conditions, seed, Some(self.mirror(true)), true);
         let run = Self::drive(seed, events, &mut world);
         let batches = world.departures.take().unwrap_or_default();
         let Mirror { steps, state, .. } = world.mirror.take().expect("a recorded run is held against its system");
@@ -224,36 +280,22 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Record { run, steps, state, system, batches }
     }
 
-    /// Searches for a violation with consecutive seeds, starting at `seed`, until `events` events have happened in
-    /// total. Each run has at most [`RUN_EVENTS`] events.
-    ///
-    /// # Errors
-    ///
-    /// Returns the first run that violates a property.
-    ///
-    /// # Panics
-    ///
-    /// See [`Simulation::run`].
-    pub fn search(&self, seed: u64, events: u64) -> Result<Summary, Box<Failure<A, H>>> {
-        let mut summary = Summary { runs: 0, events: 0, rests: 0, reached: Vec::new() };
-        while summary.events < events {
-            let seed = seed.wrapping_add(summary.runs);
-            let run = self.run(seed, RUN_EVENTS.min(events - summary.events));
-            summary.runs += 1;
-            // A run without an event is one too many to go on for ever.
-            summary.events += run.events.max(1);
-            summary.rests += u64::from(run.end == End::Rest);
-            if let Some(property) = run.violated() {
-                let before = summary.events - run.events.max(1);
-                return Err(Box::new(Failure::new(self, property, run, summary.runs - 1, before)));
-            }
-            for property in run.reached {
-                if !summary.reached.contains(&property) {
-                    summary.reached.push(property);
-                }
-            }
-        }
-        Ok(summary)
+    fn record_stepwise(&self, random: Random, seed: u64, events: u64) -> Record<A, H> {
+        let system = self.system.clone();
+        let mut runner = Runner::new(&self.system, self.judging, self.conditions.as_ref());
+        runner.steps = Some(Vec::new());
+        let run = runner.run(seed, random, events, &[]);
+        let steps: Vec<Action<A>> = runner.steps.iter().flatten().map(|step| step.map(&shared, &shared)).collect();
+        let mut state = system.rules.initial(&mut Plain(&system));
+        steps.iter().for_each(|step| system.rules.perform(&mut Plain(&system), &mut state, step));
+        let of_handler = state.processes.iter().find_map(|process| match &process.life {
+            Life::Panicked(message) => Some(message.clone()),
+            _ => None,
+        });
+        let of_observer = || state.spent.observer_panicked.then(last_panic).flatten();
+        let mut run = run.with_history((*state.history).clone());
+        run.panic = run.panic.or(of_handler).or_else(of_observer);
+        Record { run, steps, state, system, batches: Vec::new() }
     }
 
     fn mirror(&self, recording: bool) -> Mirror<'_, A, H> {
@@ -275,6 +317,14 @@ impl<A: Module, H: Data> Simulation<A, H> {
             return self.system.clone();
         }
         scripted(&self.system, steps)
+    }
+}
+
+impl Rules {
+    /// Returns whether virtual time can express the system's faults and timing.
+    fn has_timed_runs(&self) -> bool {
+        let has_virtual_time = self.timing == Timing::Asynchronous || self.timing.is_in_ticks();
+        has_virtual_time && !self.byzantine.possible() && !self.omissions.possible()
     }
 }
 

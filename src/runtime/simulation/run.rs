@@ -11,8 +11,11 @@ use std::time::Duration;
 pub enum End {
     /// The event limit was reached.
     Events,
-    /// The system became quiescent: no events were pending.
+    /// The system became quiescent.
     Rest,
+    /// The run made no more progress, although the system is not quiescent: the remaining steps repeat earlier ones,
+    /// or leave the bounds of [`System::explore_while`]. Runs under fixed conditions do not end this way.
+    Stalled,
     /// An `always` or `finally` property was violated, or a handler panicked.
     Violated {
         /// The name of the property.
@@ -31,7 +34,7 @@ pub struct Counts {
     pub requests: u64,
     /// Indications to applications. They do not count as events.
     pub indications: u64,
-    /// Lost messages. They do not count as events.
+    /// Lost messages. They count as events only in stepwise runs.
     pub lost: u64,
     /// Duplicated messages.
     pub duplicated: u64,
@@ -54,7 +57,7 @@ pub struct Run<H> {
     pub end: End,
     /// The number of events: deliveries, timeouts, requests and faults.
     pub events: u64,
-    /// The elapsed virtual time.
+    /// The elapsed virtual time. In a stepwise run, only [ticks](crate::system::Timing::Ticks) take time.
     pub time: Duration,
     /// A hash of all events and their times. Runs with the same seed have the same digest.
     pub digest: u64,
@@ -78,11 +81,22 @@ pub struct Record<A: Module, H: Data> {
     pub state: State<A, H>,
     /// The system that this run belongs to. Its scripts include any requests that came from a generator.
     pub system: System<A, H>,
-    /// The number of messages and indications in each closed batch.
+    /// The number of messages and indications in each closed batch. A stepwise run has no batches.
     pub batches: Vec<usize>,
 }
 
 impl<H> Run<H> {
+    /// Creates a run without events.
+    pub(super) fn new(seed: u64, history: H) -> Self {
+        let (time, counts, reached) = Default::default();
+        Run { seed, end: End::Events, events: 0, time, digest: 0, counts, reached, history, panic: None }
+    }
+
+    pub(super) fn with_history<K>(self, history: K) -> Run<K> {
+        let Run { seed, end, events, time, digest, counts, reached, panic, .. } = self;
+        Run { seed, end, events, time, digest, counts, reached, history, panic }
+    }
+
     /// Returns the name of the violated property, if any.
     pub fn violated(&self) -> Option<&'static str> {
         match self.end {
@@ -97,16 +111,18 @@ impl<H> fmt::Display for Run<H> {
         let end = match &self.end {
             End::Events => "reached the event limit".to_string(),
             End::Rest => "became quiescent".to_string(),
+            End::Stalled => "made no more progress".to_string(),
             End::Violated { property } => format!("violated \"{property}\""),
         };
         let Counts { deliveries, timers, requests, lost, duplicated, crashes, restarts, cuts, full_disks, .. } =
             self.counts;
+        let time = if self.time.is_zero() { String::new() } else { format!(" in {:?} of virtual time", self.time) };
         write!(
             f,
-            "seed {}: {end} after {} events in {:?} of virtual time ({deliveries} deliveries, {timers} timers, \
+            "seed {}: {end} after {} events{time} ({deliveries} deliveries, {timers} timers, \
              {requests} requests, {lost} messages lost, {duplicated} duplicated, {crashes} crashes, \
              {restarts} restarts, {cuts} partitions, {full_disks} full disks)",
-            self.seed, self.events, self.time
+            self.seed, self.events
         )
     }
 }

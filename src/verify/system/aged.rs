@@ -1,7 +1,7 @@
 //! The messages in flight that were sent before the last tick, and arrive before the next one.
 
 /// The largest number of messages in flight when time passes in ticks.
-pub(super) const MESSAGES_MAX: usize = u64::BITS as usize;
+pub(crate) const MESSAGES_MAX: usize = u64::BITS as usize;
 
 /// What is said where there are more.
 pub(super) const TOO_MANY: &str =

@@ -110,6 +110,8 @@ pub(crate) use rules::Rules;
 pub(crate) use timing::Tick;
 pub(crate) use trace::trace;
 pub(crate) use words::{EnvelopeInWords, LocalInWords, Words};
+#[cfg(feature = "runtime")]
+pub(crate) use {aged::MESSAGES_MAX, any::Claimed, any::Scope, any::in_scope, any::shared};
 
 use crate::event::{Data, Module};
 use crate::step::MayPrecedeSave;

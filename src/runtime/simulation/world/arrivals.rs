@@ -180,6 +180,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
                 disarm(&mut self.queue, place, &mut self.lively);
             }
             if let Some(range) = range {
+                self.timeouts.iter_mut().for_each(|timeouts| timeouts.extend([range.start]));
                 let duration = (u128::from(Span::new(range).draw(&mut self.random)) * u128::from(process.clock)) >> 16;
                 let time = self.now.saturating_add(duration as u64);
                 let item = Item::Timer { process: id as u32, live: true, timer: timer.clone() };

@@ -7,7 +7,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
         let rules = &self.system.rules;
         let declared = !rules.network.partitions.is_empty();
         let allowed = if declared { self.cuts < rules.network.cuts } else { self.ticks.is_none() };
-        if let Some(Partitions { after, .. }) = &self.simulation.conditions.partitions
+        if let Some(Partitions { after, .. }) = &self.conditions.partitions
             && allowed
         {
             let time = self.now + Span::new(after).draw(&mut self.random);
@@ -16,7 +16,7 @@ impl<A: Module, H: Data> World<'_, A, H> {
     }
 
     pub(super) fn cut_at_random(&mut self) {
-        let Some(Partitions { lasts, one_way, .. }) = &self.simulation.conditions.partitions else { return };
+        let Some(Partitions { lasts, one_way, .. }) = &self.conditions.partitions else { return };
         let partitions = &self.system.rules.network.partitions;
         if partitions.is_empty() {
             let sides = self.random.next_number();

@@ -15,7 +15,7 @@ use super::process::{Arrival, Ending, Process};
 use super::queue::Queue;
 use super::run::{Counts, End, Run};
 use super::schedule::{Incident, Point};
-use super::{Simulation, conditions::Partitions};
+use super::{Conditions, Partitions, Simulation};
 use crate::event::{Data, Module};
 use crate::random::Random;
 use crate::runtime::batch::Departure;
@@ -23,9 +23,13 @@ use crate::runtime::core::Core;
 use crate::step::{Change, Effects, Input, Misuse};
 use crate::system::{Action, CrashKind, Envelope, Limit, Local, NO_PANIC, Step, System};
 use stateright::actor::Id;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use time::Ticks;
+
+/// The virtual time at which a run under drawn conditions ends, so that no delay can overflow it: 292 years.
+const HORIZON: u64 = u64::MAX / 2;
 
 /// Something that is going to happen.
 enum Item<A: Module> {
@@ -58,7 +62,7 @@ enum Item<A: Module> {
     Incident(usize),
 }
 
-/// The [`Conditions`](super::Conditions), as they are drawn.
+/// The [`Conditions`], as they are drawn.
 struct Chances {
     think: Span,
     pause: Span,
@@ -77,6 +81,7 @@ struct Chances {
 pub(super) struct World<'a, A: Module, H: Data> {
     simulation: &'a Simulation<A, H>,
     system: &'a System<A, H>,
+    conditions: &'a Conditions,
     processes: Vec<Process<A>>,
     queue: Queue<Item<A>>,
     links: Links,
@@ -106,11 +111,13 @@ pub(super) struct World<'a, A: Module, H: Data> {
     /// The step under way: what a panic is blamed on.
     current: Option<(usize, Action<A>)>,
     pub misuse: Option<Misuse>,
+    /// The durations of the timers that were set, if they are collected.
+    pub timeouts: Option<BTreeSet<Duration>>,
 }
 
 impl<'a, A: Module, H: Data> World<'a, A, H> {
-    pub fn new(simulation: &'a Simulation<A, H>, seed: u64, mirror: Option<Mirror<'a, A, H>>, recording: bool) -> Self {
-        let (system, conditions) = (&simulation.system, &simulation.conditions);
+    pub fn new(simulation: &'a Simulation<A, H>, conditions: &'a Conditions, seed: u64, mirror: Option<Mirror<'a, A, H>>, recording: bool) -> Self {
+        let system = &simulation.system;
         let rules = &system.rules;
         let mut random = Random::new(seed);
         let ticks = Ticks::of(rules.timing, &mut random);
@@ -128,6 +135,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
         World {
             simulation,
             system,
+            conditions,
             processes,
             queue: Queue::new(),
             links: Links::new(
@@ -169,6 +177,7 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
             departures: recording.then(Vec::new),
             current: None,
             misuse: None,
+            timeouts: None,
         }
     }
 
@@ -190,6 +199,9 @@ impl<'a, A: Module, H: Data> World<'a, A, H> {
                 break;
             }
             let Some((time, _, item)) = self.queue.pop() else { break };
+            if time > HORIZON && self.simulation.conditions.is_none() {
+                return End::Stalled;
+            }
             self.pass_time(time);
             self.happen(item);
             if self.unsaid_cut.is_some() && self.processes.iter().all(|process| !process.committing) {

@@ -12,7 +12,7 @@ use crate::system::property::{Messages, Predicate, Processes, Property, Test, Vi
 use crate::system::reduction::Reduction;
 use crate::system::script::Script;
 use crate::system::small_map::SmallMap;
-use crate::system::{Obituaries, System};
+use crate::system::{Lies, Obituaries, System};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -122,7 +122,7 @@ impl Actor for AnyActor {
     }
 }
 
-/// Returns the system with actors of any type. Lies and reductions are left out, because the simulation knows neither.
+/// Returns the system with actors of any type. Reductions are left out, because the simulation does not use them.
 pub(super) fn of_any_actors<A: Module, H: Data>(system: &System<A, H>) -> System<AnyActor, Value> {
     let observer = system.observer.clone();
     let observe = move |history: &mut Value, seen: &Observation<Value, Value>| {
@@ -141,18 +141,25 @@ pub(super) fn of_any_actors<A: Module, H: Data>(system: &System<A, H>) -> System
         .obituaries
         .clone()
         .map(|obituary| -> Obituaries<Value> { Arc::new(move |stopped| any(obituary(stopped))) });
+    let lies = system.lies.clone().map(|lies| -> Lies<Value> {
+        let erased = |lie: EnvelopeOf<A>| Envelope { from: lie.from, to: lie.to, message: any(lie.message) };
+        Arc::new(move |liar| lies(liar).into_iter().map(erased).collect())
+    });
+    let quotable = system.quotable.clone().map(|was_said| -> Arc<dyn Fn(&Value, &Envelope<Value>) -> bool + Send + Sync> {
+        Arc::new(move |history, lie| was_said(known(&**history), &own_message(lie)))
+    });
     System {
         rules: system.rules.clone(),
         actors: system.actors.iter().map(|actor| Arc::new(AnyActor(actor.clone()))).collect(),
-        lies: None,
-        quotable: None,
+        lies,
+        quotable,
         obituaries,
         early,
         scripts: system.scripts.iter().map(script).collect(),
         first_history: Arc::new(system.first_history.clone() as Value),
         observer: Arc::new(observe),
         properties: system.properties.iter().map(property).collect(),
-        cuts: Vec::new(),
+        cuts: system.cuts.iter().map(|(name, cut)| (*name, predicate(cut))).collect(),
         reduction: Reduction::None,
     }
 }
@@ -216,8 +223,11 @@ fn own_processes<A: Module>(processes: Processes<'_, AnyActor>) -> Vec<Process<A
 }
 
 fn own_messages<A: Module>(messages: Messages<'_, AnyActor>) -> Vec<EnvelopeOf<A>> {
-    let own = |sent: &&Envelope<Value>| Envelope { from: sent.from, to: sent.to, message: copy(&sent.message) };
-    messages.0.iter().map(own).collect()
+    messages.0.iter().map(|sent| own_message(sent)).collect()
+}
+
+fn own_message<W: Data>(sent: &Envelope<Value>) -> Envelope<W> {
+    Envelope { from: sent.from, to: sent.to, message: copy(&sent.message) }
 }
 
 fn own_process<A: Module>(process: &Process<AnyActor>) -> Process<A> {

@@ -66,6 +66,12 @@ pub(crate) trait Behaviour: Send + Sync {
     fn seen_in_words(&self, seen: &Value) -> Vec<Mark>;
     /// Returns the kind of an event by which a process acts by itself, without the data.
     fn local_kind(&self, local: &Value) -> Local<(), (), ()>;
+
+    /// Returns the scope in which the code of [`Behaviour::of_any_actors`] must run.
+    #[cfg(feature = "runtime")]
+    fn scope(&self) -> Option<super::Scope> {
+        None
+    }
 }
 
 /// A property without its condition: the claim, and the parts of a state that it reads.

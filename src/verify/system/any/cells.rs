@@ -123,7 +123,7 @@ impl Cells for AnyCells<'_> {
 
 impl<T> Cause<T, T> {
     /// Returns the same cause in another form.
-    fn map<'a, U>(&'a self, to: impl FnOnce(&'a T) -> U) -> Cause<U, U> {
+    pub(crate) fn map<'a, U>(&'a self, to: impl FnOnce(&'a T) -> U) -> Cause<U, U> {
         match self {
             Cause::Start => Cause::Start,
             Cause::Message(envelope) => Cause::Message(to(envelope)),

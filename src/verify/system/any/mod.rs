@@ -29,6 +29,8 @@ pub type AnyData = value::Value;
 pub(crate) use behaviour::{Behaviour, Chosen, Item, Reduced, Seen, Untyped};
 pub(crate) use cells::in_words;
 pub(crate) use value::Content;
+#[cfg(feature = "runtime")]
+pub(crate) use {behaviour::Claimed, scoped::Scope, scoped::in_scope, value::shared};
 
 #[cfg(doc)]
 use super::System;

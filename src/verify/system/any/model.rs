@@ -79,8 +79,8 @@ impl AnySystem {
     }
 
     /// Returns the system with every call of its handlers, observer and properties made through `scope`, which must
-    /// call its argument once. Mutation testing uses this to select a mutant on the checker's threads. The result
-    /// cannot be simulated. This is not a stable interface.
+    /// call its argument once. Mutation testing uses this to select a mutant on the checker's threads. This is
+    /// not a stable interface.
     #[doc(hidden)]
     pub fn scoped(self, scope: impl Fn(&mut dyn FnMut()) + Send + Sync + 'static) -> Self {
         let scoped = super::scoped::Scoped { system: self.system, scope: Arc::new(scope) };

@@ -14,7 +14,15 @@ use stateright::actor::Id;
 use std::sync::Arc;
 
 /// A function that calls its argument once.
-pub(super) type Scope = Arc<dyn Fn(&mut dyn FnMut()) + Send + Sync>;
+pub(crate) type Scope = Arc<dyn Fn(&mut dyn FnMut()) + Send + Sync>;
+
+/// Calls `call` inside `scope`, if there is one.
+pub(crate) fn in_scope<T>(scope: Option<&Scope>, call: impl FnOnce() -> T) -> T {
+    let Some(scope) = scope else { return call() };
+    let (mut call, mut result) = (Some(call), None);
+    scope(&mut || result = call.take().map(|call| call()));
+    result.expect("a scope must call its argument exactly once")
+}
 
 pub(super) struct Scoped {
     pub system: Arc<dyn Behaviour>,
@@ -25,9 +33,7 @@ pub(super) struct Scoped {
 macro_rules! in_scope {
     ($(fn $name:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => {$(
         fn $name(&self, $($argument: $type),*) -> $result {
-            let (mut call, mut result) = (Some(|| self.system.$name($($argument),*)), None);
-            (self.scope)(&mut || result = call.take().map(|call| call()));
-            result.expect("a scope must call its argument exactly once")
+            in_scope(Some(&self.scope), || self.system.$name($($argument),*))
         }
     )*};
 }
@@ -39,7 +45,13 @@ impl Behaviour for Scoped {
 
     #[cfg(feature = "runtime")]
     fn of_any_actors(&self) -> crate::system::System<super::AnyActor, Value> {
-        panic!("a scoped system cannot be simulated; run the simulation of the original system inside the scope")
+        self.system.of_any_actors()
+    }
+
+    #[cfg(feature = "runtime")]
+    fn scope(&self) -> Option<Scope> {
+        let (outer, inner) = (self.scope.clone(), self.system.scope());
+        Some(Arc::new(move |call| outer(&mut || in_scope(inner.as_ref(), &mut *call))))
     }
 
     in_scope! {

@@ -1,0 +1,75 @@
+//! Searches: many runs, until one violates a property.
+
+use super::{End, Failure, Simulation};
+use crate::event::{Data, Module};
+
+/// The summary of a search that found no violation.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Summary {
+    /// The number of runs.
+    pub runs: u64,
+    /// The number of events in all runs.
+    pub events: u64,
+    /// The number of runs that became quiescent.
+    pub rests: u64,
+    /// The `sometimes` properties that were satisfied, in order of first occurrence.
+    pub reached: Vec<&'static str>,
+}
+
+impl<A: Module, H: Data> Simulation<A, H> {
+    /// Searches for a violation with consecutive seeds, starting at `seed`, until `events` events have happened in
+    /// total. Each run has at most [`RUN_EVENTS`](super::RUN_EVENTS) events; by default, its seed draws a lower limit.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first run that violates a property.
+    ///
+    /// # Panics
+    ///
+    /// See [`Simulation::run`].
+    pub fn search(&self, seed: u64, events: u64) -> Result<Summary, Box<Failure<A, H>>> {
+        self.search_seeds((0..).map(|run| seed.wrapping_add(run)), events)
+    }
+
+    /// Like [`search`](Simulation::search), but with the given seeds. It also ends when they do, so an iterator can
+    /// select a shard of the runs, or end the search at a deadline. A run does not depend on the runs before it.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first run that violates a property.
+    ///
+    /// # Panics
+    ///
+    /// See [`Simulation::run`].
+    pub fn search_seeds(
+        &self,
+        seeds: impl IntoIterator<Item = u64>,
+        events: u64,
+    ) -> Result<Summary, Box<Failure<A, H>>> {
+        let mut seeds = seeds.into_iter();
+        self.in_scope(|| self.search_all(&mut seeds, events))
+    }
+
+    fn search_all(&self, seeds: &mut dyn Iterator<Item = u64>, events: u64) -> Result<Summary, Box<Failure<A, H>>> {
+        let (mut summary, mut runner) = (Summary::default(), self.runner());
+        while summary.events < events
+            && let Some(seed) = seeds.next()
+        {
+            let (plan, length) = self.plan(seed);
+            let run = self.follow(plan, &mut runner, seed, length.min(events - summary.events), &summary.reached);
+            if let Some(property) = run.violated() {
+                return Err(Box::new(Failure::new(self, property, run, summary)));
+            }
+            summary.runs += 1;
+            // A run without events counts as one event, so that the search ends.
+            summary.events += run.events.max(1);
+            summary.rests += u64::from(run.end == End::Rest);
+            for property in run.reached {
+                if !summary.reached.contains(&property) {
+                    summary.reached.push(property);
+                }
+            }
+        }
+        Ok(summary)
+    }
+}

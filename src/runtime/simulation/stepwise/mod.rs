@@ -1,0 +1,234 @@
+//! Stepwise runs: a randomized scheduler chooses among the steps that the system enables.
+//!
+//! The steps come from the rules that the model checker uses, so a run obeys every fault budget and timing assumption,
+//! whatever the scheduler does. This code is compiled once, for all types of systems.
+
+mod cache;
+mod event;
+mod scheduler;
+mod strategy;
+
+use super::{Conditions, Counts, End, Judging, Run};
+use crate::random::Random;
+use crate::system::{
+    AnyData, Behaviour, Cells, Claimed, Duty, Enabled, Kind, MESSAGES_MAX, NO_PANIC, Reads, Rules, Standing, Step,
+    caught,
+};
+use cache::{Cache, Set, State, fold};
+use event::{Class, Event};
+use scheduler::Scheduler;
+use std::time::Duration;
+use strategy::Strategy;
+
+/// A run ends after this many consecutive steps without a new local state or history, plus one per message in flight
+/// at the last new one.
+const STALLED_AFTER: usize = 32;
+
+/// A step whose message or local event is type-erased.
+pub(super) type ErasedStep = Step<AnyData, AnyData>;
+
+/// An enabled step.
+type Candidate<'a> = Enabled<Cache<'a>>;
+
+/// Makes stepwise runs of one system.
+pub(super) struct Runner<'a> {
+    rules: &'a Rules,
+    cache: Cache<'a>,
+    claims: Vec<Claimed>,
+    bounds: Vec<Reads>,
+    /// The number of steps between two checks of the properties, or 0 for no checks.
+    interval: u64,
+    rates: Option<&'a Conditions>,
+    /// The steps of the last run, if they are recorded.
+    pub steps: Option<Vec<ErasedStep>>,
+}
+
+/// A run in progress.
+struct Progress<'a> {
+    run: Run<()>,
+    state: State<'a>,
+    scheduler: Scheduler,
+    /// The indices of the properties that are still checked.
+    open: Vec<usize>,
+    /// Hashes of the local states and histories that the run has seen.
+    seen: Set<u64>,
+    /// The number of steps that may still be taken without finding a new one.
+    patience: usize,
+}
+
+impl<'a> Runner<'a> {
+    pub fn new(system: &'a dyn Behaviour, judging: Judging, rates: Option<&'a Conditions>) -> Self {
+        let (claims, bounds, interval) = (system.claims(), system.cuts(), judging.interval().into());
+        Runner { rules: system.rules(), cache: Cache::new(system), claims, bounds, interval, rates, steps: None }
+    }
+
+    /// Makes the run of `seed`, of at most `events` steps. The `sometimes` properties in `reached` are not checked.
+    pub fn run(&mut self, seed: u64, mut random: Random, events: u64, reached: &[&str]) -> Run<AnyData> {
+        let drawn = Strategy::draw(&mut random);
+        let strategy = self.rates.into_iter().fold(drawn, Strategy::with_rates);
+        let is_open = |claim: &Claimed| match claim.kind {
+            Kind::Always | Kind::Finally => true,
+            Kind::Sometimes => !reached.contains(&claim.name),
+            _ => false,
+        };
+        let mut progress = Progress {
+            run: Run::new(seed, ()),
+            state: self.rules.initial(&mut self.cache),
+            scheduler: Scheduler::new(strategy, random, self.rules.processes),
+            open: (0..self.claims.len()).filter(|index| self.interval > 0 && is_open(&self.claims[*index])).collect(),
+            seen: Set::default(),
+            patience: STALLED_AFTER,
+        };
+        match caught(|| self.drive(&mut progress, events)).flatten() {
+            Ok(end) => progress.run.end = end,
+            Err(panic) => (progress.run.end, progress.run.panic) = (End::Violated { property: NO_PANIC }, Some(panic)),
+        }
+        progress.run.with_history(progress.state.history.value().clone())
+    }
+
+    /// Takes steps until the run ends. Fails with the message of a property's panic.
+    fn drive(&mut self, progress: &mut Progress<'a>, limit: u64) -> Result<End, String> {
+        if !self.is_within_bounds(&progress.state)? {
+            return Ok(End::Stalled);
+        }
+        let (mut enabled, mut events, mut history) = (Vec::new(), Vec::new(), None);
+        loop {
+            let state = &progress.state;
+            let panicked = |process| self.cache.standing(process) == Standing::Panicked;
+            if state.spent.observer_panicked || state.processes.iter().any(panicked) {
+                return Ok(End::Violated { property: NO_PANIC });
+            }
+            self.cache.trim();
+            enabled.clear();
+            self.rules.enabled(&mut self.cache, state, &mut enabled);
+            let history_changed = history.replace(state.history.clone()).as_ref() != Some(&state.history);
+            if (history_changed || progress.run.events.is_multiple_of(self.interval))
+                && let Some(property) = self.check(progress, &enabled)?
+            {
+                return Ok(End::Violated { property });
+            }
+            if progress.run.events >= limit {
+                return Ok(End::Events);
+            }
+            events.clear();
+            events.extend(enabled.iter().map(|step| Event::of(step, &progress.state, &mut self.cache)));
+            if progress.patience == 0 || !self.advance(progress, &enabled, &events)? {
+                if let Some(property) = self.check(progress, &enabled)? {
+                    return Ok(End::Violated { property });
+                }
+                let is_quiescent = self.rules.quiescent(&mut self.cache, &progress.state);
+                return Ok(if is_quiescent { End::Rest } else { End::Stalled });
+            }
+        }
+    }
+
+    /// Checks the open properties in the current state, and returns the first that is violated.
+    fn check(&mut self, progress: &mut Progress<'a>, enabled: &[Candidate<'a>]) -> Result<Option<&'static str>, String> {
+        let Progress { state, open, run, .. } = progress;
+        let (mut place, mut quiescent) = (0, None);
+        while let Some(&index) = open.get(place) {
+            place += 1;
+            let Claimed { name, kind, reads, .. } = self.claims[index];
+            if kind == Kind::Finally && !*quiescent.get_or_insert_with(|| self.is_quiescent(state, enabled)) {
+                continue;
+            }
+            if !self.cache.deviates(index, reads, kind != Kind::Sometimes, state)? {
+                continue;
+            }
+            if kind != Kind::Sometimes {
+                return Ok(Some(name));
+            }
+            run.reached.push(name);
+            place -= 1;
+            open.remove(place);
+        }
+        Ok(None)
+    }
+
+    fn is_quiescent(&mut self, state: &State<'a>, enabled: &[Candidate<'a>]) -> bool {
+        // Most states have a due step that leads to another local state, which is much cheaper to see.
+        let moves = |step: &Candidate<'a>| {
+            let Some((reaction, which)) = &step.reaction else { return true };
+            !state.processes.contains(&reaction[*which].process)
+        };
+        !enabled.iter().any(|step| step.duty == Duty::Due && moves(step)) && self.rules.quiescent(&mut self.cache, state)
+    }
+
+    fn is_within_bounds(&mut self, state: &State<'a>) -> Result<bool, String> {
+        for (index, reads) in (self.claims.len()..).zip(&self.bounds) {
+            if self.cache.deviates(index, *reads, true, state)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Takes a step that changes the state and stays within the system's bounds. Returns whether there was one.
+    fn advance(&mut self, progress: &mut Progress<'a>, enabled: &[Candidate<'a>], events: &[Event]) -> Result<bool, String> {
+        let before = progress.state.clone();
+        progress.scheduler.offer(events);
+        while let Some(index) = progress.scheduler.choose() {
+            let step = &enabled[index];
+            let sent = step.reaction.as_ref().map_or(&[][..], |(reaction, which)| &reaction[*which].sent);
+            if self.rules.timing.is_in_ticks() && progress.state.network.len() + sent.len() > MESSAGES_MAX {
+                continue;
+            }
+            self.rules.perform_enabled(&mut self.cache, &mut progress.state, step);
+            if progress.state == before {
+                continue;
+            }
+            let is_within_bounds = self.is_within_bounds(&progress.state);
+            if is_within_bounds == Ok(false) {
+                progress.state = before.clone();
+                continue;
+            }
+            let is_duplicate = progress.scheduler.take(&events[index], self.rules.network.is_set());
+            sent.iter().for_each(|message| progress.scheduler.send(message.digest()));
+            progress.run.counts.duplicated += u64::from(is_duplicate);
+            self.record(progress, step, &events[index], index);
+            progress.note_novelty();
+            return is_within_bounds;
+        }
+        Ok(false)
+    }
+
+    fn record(&mut self, progress: &mut Progress<'a>, step: &Candidate<'a>, event: &Event, index: usize) {
+        if let Some(steps) = &mut self.steps {
+            steps.push(step.step.map(&|envelope| envelope.value().clone(), &|local| local.value().clone()));
+        }
+        let run = &mut progress.run;
+        run.events += 1;
+        run.digest = fold(fold(run.digest, index as u64), event.class as u64);
+        if event.class == Class::Tick {
+            run.time = run.time.saturating_add(self.rules.timing.unit().unwrap_or(Duration::ZERO));
+        }
+        let indications = step.reaction.as_ref().map(|(reaction, which)| self.cache.indications(reaction, *which));
+        run.counts.indications += indications.unwrap_or(0);
+        count(&mut run.counts, event);
+    }
+}
+
+impl Progress<'_> {
+    fn note_novelty(&mut self) {
+        let parts = self.state.processes.iter().chain([&self.state.history]);
+        let known = self.seen.len();
+        self.seen.extend((0..).zip(parts).map(|(place, part)| fold(part.digest(), place)));
+        let is_new = self.seen.len() > known;
+        self.patience = if is_new { STALLED_AFTER + self.state.network.len() } else { self.patience - 1 };
+    }
+}
+
+fn count(counts: &mut Counts, event: &Event) {
+    counts.crashes += u64::from(event.crash.is_some());
+    counts.duplicated += u64::from(event.class == Class::Duplication);
+    match event.class {
+        Class::Delivery | Class::Duplication | Class::Lie => counts.deliveries += 1,
+        Class::Request => counts.requests += 1,
+        Class::Timeout => counts.timers += 1,
+        Class::Recovery => counts.restarts += 1,
+        Class::Loss => counts.lost += 1,
+        Class::Stop | Class::Crash => counts.crashes += 1,
+        Class::Partition => counts.cuts += 1,
+        Class::Choice | Class::Corruption | Class::Heal | Class::Stabilization | Class::Tick => {}
+    }
+}
