@@ -244,8 +244,12 @@ impl<A: Module, H: Data> Simulation<A, H> {
         in_scope(self.scope.as_ref(), call)
     }
 
+    fn behaviour(&self) -> &dyn Behaviour {
+        self.original.as_deref().unwrap_or(&self.system)
+    }
+
     fn runner(&self) -> Runner<'_> {
-        Runner::new(self.original.as_deref().unwrap_or(&self.system), self.judging, self.conditions.as_ref())
+        Runner::new(self.behaviour(), self.judging, self.conditions.as_ref())
     }
 
     /// Makes the run of a plan. It need not check the `sometimes` properties that are already `reached`.

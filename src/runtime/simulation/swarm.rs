@@ -37,9 +37,9 @@ impl<A: Module, H: Data> Simulation<A, H> {
         // A timed run draws its events from the seed itself, so its plan must use another sequence.
         let mut random = Random::new(Random::new(seed).next_number());
         // Only timed runs make unlimited requests, and only stepwise runs can avoid a step that leaves the bounds.
-        let may_be_timed = can_be_timed && self.system.cuts().is_empty();
+        let may_be_timed = can_be_timed && self.behaviour().cuts().is_empty();
         if self.requests.is_some() || (may_be_timed && random.below(TIMED_ONE_IN) == 0) {
-            let length = among(&mut random, &[RUN_EVENTS / 50, RUN_EVENTS / 50, RUN_EVENTS / 10, RUN_EVENTS]);
+            let length = among(&mut random, &[100, 100, 300, 1000]);
             let length = if self.requests.is_some() { RUN_EVENTS } else { length };
             let timeouts = self.timeouts.get_or_init(|| self.probe_timeouts());
             let (unit, processes) = (self.system.rules.timing.unit(), self.system.process_count());
