@@ -1,0 +1,134 @@
+//! `synod check`: explores systems exhaustively or at random, and compares each verdict with the expected one.
+
+mod joined;
+mod json;
+mod table;
+
+use crate::args::{self, Effort};
+use crate::exit::{Exit, Refusal};
+use crate::interrupt::Interrupt;
+use crate::judge::{Judgement, judge};
+use crate::output::Output;
+use crate::search::Search;
+use crate::select::{self, Chosen};
+pub use json::Row;
+use std::num::NonZeroUsize;
+use synod::check::{Report, Walks};
+use synod_testkit::Algorithm;
+
+/// A system that was checked.
+struct Checked<'a> {
+    name: String,
+    chosen: Chosen<'a>,
+    report: Report,
+    judgement: Judgement,
+}
+
+/// The names of the systems that were not checked.
+struct Others {
+    /// The systems that were left when the program was interrupted, or its reader had gone.
+    left: Vec<String>,
+    /// The systems that cannot be checked.
+    refused: Vec<String>,
+    /// The slow systems.
+    skipped: Vec<String>,
+}
+
+/// Checks the chosen systems.
+pub fn run(
+    args: &args::Check,
+    algorithms: &[Algorithm],
+    interrupt: &Interrupt,
+    out: &mut Output<'_>,
+) -> Result<Exit, Refusal> {
+    if let (Some(share), None) = (args.walking.sharding.shard, args.walking.walks) {
+        let why = "an exhaustive search cannot be split, because it needs one set of visited states";
+        let instead = "add --walks COUNT, or check different systems on each machine";
+        return Err(Refusal(format!("--shard {share} requires --walks: {why}; {instead}")));
+    }
+    let chosen = select::systems(algorithms, &args.names)?;
+    let chosen = chosen.into_iter().filter(|chosen| !chosen.case.endless || chosen.by_name);
+    let (wanted, skipped): (Vec<_>, Vec<_>) =
+        chosen.partition(|chosen| !chosen.case.slow || chosen.by_name || args.slow);
+    let walks = args.walking.walks();
+    let search = Search::new(&effort(args), interrupt, out)?;
+    let table = (!args.json).then(|| table::Table::begin(&wanted, out));
+    let (mut done, mut refused) = (Vec::new(), Vec::new());
+    for (place, chosen) in wanted.iter().enumerate() {
+        if interrupt.has_come() || !out.is_read() {
+            break;
+        }
+        let checked = match check(*chosen, walks, &search) {
+            Ok(checked) => checked,
+            Err(refusal) => {
+                refusal.tell(out);
+                refused.push(chosen.name());
+                continue;
+            }
+        };
+        match &table {
+            Some(table) => table.row(&checked, out),
+            None => {
+                let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
+                let command = format!("check {}", args.walking.whole());
+                let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
+                out.json(&Row::new(&checked, origin));
+            }
+        }
+        done.push(checked);
+    }
+    let others = Others { left: names(&wanted[done.len() + refused.len()..]), skipped: names(&skipped), refused };
+    match table {
+        Some(table) => table.end(&done, &others, out),
+        None => remark_on(&done, &others, out),
+    }
+    Ok(outcome(&done, &others, interrupt))
+}
+
+/// Returns the limits of the searches. Random walks use one thread.
+fn effort(args: &args::Check) -> Effort {
+    let walks = args.walking.walks.is_some();
+    Effort { threads: if walks { Some(NonZeroUsize::MIN) } else { args.effort.threads }, ..args.effort.clone() }
+}
+
+fn check<'a>(chosen: Chosen<'a>, walks: Option<Walks>, search: &Search) -> Result<Checked<'a>, Refusal> {
+    let (name, case) = (chosen.name(), chosen.case);
+    let report = search.run(&name, case.states(), |options| match walks {
+        Some(walks) => case.walk(options, walks),
+        None => case.try_check(options),
+    })?;
+    let judgement = match &report.walked {
+        Some(walked) => crate::walks::judge(case, &report, walked),
+        None => judge(case, &report),
+    };
+    Ok(Checked { name, chosen, report, judgement })
+}
+
+fn names(chosen: &[Chosen<'_>]) -> Vec<String> {
+    chosen.iter().map(Chosen::name).collect()
+}
+
+/// Returns the worst of the outcomes. Systems that were not checked count as incomplete.
+fn outcome(done: &[Checked<'_>], others: &Others, interrupt: &Interrupt) -> Exit {
+    let worst = done.iter().map(|checked| checked.judgement.exit).max().unwrap_or(Exit::Fine);
+    let left_out = if others.left.is_empty() { Exit::Fine } else { Exit::Incomplete };
+    let refused = if others.refused.is_empty() { Exit::Fine } else { Exit::Usage };
+    let ended = if interrupt.has_come() { Exit::Interrupted } else { Exit::Fine };
+    worst.max(left_out).max(refused).max(ended)
+}
+
+/// Prints remarks on the facts that the lines of JSON leave out.
+fn remark_on(done: &[Checked<'_>], Others { left, skipped, .. }: &Others, out: &mut Output<'_>) {
+    for Checked { name, judgement, .. } in done.iter().filter(|checked| checked.judgement.exit != Exit::Fine) {
+        out.remark(format_args!("{name}: {}", judgement.words));
+    }
+    if !left.is_empty() {
+        out.remark(format_args!("not checked: {}", left.join(", ")));
+    }
+    if !skipped.is_empty() {
+        out.remark(format_args!("skipped as slow: {}", skipped.join(", ")));
+    }
+}
+
+#[cfg(test)]
+mod tests;
