@@ -18,7 +18,7 @@ Examples:
   synod mutants paxos               check that every mutant is caught
   synod trace paxos/leader_stops    print a shortest counterexample
   synod explore paxos               step through the states in a browser
-  synod simulate paxos --seed 7     simulate in virtual time, with random faults
+  synod simulate paxos --seed 7     simulate with random schedules and faults
   synod cluster                     run a replicated key-value store on this machine
   synod replay paxos FILE…          replay node recordings
   synod check-history history.edn   check a client history for linearizability
@@ -58,6 +58,7 @@ Examples:
   synod mutants paxos                      the mutants of one algorithm
   synod mutants paxos/promise_not_saved    one mutant
   synod mutants --json
+  synod mutants --simulate paxos           how quickly the simulation finds them
   synod mutants --generated uniform        generated mutants of one algorithm
   synod mutants --generated --shard 3/64   one shard of all generated mutants
   synod mutants --generated raft --max-states 50000   only systems of up to 50,000 states

@@ -4,9 +4,9 @@ use stateright::Model;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use synod::check::{self, Options, Refused, Report, Walks};
-use synod::runtime::simulation::{Shrunk, Summary, Unsimulated};
-use synod::system::AnySystem;
+use synod::runtime::simulation::{Failure, Shrunk, Summary, Unsimulated};
 pub use synod::system::StaterightChecker;
+use synod::system::{AnyActor, AnyData, AnySystem};
 
 /// A system that can be checked, simulated and explored without knowing its types.
 pub trait Explorable {
@@ -41,7 +41,7 @@ pub trait Explorable {
     ///
     /// # Errors
     ///
-    /// Fails if the system uses a feature that the simulation does not support.
+    /// Fails if the system's settings conflict.
     fn simulate(&self, seed: u64, events: u64, interrupt: &AtomicBool) -> Result<Simulated, Unsimulated>;
     /// Takes up to `steps` steps from the initial state, and returns each state and step as the Explorer shows it.
     /// `choose` receives the number of enabled steps and returns the index of the one to take.
@@ -70,22 +70,8 @@ impl Explorable for AnySystem {
     }
 
     fn simulate(&self, seed: u64, events: u64, interrupt: &AtomicBool) -> Result<Simulated, Unsimulated> {
-        let simulation = self.simulation()?;
-        let mut simulated = Simulated::default();
-        while simulated.events < events && !interrupt.load(Ordering::Relaxed) {
-            let part = (events - simulated.events).min(SIMULATED_AT_ONCE);
-            match simulation.search(seed.wrapping_add(simulated.runs), part) {
-                Ok(summary) => simulated.add(summary),
-                Err(failure) => {
-                    simulated.runs += failure.runs_before + 1;
-                    simulated.events += failure.events_before + failure.run.events;
-                    let (seed, property) = (failure.run.seed, failure.property);
-                    simulated.fallen = Some(Fallen { property, seed, shrunk: failure.shrink() });
-                    break;
-                }
-            }
-        }
-        Ok(simulated)
+        let seeds = (0..).map(|run| seed.wrapping_add(run)).take_while(|_| !interrupt.load(Ordering::Relaxed));
+        Ok(self.simulation()?.search_seeds(seeds, events).into())
     }
 
     fn walk(&self, steps: usize, choose: &mut dyn FnMut(usize) -> usize) -> Vec<String> {
@@ -132,18 +118,17 @@ pub struct Fallen {
     pub shrunk: Shrunk,
 }
 
-/// How many events are simulated before it is looked whether to go on.
-const SIMULATED_AT_ONCE: u64 = 100_000;
-
-impl Simulated {
-    fn add(&mut self, part: Summary) {
-        self.runs += part.runs;
-        self.events += part.events;
-        self.rests += part.rests;
-        for property in part.reached {
-            if !self.reached.contains(&property) {
-                self.reached.push(property);
+/// Converts the result of a search, and shrinks its counterexample.
+impl From<Result<Summary, Box<Failure<AnyActor, AnyData>>>> for Simulated {
+    fn from(result: Result<Summary, Box<Failure<AnyActor, AnyData>>>) -> Self {
+        let failure = match result {
+            Ok(Summary { runs, events, rests, reached }) => {
+                return Simulated { runs, events, rests, reached, fallen: None };
             }
-        }
+            Err(failure) => failure,
+        };
+        let Summary { runs, events, rests, reached } = failure.summary_before().clone();
+        let fallen = Some(Fallen { property: failure.property, seed: failure.run.seed, shrunk: failure.shrink() });
+        Simulated { runs: runs + 1, events: events + failure.run.events, rests, reached, fallen }
     }
 }

@@ -112,6 +112,15 @@ pub struct Mutants {
     /// Generate mutants from the source and report survivors
     #[arg(long, conflicts_with_all = ["max_memory", "max_depth", "max_time"])]
     pub generated: bool,
+    /// Simulate the safety mutants instead, for --max-time each [default: 10s]
+    #[arg(long, conflicts_with_all = ["generated", "threads", "max_states", "max_memory", "max_steps", "max_depth"])]
+    pub simulate: bool,
+    /// With --simulate: the first random seed [default: 1]
+    #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "simulate")]
+    pub seed: Option<u64>,
+    /// With --simulate: set each system's first parameter, its size, to N; skips systems without one
+    #[arg(long, value_name = "N", requires = "simulate")]
+    pub processes: Option<usize>,
     /// Print one line of JSON per mutant
     #[arg(long)]
     pub json: bool,
@@ -184,10 +193,10 @@ Examples:
   synod simulate NAME/SYSTEM --seed 7 --events 1000000   one system, for longer
   synod simulate NAME --runs 1000 --shard 3/8 --json     the third of eight shards
 
-Runs the model-checked actors in virtual time, on one thread. The seed determines delays, losses,
-duplicates, mid-step crashes and slow disks, within the system's fault model. A run that violates a
-property is shrunk and printed, and its seed reproduces it. Simulation can find violations, but it
-cannot prove their absence.")]
+Runs the model-checked actors on one thread. Each run has its own seed, which determines its time
+scale, its mix of faults and the messages that are held back, within the system's fault model. A run
+that violates a property is shrunk and printed, and its seed reproduces it. Simulation can find
+violations, but it cannot prove their absence.")]
 pub struct Simulate {
     /// Algorithms, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
@@ -199,7 +208,7 @@ pub struct Simulate {
     #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
     #[arg(default_value = "100000")]
     pub events: u64,
-    /// Runs per system, of at most 10,000 events each; replaces --events
+    /// Runs per system, of about 1,000 events at most; replaces --events
     #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
     #[arg(conflicts_with = "events")]
     pub runs: Option<u64>,

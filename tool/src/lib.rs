@@ -51,6 +51,9 @@ fn run(command: &Command, algorithms: Algorithms, out: &mut Output<'_>) -> Resul
     let algorithms = || algorithms.build();
     match command {
         Command::Mutants(args) if args.generated => generated::run(args, &algorithms()?, &Interrupt::listen()?, out),
+        Command::Mutants(args) if args.simulate => {
+            mutants::simulated::run(args, &algorithms()?, &Interrupt::listen()?, out)
+        }
         Command::List(args) => list::run(args, &algorithms()?, out),
         Command::Check(args) => check::run(args, &algorithms()?, &Interrupt::listen()?, out),
         Command::Mutants(args) => mutants::run(args, &algorithms()?, &Interrupt::listen()?, out),

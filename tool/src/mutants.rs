@@ -1,5 +1,7 @@
 //! `synod mutants`: checks that every mutant (a deliberately wrong variant of an algorithm) is detected.
 
+pub mod simulated;
+
 use crate::args;
 use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;

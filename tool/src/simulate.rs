@@ -1,4 +1,4 @@
-//! `synod simulate`: runs systems in virtual time, with random faults.
+//! `synod simulate`: runs systems with random schedules and faults.
 
 mod row;
 mod runs;
@@ -24,8 +24,18 @@ pub fn run(
         let why = "the number of runs that --events takes is not known in advance";
         return Err(Refusal(format!("--shard {share} requires --runs: {why}; add --runs 1000, for example")));
     }
+    if let (Some(share), Some(runs)) = (args.sharding.shard, args.runs)
+        && args.sharding.part(runs).is_empty()
+    {
+        return Err(Refusal(format!(
+            "--shard {share} gets none of the {runs} runs: raise --runs, or use fewer shards"
+        )));
+    }
     let mut worst = Exit::Fine;
     let wanted = select::systems(algorithms, &args.names)?;
+    if wanted.is_empty() {
+        return Err(Refusal("nothing to simulate: the selected algorithms have no systems".to_string()));
+    }
     // A system that cannot be simulated has no result.
     let last =
         wanted.iter().rposition(|chosen| args.sharding.shard.is_some() && chosen.case.system.simulation().is_ok());
@@ -58,7 +68,7 @@ fn simulate(
         Ok(simulated) => simulated,
         Err(why) => {
             out.remark(format_args!("{name}: {why}"));
-            return if chosen.by_name { Exit::Usage } else { Exit::Fine };
+            return Exit::Usage;
         }
     };
     let as_expected = simulated.fallen.as_ref().is_none_or(|fallen| chosen.case.foresees(fallen));
@@ -105,9 +115,13 @@ mod tests {
     use crate::samples;
     use crate::shard::Sharding;
 
-    fn simulated(names: &[&str], events: u64, json: bool) -> (Exit, String, String) {
+    fn arguments(names: &[&str], events: u64, json: bool) -> args::Simulate {
         let names = names.iter().map(|name| name.to_string()).collect();
-        let args = args::Simulate { names, seed: 1, events, runs: None, json, sharding: Sharding::default() };
+        args::Simulate { names, seed: 1, events, runs: None, json, sharding: Sharding::default() }
+    }
+
+    fn simulated(names: &[&str], events: u64, json: bool) -> (Exit, String, String) {
+        let args = arguments(names, events, json);
         let algorithms = samples::algorithms();
         let (exit, results, remarks) =
             Output::of(|out| run(&args, &algorithms, &Interrupt::default(), out).expect("it can be simulated"));
@@ -126,6 +140,15 @@ mod tests {
         let (exit, results, _) = simulated(&["flood/broken"], 1_000, false);
         assert_eq!(exit, Exit::NotSo, "{results}");
         assert!(results.starts_with("flood/broken: violated: delivered at most once, in the run"), "{results}");
+    }
+
+    #[test]
+    fn a_command_that_runs_nothing_fails() {
+        let args = arguments(&[], 1, false);
+        let mut algorithms = samples::algorithms();
+        algorithms[0].systems.clear();
+        let (exit, _, _) = Output::of(|out| run(&args, &algorithms, &Interrupt::default(), out));
+        assert!(exit.is_err_and(|why| why.0.starts_with("nothing to simulate: ")));
     }
 
     #[test]

@@ -3,7 +3,9 @@
 use super::swarm::Plan;
 use super::{Run, Simulation, Summary, scripted};
 use crate::event::{Data, Module};
-use crate::system::{Action, Kind, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope, last_panic};
+use crate::system::{
+    Action, Kind, NO_PANIC, Plain, Property, Scope, State, Step, System, Trace, caught, in_scope, last_panic,
+};
 use stateright::Model;
 use std::fmt;
 

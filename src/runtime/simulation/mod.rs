@@ -1,14 +1,12 @@
-//! Deterministic simulation testing: runs a whole [`System`] on one thread, in virtual time, from one seed.
+//! Deterministic simulation testing: runs a whole [`System`] on one thread, from one seed.
 //!
-//! The simulation runs the same actors as a node, in the same [`Core`](super::Core) and [`Batch`](super::Batch). Its
-//! network delays, loses, duplicates and reorders messages. Its disks stall, fill up and lose unsynced data. Clocks
-//! drift, and processes crash at any point of a batch. The system defines the possible faults, the requests and the
-//! properties. [`Conditions`] set the fault rates, and a [`Schedule`] injects individual faults.
+//! The system defines the possible faults, the requests and the properties. By default, each run draws its own time
+//! scale and mix of faults from its seed (swarm testing). [`Conditions`] fix them instead, and a [`Schedule`] injects
+//! individual faults.
 //!
 //! An *event* is one delivery, timeout, request or fault, including its handler. The same seed gives the same run on
-//! every machine. When a batch commits, its steps are applied to the system's state, and the properties are checked
-//! after each. A run that violates a property is therefore a run of the system, and can be [shrunk](Failure::shrink)
-//! there.
+//! every machine, whichever runs came before it. The properties are checked after each step of the system. A run that
+//! violates a property is a run of the system, and can be [shrunk](Failure::shrink) there.
 //!
 //! ```
 //! use synod::broadcast::{Broadcast, best_effort::BestEffort};
@@ -27,22 +25,41 @@
 //! # Ok::<(), synod::runtime::simulation::Unsimulated>(())
 //! ```
 //!
-//! # Time
+//! # Two kinds of runs
+//!
+//! A **stepwise run** chooses among the steps that the model checker would explore, so it supports every system and
+//! stays within [`System::explore_while`]. Its seed draws how often timers fire relative to deliveries, which faults
+//! occur and how often, process priorities or slow links that change in phases, and messages that are held back until
+//! little else can happen. It avoids steps that a process has already taken in the same local state, and ends when it
+//! no longer finds new local states.
+//!
+//! A **timed run** executes the actors in virtual time, in the same [`Core`](super::Core) and [`Batch`](super::Batch)
+//! as a node. Its network delays, loses, duplicates and reorders messages. Its disks stall, fill up and lose unsynced
+//! data. Clocks drift, and processes crash at any point of a batch. A batch's steps are applied to the system's state
+//! when it commits. By default, the seed draws the fault rates, and message delays between a 128th of one of the
+//! protocol's timeouts and twice that timeout. Systems with Byzantine or omission faults, or with timers that wait for
+//! all messages ([`Timing::Synchronous`] and its partial variant), have no timed runs.
+//!
+//! | settings | runs |
+//! | --- | --- |
+//! | default | one in 16 is timed; none if the system uses `explore_while` |
+//! | [`requests`](Simulation::requests) | all are timed, under drawn conditions |
+//! | [`conditions`](Simulation::conditions) or [`schedule`](Simulation::schedule) | all are timed, under fixed ones |
+//!
+//! # Ticks in timed runs
 //!
 //! A system with [tick-based timing](Timing::Ticks) is simulated within its bounds, regardless of the conditions. A
 //! message takes at most one time unit, including its handling, so processes neither pause nor wait for their disks.
-//! Clocks do not drift, and only partitions that the system declares delay messages. The default conditions are
+//! Clocks do not drift, and only partitions that the system declares delay messages. Drawn conditions are
 //! [scaled](Conditions::scaled) to the unit. Under partial synchrony ([`Timing::PartialTicks`]), the network stabilizes
 //! within 32 units.
 //!
 //! # Limits
 //!
-//! - Byzantine processes, per-process omission faults, and timers that wait for all in-flight messages are [not
-//!   supported](Unsimulated).
-//! - Random crashes happen during a batch, so an idle process stays up unless a [`Schedule`] stops it.
 //! - Liveness properties are not checked, because a finite run says nothing about infinite ones. A `finally` property
 //!   is checked when a run becomes quiescent.
-//! - [`System::explore_while`] does not bound a simulation.
+//! - In a timed run, random crashes happen during a batch, so an idle process stays up unless a [`Schedule`] stops it.
+//! - [`System::explore_while`] does not bound a timed run.
 
 mod any;
 mod chance;
@@ -218,7 +235,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
         &self.system
     }
 
-    /// Runs the system once, for at most `events` events.
+    /// Runs the system once, for at most `events` events. Under drawn conditions the run may [stall](End::Stalled).
     ///
     /// # Panics
     ///

@@ -49,7 +49,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
         (Plan::Stepwise(random), length)
     }
 
-    /// Returns the durations of the timers that a short run sets, or the usual one if it sets none.
+    /// Returns the durations of the timers that a short run sets, or a typical one if it sets none.
     fn probe_timeouts(&self) -> Vec<Duration> {
         let conditions = self.usual_conditions();
         let mut world = World::new(self, &conditions, 0, None, false);
@@ -77,7 +77,8 @@ fn draw_conditions(random: &mut Random, timeouts: &[Duration], unit: Option<Dura
     let usual = Conditions::default().scaled(unit.unwrap_or(delay.max(Duration::from_micros(1))));
     let mut stretched = |range: &std::ops::Range<Duration>| range.start..range.end * among(random, &[1, 1, 4, 16]);
     let (think, downtime) = (stretched(&usual.think), stretched(&usual.downtime));
-    let partitions = usual.partitions.as_ref().map(|usual| Partitions { lasts: stretched(&usual.lasts), ..usual.clone() });
+    let partitions =
+        usual.partitions.as_ref().map(|usual| Partitions { lasts: stretched(&usual.lasts), ..usual.clone() });
     let (loss, duplication) = (among(random, &[0.0, 0.02, 0.1, 0.3]), among(random, &[0.0, 0.05, 0.2]));
     let slow = Link { delay: usual.delay.start..usual.delay.end * 32, loss, duplication };
     let slow_links = if unit.is_some() { 0 } else { among(random, &[0, 0, 1, processes]) };

@@ -7,8 +7,8 @@ use std::time::Duration;
 /// The timing model: how timers relate to message delays.
 ///
 /// There are two synchronous models, each with a partially synchronous variant. [`Timing::Synchronous`] supports
-/// symmetry reduction and normal forms, but not simulation. [`Timing::Ticks`] supports simulation, but neither
-/// reduction.
+/// symmetry reduction and normal forms, but not simulation in virtual time. [`Timing::Ticks`] supports that, but
+/// neither reduction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum Timing {
     /// A timer may fire at any time, and a message may take any time.
@@ -20,7 +20,7 @@ pub enum Timing {
     /// Each timer's range is tracked as an independent interval. This over-approximates real clocks, so an invariant
     /// that holds in the model holds for them too.
     ///
-    /// Unlike [`Timing::Ticks`], this model supports symmetry reduction and normal forms, but cannot be simulated.
+    /// Unlike [`Timing::Ticks`], this model supports symmetry reduction and normal forms.
     Synchronous {
         /// The maximum message delay. Timer ranges are rounded outward to multiples of it.
         unit: Duration,
@@ -41,7 +41,7 @@ pub enum Timing {
     /// [`eventually`](crate::system::System::eventually) instead of `finally`. At most 64 messages may be in flight at
     /// a tick.
     ///
-    /// This model can be simulated, but does not support [`interchangeable`](crate::system::System::interchangeable) or
+    /// This model does not support [`interchangeable`](crate::system::System::interchangeable) or
     /// [`normalise`](crate::system::System::normalise).
     Ticks {
         /// The tick length and maximum message delay. Timer ranges are rounded outward to multiples of it.

@@ -200,7 +200,9 @@ impl<'a> Cache<'a> {
 fn fingerprint(state: &State<'_>, reads: Reads) -> u64 {
     let mut hasher = Fold::default();
     let history = std::slice::from_ref(&state.history);
-    for (read, parts) in [(Reads::History, history), (Reads::Processes, &state.processes), (Reads::Messages, &state.network)] {
+    for (read, parts) in
+        [(Reads::History, history), (Reads::Processes, &state.processes), (Reads::Messages, &state.network)]
+    {
         if reads == read || reads == Reads::Everything {
             parts.iter().for_each(|part| hasher.write_u64(part.0.serial));
         }

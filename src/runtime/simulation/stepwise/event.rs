@@ -36,6 +36,10 @@ pub(super) struct Event {
     pub sender: Option<usize>,
     /// The crash during the step.
     pub crash: Option<Class>,
+    /// Whether the step sends no message.
+    pub is_silent: bool,
+    /// Identifies the value of a request, timer or choice, at whichever process.
+    pub value: Option<u64>,
     /// Identifies the message, timer, request or fault for as long as it is pending.
     pub key: u64,
     /// Identifies the step together with the local state in which it is taken.
@@ -77,6 +81,8 @@ impl Event {
             process,
             sender: ends.map(|(from, _)| from),
             crash: step.step.death().map(|death| crash(death.kind())),
+            is_silent: step.reaction.as_ref().is_none_or(|(reaction, which)| reaction[*which].sent.is_empty()),
+            value: step.step.local().map(|local| local.digest()),
             key,
             transition: fold(fold(key, class as u64), local_state),
         }

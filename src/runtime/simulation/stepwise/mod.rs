@@ -20,8 +20,7 @@ use scheduler::Scheduler;
 use std::time::Duration;
 use strategy::Strategy;
 
-/// A run ends after this many consecutive steps without a new local state or history, plus one per message in flight
-/// at the last new one.
+/// A run ends after this many consecutive steps without a new local state or history, plus one per message in flight.
 const STALLED_AFTER: usize = 32;
 
 /// A step whose message or local event is type-erased.
@@ -53,7 +52,7 @@ struct Progress<'a> {
     /// Hashes of the local states and histories that the run has seen.
     seen: Set<u64>,
     /// The number of steps that may still be taken without finding a new one.
-    patience: usize,
+    until_stalled: usize,
 }
 
 impl<'a> Runner<'a> {
@@ -77,7 +76,7 @@ impl<'a> Runner<'a> {
             scheduler: Scheduler::new(strategy, random, self.rules.processes),
             open: (0..self.claims.len()).filter(|index| self.interval > 0 && is_open(&self.claims[*index])).collect(),
             seen: Set::default(),
-            patience: STALLED_AFTER,
+            until_stalled: STALLED_AFTER,
         };
         match caught(|| self.drive(&mut progress, events)).flatten() {
             Ok(end) => progress.run.end = end,
@@ -112,7 +111,7 @@ impl<'a> Runner<'a> {
             }
             events.clear();
             events.extend(enabled.iter().map(|step| Event::of(step, &progress.state, &mut self.cache)));
-            if progress.patience == 0 || !self.advance(progress, &enabled, &events)? {
+            if progress.until_stalled == 0 || !self.advance(progress, &enabled, &events)? {
                 if let Some(property) = self.check(progress, &enabled)? {
                     return Ok(End::Violated { property });
                 }
@@ -123,7 +122,11 @@ impl<'a> Runner<'a> {
     }
 
     /// Checks the open properties in the current state, and returns the first that is violated.
-    fn check(&mut self, progress: &mut Progress<'a>, enabled: &[Candidate<'a>]) -> Result<Option<&'static str>, String> {
+    fn check(
+        &mut self,
+        progress: &mut Progress<'a>,
+        enabled: &[Candidate<'a>],
+    ) -> Result<Option<&'static str>, String> {
         let Progress { state, open, run, .. } = progress;
         let (mut place, mut quiescent) = (0, None);
         while let Some(&index) = open.get(place) {
@@ -151,7 +154,8 @@ impl<'a> Runner<'a> {
             let Some((reaction, which)) = &step.reaction else { return true };
             !state.processes.contains(&reaction[*which].process)
         };
-        !enabled.iter().any(|step| step.duty == Duty::Due && moves(step)) && self.rules.quiescent(&mut self.cache, state)
+        !enabled.iter().any(|step| step.duty == Duty::Due && moves(step))
+            && self.rules.quiescent(&mut self.cache, state)
     }
 
     fn is_within_bounds(&mut self, state: &State<'a>) -> Result<bool, String> {
@@ -164,7 +168,12 @@ impl<'a> Runner<'a> {
     }
 
     /// Takes a step that changes the state and stays within the system's bounds. Returns whether there was one.
-    fn advance(&mut self, progress: &mut Progress<'a>, enabled: &[Candidate<'a>], events: &[Event]) -> Result<bool, String> {
+    fn advance(
+        &mut self,
+        progress: &mut Progress<'a>,
+        enabled: &[Candidate<'a>],
+        events: &[Event],
+    ) -> Result<bool, String> {
         let before = progress.state.clone();
         progress.scheduler.offer(events);
         while let Some(index) = progress.scheduler.choose() {
@@ -214,7 +223,7 @@ impl Progress<'_> {
         let known = self.seen.len();
         self.seen.extend((0..).zip(parts).map(|(place, part)| fold(part.digest(), place)));
         let is_new = self.seen.len() > known;
-        self.patience = if is_new { STALLED_AFTER + self.state.network.len() } else { self.patience - 1 };
+        self.until_stalled = if is_new { STALLED_AFTER + self.state.network.len() } else { self.until_stalled - 1 };
     }
 }
 

@@ -9,8 +9,11 @@ use crate::random::Random;
 const COUNTED_MAX: u64 = 8;
 
 /// A message, timer, request or fault that has been enabled.
+#[derive(Clone, Copy)]
 struct Pending {
     penalty: i32,
+    /// The penalty of a message's link and receiver when it was first enabled.
+    route: i32,
     /// The number of steps before it was first enabled.
     since: u64,
     /// The number of steps that its process had taken when the penalty was drawn.
@@ -28,6 +31,8 @@ pub(super) struct Scheduler {
     processes: Vec<i32>,
     links: Vec<i32>,
     pending: Map<u64, Pending>,
+    /// The penalties of the values of requests, timers and choices.
+    values: Map<u64, i32>,
     /// The number of times that each transition has been taken.
     taken: Map<u64, u64>,
     /// The messages that have been delivered and are still in flight, on a network with unlimited duplication.
@@ -46,6 +51,7 @@ impl Scheduler {
             processes: vec![0; processes],
             links: vec![0; processes * processes],
             pending: Map::default(),
+            values: Map::default(),
             taken: Map::default(),
             delivered: Set::default(),
             weights: Vec::new(),
@@ -60,22 +66,23 @@ impl Scheduler {
         let mut order: Vec<usize> = (0..n).collect();
         random.shuffle(&mut order);
         let minority = 1 + random.below((n / 2).max(1));
-        let is_slow = |id: usize| order[id] < minority;
+        let is_in_minority = |id: usize| order[id] < minority;
         for id in 0..n {
-            self.processes[id] = match self.strategy.speeds {
-                Speeds::Priorities => (order[id] * HELD as usize / n) as i32,
-                Speeds::SlowProcesses if is_slow(id) => HELD,
-                _ => 0,
-            };
+            if self.strategy.speeds == Speeds::Priorities {
+                self.processes[id] = (order[id] * HELD as usize / n) as i32;
+            }
             for to in 0..n {
                 self.links[id * n + to] = match self.strategy.speeds {
-                    Speeds::SlowPartition if is_slow(id) != is_slow(to) => HELD,
+                    Speeds::SlowPartition if is_in_minority(id) != is_in_minority(to) => HELD,
                     Speeds::SlowLinks if random.below(3) == 0 => HELD,
                     _ => 0,
                 };
             }
         }
-        if random.below(2) == 0 {
+        if self.strategy.phases_change_rates {
+            self.strategy.change_rates(random);
+        }
+        if random.below(if self.strategy.delays_persist { 8 } else { 2 }) == 0 {
             self.pending.clear();
         }
     }
@@ -113,35 +120,49 @@ impl Scheduler {
         if event.class == Class::Delivery && self.delivered.contains(&event.key) {
             penalty += self.strategy.penalty(Class::Duplication).unwrap_or(HELD);
         }
+        if let Some(value) = event.value.filter(|_| self.strategy.avoided > 0) {
+            let draw = || HELD / 2 * i32::from(self.random.below(16) < self.strategy.avoided);
+            penalty += *self.values.entry(value).or_insert_with(draw);
+        }
         let repetitions = self.taken.get(&event.transition).map_or(0, |taken| COUNTED_MAX.min(*taken));
         penalty += self.strategy.repetition * repetitions as i32;
-        let (own, age) = self.own_penalty(event);
         let process = event.process.map_or(0, |id| self.processes[id]);
         let link = event.sender.zip(event.process).map(|(from, to)| self.links[from * self.processes.len() + to]);
-        let delay = process + link.unwrap_or(0) + own;
-        let follows_its_step = event.process == self.last_process;
+        let route = process + link.unwrap_or(0);
+        let Pending { penalty: own, route: first_route, since, .. } = self.pending(event, route);
+        let age = COUNTED_MAX.min(self.steps - since) as i32;
+        let delay = own + if self.strategy.delays_persist && link.is_some() { first_route } else { route };
         Some(match event.class {
             // A message that is held back is likely to be lost, which matters where time cannot pass without it.
             Class::Loss if delay >= HELD => penalty,
             Class::Loss => penalty + delay + 2,
-            // A crash matters most right after a step whose effects it can undo.
-            Class::Stop | Class::Crash => penalty + own - 2 * i32::from(follows_its_step),
+            Class::Stop | Class::Crash => penalty + own + self.crash_penalty(event.process),
             Class::Delivery | Class::Duplication => penalty + delay + self.strategy.ageing * age,
+            Class::Request if event.is_silent => penalty + delay + self.strategy.silence,
             _ => penalty + delay,
         })
     }
 
-    /// Returns the random penalty of an event, and its age.
-    fn own_penalty(&mut self, event: &Event) -> (i32, i32) {
+    /// A crash matters most right after a step whose effects it can undo, and least before the first step.
+    fn crash_penalty(&self, process: Option<usize>) -> i32 {
+        match process {
+            Some(id) if self.steps_of[id] == 0 => 2,
+            _ if process == self.last_process => -2,
+            _ => 0,
+        }
+    }
+
+    /// Returns the entry of an event, whose penalty is drawn if it is new.
+    fn pending(&mut self, event: &Event, route: i32) -> Pending {
         let Scheduler { strategy, random, .. } = self;
         let now = event.process.map_or(0, |id| self.steps_of[id]);
         let mut draw = || within(random, 0..=strategy.spread) + HELD * i32::from(random.below(16) < strategy.held);
-        let new = || Pending { penalty: draw(), since: self.steps, drawn: now };
+        let new = || Pending { penalty: draw(), route, since: self.steps, drawn: now };
         let pending = self.pending.entry(event.key).or_insert_with(new);
         if strategy.redraws && pending.drawn != now {
             (pending.penalty, pending.drawn) = (draw(), now);
         }
-        (pending.penalty, COUNTED_MAX.min(self.steps - pending.since) as i32)
+        *pending
     }
 
     /// Notes that `event` was taken. Returns whether it delivered a message again that `stays` in flight.

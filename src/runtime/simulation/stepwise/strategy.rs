@@ -9,7 +9,7 @@ use crate::runtime::simulation::Conditions;
 use crate::runtime::simulation::swarm::among;
 use std::ops::RangeInclusive;
 
-/// The penalty of a message that is held back, or of a slow process or link.
+/// The penalty of a message that is held back, or of a slow link.
 pub(super) const HELD: i32 = 16;
 
 /// How processes and links differ in speed.
@@ -18,8 +18,6 @@ pub(super) enum Speeds {
     Equal,
     /// Processes have distinct priorities, as in probabilistic concurrency testing (PCT).
     Priorities,
-    /// A minority of the processes is slow.
-    SlowProcesses,
     /// Links between two groups of processes are slow.
     SlowPartition,
     /// Some links are slow, each in one direction.
@@ -35,6 +33,14 @@ pub(super) struct Strategy {
     pub phase: usize,
     /// Whether timeouts, requests and recoveries may start a new phase.
     pub phases_follow_inputs: bool,
+    /// Whether a new phase draws the penalties of timeouts, requests and crashes again.
+    pub phases_change_rates: bool,
+    /// Whether a message stays as slow as its link was when it was sent. Otherwise a new phase can release it.
+    pub delays_persist: bool,
+    /// The penalty of a request that sends no message, such as one that only a leader can serve.
+    pub silence: i32,
+    /// The share of the values of requests, timers and choices that all processes avoid, in sixteenths.
+    pub avoided: usize,
     /// The share of events that are held back, in sixteenths.
     pub held: usize,
     /// The largest random penalty of a single event.
@@ -56,8 +62,8 @@ impl Strategy {
         let mut classes = [Some(0); CLASSES];
         for (class, range) in [
             // The ratio of timeouts to deliveries is the time scale of the run.
-            (Class::Timeout, -1..=10),
-            (Class::Request, -3..=8),
+            (Class::Timeout, -1..=11),
+            (Class::Request, -2..=8),
             (Class::Recovery, -4..=8),
             (Class::Lie, -2..=8),
             (Class::Heal, 0..=10),
@@ -69,19 +75,23 @@ impl Strategy {
         for (class, range) in [
             (Class::Loss, 0..=6),
             (Class::Duplication, 0..=6),
-            (Class::Stop, 2..=11),
-            (Class::Crash, 2..=11),
+            (Class::Stop, 2..=12),
+            (Class::Crash, 3..=12),
             (Class::Corruption, -2..=6),
             (Class::Partition, 0..=8),
         ] {
             classes[class as usize] = Some(within(random, range)).filter(|_| random.below(4) > 0);
         }
-        use Speeds::{Equal, Priorities, SlowLinks, SlowPartition, SlowProcesses};
+        use Speeds::{Equal, Priorities, SlowLinks, SlowPartition};
         Strategy {
             classes,
-            speeds: among(random, &[Equal, Priorities, SlowProcesses, SlowPartition, SlowLinks]),
+            speeds: among(random, &[Equal, Equal, Priorities, SlowPartition, SlowPartition, SlowLinks]),
             phase: among(random, &[0, 4, 8, 16, 32]),
             phases_follow_inputs: random.below(2) == 0,
+            phases_change_rates: random.below(2) == 0,
+            delays_persist: random.below(2) == 0,
+            silence: among(random, &[0, 0, 6, 20]),
+            avoided: among(random, &[0, 0, 4, 8]),
             held: among(random, &[0, 0, 1, 3, 6]),
             spread: among(random, &[0, 0, 4, 12]),
             redraws: random.below(2) == 0,
@@ -90,17 +100,26 @@ impl Strategy {
         }
     }
 
-    /// Replaces the drawn rates of loss, duplication and crashes by the nearest lower powers of two of the given ones.
+    /// Replaces the drawn rates of loss, duplication and crashes by the given ones, rounded down to powers of two.
     pub fn with_rates(mut self, conditions: &Conditions) -> Self {
         let penalty = |rate: f64| {
             assert!((0.0..=1.0).contains(&rate), "rate ({rate}) must be between 0 and 1");
             (0..64).find(|penalty| weight(*penalty) <= rate)
         };
+        self.phases_change_rates = false;
         self.classes[Class::Loss as usize] = penalty(conditions.loss);
         self.classes[Class::Duplication as usize] = penalty(conditions.duplication);
         self.classes[Class::Stop as usize] = penalty(conditions.crash);
         self.classes[Class::Crash as usize] = penalty(conditions.crash);
         self
+    }
+
+    /// Draws the rates of timeouts, requests, crashes and recoveries again.
+    pub fn change_rates(&mut self, random: &mut Random) {
+        let other = Strategy::draw(random);
+        for class in [Class::Timeout, Class::Request, Class::Crash, Class::Recovery] {
+            self.classes[class as usize] = other.penalty(class);
+        }
     }
 
     pub fn penalty(&self, class: Class) -> Option<i32> {

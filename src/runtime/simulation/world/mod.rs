@@ -116,7 +116,13 @@ pub(super) struct World<'a, A: Module, H: Data> {
 }
 
 impl<'a, A: Module, H: Data> World<'a, A, H> {
-    pub fn new(simulation: &'a Simulation<A, H>, conditions: &'a Conditions, seed: u64, mirror: Option<Mirror<'a, A, H>>, recording: bool) -> Self {
+    pub fn new(
+        simulation: &'a Simulation<A, H>,
+        conditions: &'a Conditions,
+        seed: u64,
+        mirror: Option<Mirror<'a, A, H>>,
+        recording: bool,
+    ) -> Self {
         let system = &simulation.system;
         let rules = &system.rules;
         let mut random = Random::new(seed);

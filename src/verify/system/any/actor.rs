@@ -145,9 +145,10 @@ pub(super) fn of_any_actors<A: Module, H: Data>(system: &System<A, H>) -> System
         let erased = |lie: EnvelopeOf<A>| Envelope { from: lie.from, to: lie.to, message: any(lie.message) };
         Arc::new(move |liar| lies(liar).into_iter().map(erased).collect())
     });
-    let quotable = system.quotable.clone().map(|was_said| -> Arc<dyn Fn(&Value, &Envelope<Value>) -> bool + Send + Sync> {
-        Arc::new(move |history, lie| was_said(known(&**history), &own_message(lie)))
-    });
+    let quotable =
+        system.quotable.clone().map(|was_said| -> Arc<dyn Fn(&Value, &Envelope<Value>) -> bool + Send + Sync> {
+            Arc::new(move |history, lie| was_said(known(&**history), &own_message(lie)))
+        });
     System {
         rules: system.rules.clone(),
         actors: system.actors.iter().map(|actor| Arc::new(AnyActor(actor.clone()))).collect(),
