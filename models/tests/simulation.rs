@@ -1,7 +1,6 @@
-//! Every system that can be simulated is, and nothing falls in virtual time that stands in the check.
+//! Every system can be simulated, and no run violates a property that the model checker verifies.
 
 use std::sync::atomic::AtomicBool;
-use synod::runtime::simulation::Unsimulated;
 use synod_models::{Explorable, algorithms};
 
 const EVENTS: u64 = 5_000;
@@ -12,11 +11,8 @@ fn what_is_verified_stands_and_what_falls_is_what_is_expected_to() {
     for algorithm in algorithms() {
         for case in &algorithm.systems {
             let name = format!("{}/{}", algorithm.name, case.name);
-            let seen = match case.system.simulate(1, EVENTS, &AtomicBool::new(false)) {
-                Ok(seen) => seen,
-                Err(Unsimulated::Synchrony | Unsimulated::Byzantine | Unsimulated::Omission) => continue,
-                Err(why) => panic!("{name}: {why}"),
-            };
+            let seen = case.system.simulate(1, EVENTS, &AtomicBool::new(false));
+            let seen = seen.unwrap_or_else(|why| panic!("{name}: {why}"));
             simulated += 1;
             let Some(fall) = seen.fallen else {
                 assert!(seen.events >= EVENTS, "{name} ended after {} events", seen.events);

@@ -203,10 +203,31 @@ fn under_the_usual_conditions_everything_happens() {
 }
 
 #[test]
-fn what_is_not_simulated_is_refused() {
-    let refusal = |system| Simulation::<Relay, Heard>::new(system).map(|_| ()).unwrap_err();
-    assert_eq!(refusal(talk(1).byzantine(1, |_| Vec::new())), Unsimulated::Byzantine);
-    assert_eq!(refusal(talk(1).omission(1)), Unsimulated::Omission);
-    assert_eq!(refusal(talk(1).timing(Timing::Synchronous { unit: ms(1) })), Unsimulated::Synchrony);
-    assert!(Unsimulated::Synchrony.to_string().contains("`Timing::Ticks`"));
+fn contradictory_settings_are_refused() {
+    let refusal = Simulation::new(talk(1).crash_recovery(1)).map(|_| ()).unwrap_err();
+    assert!(matches!(refusal, Unsimulated::Contradiction(why) if why.contains(".loss(Limit::Unlimited)")), "{refusal}");
+}
+
+#[test]
+fn a_system_without_virtual_time_takes_only_the_rates_of_its_conditions() {
+    let system = talk(5).network(Network::unordered().loss(3)).timing(Timing::Synchronous { unit: ms(1) });
+    let lost = |loss| {
+        let simulation = simulation(system.clone(), Conditions { loss, ..Conditions::calm() });
+        (0..20).map(|seed| simulation.run(seed, 100).counts.lost).max()
+    };
+    assert_eq!((lost(0.0), lost(0.5)), (Some(0), Some(3)));
+}
+
+#[test]
+fn a_system_without_virtual_time_takes_requests_from_a_generator() {
+    let simulation = Simulation::new(talk(1).timing(Timing::Synchronous { unit: ms(1) })).expect("it is consistent");
+    let simulation = simulation.requests(|id, number| (usize::from(id) == 0 && number < 3).then_some((1, 7)));
+    assert_eq!(heard_by(&simulation.run(1, 100).history, 1), [7, 7, 7]);
+}
+
+#[test]
+#[should_panic(expected = "cannot schedule faults: a system with Byzantine or omission faults")]
+fn a_system_without_virtual_time_takes_no_schedule() {
+    let simulation = Simulation::new(talk(1).omission(1)).expect("it is consistent");
+    let _ = simulation.schedule(Schedule::new().at(ms(1), Incident::Heal));
 }

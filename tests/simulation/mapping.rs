@@ -11,7 +11,7 @@ use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::{Action, Death, Faults, Limit, Local, Network, Observation, Script, Step, System, Timing};
 
 /// Holds a run against its system, step by step; tells the first step that the system does not allow.
-fn hold_against_system<A: Module, H: Data>(record: &Record<A, H>) -> Result<(), String> {
+pub fn hold_against_system<A: Module, H: Data>(record: &Record<A, H>) -> Result<(), String> {
     let system = &record.system;
     let mut state = system.init_states().pop().expect("a system has an initial state");
     let mut enabled = Vec::new();
@@ -291,6 +291,39 @@ fn drawn_runs_on_every_kind_of_network_are_runs_of_the_system() {
     let any = Limit::Unlimited;
     let set = Network::unordered().loss(any).duplication(any);
     drawn_runs_on(networks().into_iter().chain([set]), Timing::Asynchronous, &rough());
+}
+
+#[test]
+fn default_runs_with_every_kind_of_fault_and_timing_are_runs_of_the_system() {
+    let (any, unit) = (Limit::Unlimited, Duration::from_millis(3));
+    let timings = [
+        Timing::Asynchronous,
+        Timing::Synchronous { unit },
+        Timing::PartiallySynchronous { unit },
+        Timing::Ticks { unit },
+        Timing::PartialTicks { unit },
+    ];
+    let mut seeds = 0..;
+    let (mut lies, mut omissions, mut timed) = (0, 0, 0);
+    for (timing, network) in timings.into_iter().flat_map(|timing| networks().into_iter().map(move |n| (timing, n))) {
+        let system = gamblers().network(network.clone()).timing(timing);
+        for system in [
+            system.clone().crash_stop(1).firings(3),
+            system.clone().network(network.clone().loss(any)).crash_recovery(Faults::at_most(3).at_once(1)),
+            system.clone().omission(Faults::at_most(2).among([1])),
+            system.byzantine(1, |liar| vec![(Id::from(1 - usize::from(liar)), 1)]),
+        ] {
+            let simulation = Simulation::new(system).expect("it can be simulated");
+            for seed in seeds.by_ref().take(4) {
+                let record = simulation.record(seed, 40);
+                hold_against_system(&record).unwrap_or_else(|refusal| panic!("{network:?}, {timing:?}: {refusal}"));
+                lies += record.steps.iter().filter(|step| matches!(step, Step::Lie { .. })).count();
+                omissions += record.steps.iter().filter(|step| matches!(step, Step::Omit(_))).count();
+                timed += usize::from(!record.batches.is_empty());
+            }
+        }
+    }
+    assert!(lies > 0 && omissions > 0 && timed > 0, "{lies} lies, {omissions} omissions, {timed} timed runs");
 }
 
 #[test]

@@ -8,10 +8,14 @@ use synod_tests::Toy;
 /// Searches a system that panics: returns its failure in words, the number of steps of the small run, and how that
 /// ends.
 fn found(system: System<Toy>) -> (String, usize, String) {
-    let simulation = Simulation::new(system).expect("it can be simulated").conditions(Conditions::calm());
+    let simulation = Simulation::new(system.clone()).expect("it can be simulated").conditions(Conditions::calm());
     let failure = simulation.search(1, 100).expect_err("it panics");
     assert_eq!(failure.property, NO_PANIC);
     let trace = failure.shrink().trace.expect("the system allows the run");
+
+    let by_default = Simulation::new(system).expect("it can be simulated").search(1, 100).expect_err("it panics");
+    assert_eq!((by_default.property, &by_default.run.panic), (NO_PANIC, &failure.run.panic));
+    assert_eq!(by_default.shrink().trace.as_ref(), Some(&trace));
     (failure.to_string(), trace.steps.len(), trace.state)
 }
 

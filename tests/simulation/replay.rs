@@ -35,10 +35,16 @@ fn the_same_seed_gives_the_same_run() {
 #[test]
 fn a_run_that_goes_on_is_the_beginning_of_a_longer_one() {
     let simulation = Simulation::new(linked_broadcast()).expect("it can be simulated");
-    let (short, long) = (simulation.record(3, 40), simulation.record(3, 80));
-    assert_eq!((short.run.events, short.run.end), (40, End::Events));
-    assert_eq!(short.steps[..], long.steps[..short.steps.len()]);
-    assert!(long.steps.len() > short.steps.len());
+    let mut cut_short = 0;
+    for seed in 0..20 {
+        let (short, long) = (simulation.record(seed, 10), simulation.record(seed, 80));
+        assert_eq!(short.steps[..], long.steps[..short.steps.len()]);
+        if long.run.events > 10 {
+            assert_eq!((short.run.events, short.run.end), (10, End::Events));
+            cut_short += 1;
+        }
+    }
+    assert!(cut_short > 10, "{cut_short}");
 }
 
 #[test]

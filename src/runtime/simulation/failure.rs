@@ -209,9 +209,11 @@ fn falls<A: Module, H: Data>(system: &System<A, H>, property: Option<&Property<A
     judged(system, property, state) == Ok(false)
 }
 
+/// Whether a property, a bound or the list of Byzantine messages panics in a state.
 fn a_property_panics<A: Module, H: Data>(system: &System<A, H>, state: &State<A, H>) -> bool {
     system.properties().iter().any(|property| judged(system, property, state).is_err())
         || caught(|| system.within_boundary(state)).is_err()
+        || caught(|| system.actions(state, &mut Vec::new())).is_err()
 }
 
 /// Whether a property holds in a state, or the message of its panic. A `finally` is asked only where nothing more has
