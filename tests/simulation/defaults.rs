@@ -70,7 +70,8 @@ fn a_byzantine_message_to_an_unknown_process_is_reported() {
     let system = System::new([Toy::keeping()]).byzantine(1, |_| vec![(Id::from(1), 7)]);
     let failure = Simulation::new(system).expect("the system is consistent").search(1, 100).expect_err("it panics");
     assert_eq!(failure.property, NO_PANIC);
-    assert!(failure.shrink().to_string().contains("a process that does not exist"), "{}", failure.shrink());
+    assert!(failure.to_string().ends_with("a process that does not exist"), "{failure}");
+    assert_eq!(failure.shrink().trace.map(|trace| trace.steps.len()), Some(1));
 }
 
 #[test]

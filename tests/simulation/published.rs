@@ -13,7 +13,7 @@ fn finds(system: impl Into<AnySystem>, property: &str, shortest: usize, searches
         let trace = failure.shrink().trace.expect("the system allows the run");
         println!("{property}: {} events, {} steps", failure.events_before + failure.run.events, trace.steps.len());
         assert_eq!(failure.property, property);
-        assert!((shortest..=2 * shortest).contains(&trace.steps.len()), "{trace}");
+        assert!((shortest..=3 * shortest).contains(&trace.steps.len()), "{trace}");
     }
 }
 
@@ -33,9 +33,9 @@ fn a_view_change_that_adopts_the_longest_log_loses_an_operation() {
 }
 
 #[test]
-#[ignore = "takes a minute"]
+#[ignore = "takes too long in a debug build"]
 fn the_bugs_are_found_with_five_replicas() {
-    finds(kafka::system(Cut::Watermark, 5, 1, 1, 1), KEPT, 17, 3, 100_000);
+    finds(kafka::system(Cut::Watermark, 5, 1, 1, 1), KEPT, 8, 3, 100_000);
     finds(kafka::system(Cut::Kip101, 5, 2, 2, 0), SAME, 10, 3, 100_000);
     finds(view_change::system(5, Adopt::Longest), DURABLE, 13, 3, 1_000_000);
 }

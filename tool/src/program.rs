@@ -22,7 +22,7 @@ Examples:
   synod check               model-check every system that is not slow
   synod trace NAME/SYSTEM   print a shortest counterexample
   synod explore             step through the states in a browser
-  synod simulate            simulate in virtual time, with random faults
+  synod simulate            simulate with random schedules and faults
 
 Results go to standard output; progress and diagnostics go to standard error.
 Exit codes: 0 as expected, 1 unexpected result, 2 invalid usage or input, 3 incomplete with no
