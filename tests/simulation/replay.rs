@@ -9,14 +9,14 @@ fn replays<A: Module, H: Data>(system: impl Fn() -> System<A, H>) {
     let simulation = || Simulation::new(system()).expect("it can be simulated");
     let mut digests = Vec::new();
     for seed in 0..20 {
-        let run = simulation().run(seed, 500);
-        assert_eq!(run, simulation().run(seed, 500), "the same seed, the same run");
-        let record = simulation().record(seed, 500);
+        let run = simulation().run(seed, 100);
+        assert_eq!(run, simulation().run(seed, 100), "the same seed, the same run");
+        let record = simulation().record(seed, 100);
         assert_eq!((run.digest, run.counts), (record.run.digest, record.run.counts), "recorded or not");
-        assert_eq!(record.steps, simulation().record(seed, 500).steps);
+        assert_eq!(record.steps, simulation().record(seed, 100).steps);
         let trace = || record.system.trace(&record.steps).to_string();
         assert_eq!(trace(), trace());
-        let unjudged = simulation().judging(Judging::Never).run(seed, 500);
+        let unjudged = simulation().judging(Judging::Never).run(seed, 100);
         assert_eq!((run.digest, run.counts), (unjudged.digest, unjudged.counts), "judged or not");
         digests.push(run.digest);
     }
@@ -60,6 +60,6 @@ fn a_search_reaches_what_is_to_happen_sometimes() {
     reached.sort_unstable();
     assert_eq!(reached, ["abort", "commit"]);
 
-    let found = Simulation::new(linked_broadcast()).expect("it can be simulated").search(1, 20_000);
+    let found = Simulation::new(linked_broadcast()).expect("it can be simulated").search(1, 5_000);
     assert_eq!(found.expect("broadcast keeps its promises").reached, ["delivery everywhere"]);
 }

@@ -270,7 +270,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
     }
 
     /// Makes the run of a plan. It need not check the `sometimes` properties that are already `reached`.
-    fn follow(&self, plan: Plan<'_>, runner: &mut Runner<'_>, seed: u64, events: u64, reached: &[&str]) -> Run<H> {
+    fn follow(&self, plan: Plan, runner: &mut Runner<'_>, seed: u64, events: u64, reached: &[&str]) -> Run<H> {
         match plan {
             Plan::Timed(conditions) => {
                 // A cap on copies asks what is in a batch that is not committed yet.

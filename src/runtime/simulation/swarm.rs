@@ -6,7 +6,6 @@ use super::{Conditions, Link, Partitions, RUN_EVENTS, Simulation};
 use crate::event::{Data, Module};
 use crate::random::Random;
 use crate::system::caught;
-use std::borrow::Cow;
 use std::time::Duration;
 
 /// One run in this many is timed, if the system allows both kinds. Timed runs are longer and slower.
@@ -20,19 +19,19 @@ const USUAL_TIMEOUT: Duration = Duration::from_millis(100);
 const TIMEOUT_MAX: Duration = Duration::from_secs(3600);
 
 /// How the run of a seed is made.
-pub(super) enum Plan<'a> {
-    /// In virtual time. The conditions are borrowed if they are fixed, and owned if they were drawn.
-    Timed(Cow<'a, Conditions>),
+pub(super) enum Plan {
+    /// In virtual time, under these conditions.
+    Timed(Box<Conditions>),
     /// By a scheduler that draws from this generator.
     Stepwise(Random),
 }
 
 impl<A: Module, H: Data> Simulation<A, H> {
     /// Returns the plan of a seed's run, and the number of events after which a search ends that run.
-    pub(super) fn plan(&self, seed: u64) -> (Plan<'_>, u64) {
+    pub(super) fn plan(&self, seed: u64) -> (Plan, u64) {
         let can_be_timed = self.system.rules.has_timed_runs();
         if let Some(conditions) = self.conditions.as_ref().filter(|_| can_be_timed) {
-            return (Plan::Timed(Cow::Borrowed(conditions)), RUN_EVENTS);
+            return (Plan::Timed(Box::new(conditions.clone())), RUN_EVENTS);
         }
         // A timed run draws its events from the seed itself, so its plan must use another sequence.
         let mut random = Random::new(Random::new(seed).next_number());
@@ -43,7 +42,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
             let length = if self.requests.is_some() { RUN_EVENTS } else { length };
             let timeouts = self.timeouts.get_or_init(|| self.probe_timeouts());
             let (unit, processes) = (self.system.rules.timing.unit(), self.system.process_count());
-            return (Plan::Timed(Cow::Owned(draw_conditions(&mut random, timeouts, unit, processes))), length);
+            return (Plan::Timed(Box::new(draw_conditions(&mut random, timeouts, unit, processes))), length);
         }
         let length = if random.below(32) == 0 { 1024 } else { among(&mut random, &[32, 64, 64, 128, 256]) };
         (Plan::Stepwise(random), length)

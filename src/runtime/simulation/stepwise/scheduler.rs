@@ -67,9 +67,9 @@ impl Scheduler {
         random.shuffle(&mut order);
         let minority = 1 + random.below((n / 2).max(1));
         let is_in_minority = |id: usize| order[id] < minority;
-        for id in 0..n {
+        for (id, rank) in order.iter().enumerate() {
             if self.strategy.speeds == Speeds::Priorities {
-                self.processes[id] = (order[id] * HELD as usize / n) as i32;
+                self.processes[id] = (rank * HELD as usize / n) as i32;
             }
             for to in 0..n {
                 self.links[id * n + to] = match self.strategy.speeds {
