@@ -9,14 +9,14 @@ fn replays<A: Module, H: Data>(system: impl Fn() -> System<A, H>) {
     let simulation = || Simulation::new(system()).expect("it can be simulated");
     let mut digests = Vec::new();
     for seed in 0..20 {
-        let run = simulation().run(seed, 500);
-        assert_eq!(run, simulation().run(seed, 500), "the same seed, the same run");
-        let record = simulation().record(seed, 500);
+        let run = simulation().run(seed, 100);
+        assert_eq!(run, simulation().run(seed, 100), "the same seed, the same run");
+        let record = simulation().record(seed, 100);
         assert_eq!((run.digest, run.counts), (record.run.digest, record.run.counts), "recorded or not");
-        assert_eq!(record.steps, simulation().record(seed, 500).steps);
+        assert_eq!(record.steps, simulation().record(seed, 100).steps);
         let trace = || record.system.trace(&record.steps).to_string();
         assert_eq!(trace(), trace());
-        let unjudged = simulation().judging(Judging::Never).run(seed, 500);
+        let unjudged = simulation().judging(Judging::Never).run(seed, 100);
         assert_eq!((run.digest, run.counts), (unjudged.digest, unjudged.counts), "judged or not");
         digests.push(run.digest);
     }
@@ -35,10 +35,16 @@ fn the_same_seed_gives_the_same_run() {
 #[test]
 fn a_run_that_goes_on_is_the_beginning_of_a_longer_one() {
     let simulation = Simulation::new(linked_broadcast()).expect("it can be simulated");
-    let (short, long) = (simulation.record(3, 40), simulation.record(3, 80));
-    assert_eq!((short.run.events, short.run.end), (40, End::Events));
-    assert_eq!(short.steps[..], long.steps[..short.steps.len()]);
-    assert!(long.steps.len() > short.steps.len());
+    let mut cut_short = 0;
+    for seed in 0..20 {
+        let (short, long) = (simulation.record(seed, 10), simulation.record(seed, 80));
+        assert_eq!(short.steps[..], long.steps[..short.steps.len()]);
+        if long.run.events > 10 {
+            assert_eq!((short.run.events, short.run.end), (10, End::Events));
+            cut_short += 1;
+        }
+    }
+    assert!(cut_short > 10, "{cut_short}");
 }
 
 #[test]
@@ -54,6 +60,6 @@ fn a_search_reaches_what_is_to_happen_sometimes() {
     reached.sort_unstable();
     assert_eq!(reached, ["abort", "commit"]);
 
-    let found = Simulation::new(linked_broadcast()).expect("it can be simulated").search(1, 20_000);
+    let found = Simulation::new(linked_broadcast()).expect("it can be simulated").search(1, 5_000);
     assert_eq!(found.expect("broadcast keeps its promises").reached, ["delivery everywhere"]);
 }

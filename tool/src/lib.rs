@@ -88,6 +88,9 @@ fn run(command: &Command, algorithms: Algorithms, out: &mut Output<'_>) -> Resul
     let algorithms = || algorithms.build();
     match command {
         Command::Mutants(args) if args.generated => generated::run(args, &algorithms()?, &Interrupt::listen()?, out),
+        Command::Mutants(args) if args.simulate => {
+            mutants::simulated::run(args, &algorithms()?, &Interrupt::listen()?, out)
+        }
         Command::List(args) => list::run(args, &algorithms()?, out),
         Command::Check(args) => {
             check::run(args, &args.resize(algorithms()?, &args.names, out)?, &Interrupt::listen()?, out)

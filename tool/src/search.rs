@@ -52,12 +52,12 @@ impl Search {
     }
 
     /// Like [`Search::run`], for a search that has its options already and reports to `progress`.
-    pub fn watch(
+    pub fn watch<T>(
         title: &str,
         states: Option<u64>,
         progress: &Progress,
-        search: impl FnOnce() -> Result<Report, Refused>,
-    ) -> Result<Report, Refusal> {
+        search: impl FnOnce() -> Result<T, Refused>,
+    ) -> Result<T, Refusal> {
         let found = progress::show_while(title, states, progress, search);
         found.map_err(|refused| {
             let why = if refused.trace.is_some() { refused.to_string() } else { refused.why };
