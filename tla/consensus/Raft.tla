@@ -50,6 +50,9 @@ Types ==
 Min(I) == CHOOSE i \in I : \A j \in I : i <= j
 Max(I) == CHOOSE i \in I : \A j \in I : j <= i
 
+\* A set of numbers as a sorted sequence.
+Ascending(I) == [n \in 1 .. Cardinality(I) |-> CHOOSE i \in I : Cardinality({j \in I : j <= i}) = n]
+
 -----------------------------------------------------------------------------
 (* Logs and configurations *)
 
@@ -66,8 +69,8 @@ UpToDate(candidate, last) ==
 
 \* A configuration is the set of those who vote; a joint one has two of them, the old one and the new one. Whatever is
 \* decided takes a majority of each.
-IsQuorum(S, configuration) ==
-  \A i \in DOMAIN configuration : 2 * Cardinality(S \cap configuration[i]) > Cardinality(configuration[i])
+IsMajority(S, V)           == 2 * Cardinality(S \cap V) > Cardinality(V)
+IsQuorum(S, configuration) == \A i \in DOMAIN configuration : IsMajority(S, configuration[i])
 
 IsJoint(configuration)    == Len(configuration) = 2
 Electorate(configuration) == UNION {configuration[i] : i \in DOMAIN configuration}
@@ -294,8 +297,10 @@ Learn(q, s, i, c) ==
 \* if it may begin in several places, it makes no difference where.
 Run(E, first, last) == {e \in E : Index(e) \in first .. last}
 
+IsGapless(run, first, last) == Cardinality(run) = last + 1 - first
+
 ReceiveRun(q, s, run, first, last, c) ==
-  /\ Cardinality(run) = last + 1 - first
+  /\ IsGapless(run, first, last)
   /\ Learn(q, Merged(s, run, Differing(s, run), last), last, c)
 
 ReceiveFrom(q, s, E, I, last, c) == I # {} /\ ReceiveRun(q, s, Run(E, Max(I), last), Max(I), last, c)
@@ -352,9 +357,8 @@ Propose(p, m) ==
 
 \* The commands of committed entries up to i, in their order.
 AppliedUpTo(s, i) ==
-  LET new    == {k \in s.snapshot.last.index + 1 .. i : s.log[k].command # None}
-      nth(n) == CHOOSE k \in new : Cardinality({j \in new : j <= k}) = n
-  IN  s.snapshot.applied \o [n \in 1 .. Cardinality(new) |-> s.log[nth(n)].command]
+  LET new == Ascending({k \in s.snapshot.last.index + 1 .. i : s.log[k].command # None})
+  IN  s.snapshot.applied \o [n \in 1 .. Len(new) |-> s.log[new[n]].command]
 
 \* Puts a snapshot in place of the entries that it stands for, before those that follow it in log l.
 Compacted(s, new, l) ==

@@ -1,0 +1,245 @@
+//! A specification as a transition system over symbols.
+
+use std::collections::HashMap;
+
+use tla_syntax::Expr;
+use tla_syntax::token::Op;
+
+use crate::error::{Error, Result};
+use crate::logic::{Definition, Term, and};
+use crate::plan::Plan;
+use crate::source::{Meaning, Site, Source};
+use crate::translate::{Requirement, Scope, Step, Translator};
+use crate::value::{Set, Value, define, lay_out};
+
+pub const CONSTANT_TYPES: &str = "ConstantTypes";
+pub const ASSUMPTIONS: &str = "Assumptions";
+pub const VARIABLE_TYPES: &str = "VariableTypes";
+pub const HISTORY_INIT: &str = "HistoryInit";
+pub const HISTORY_NEXT: &str = "HistoryNext";
+pub const INDUCTIVE: &str = "Inductive";
+
+/// A constant or variable with its type.
+pub struct Typed {
+    pub name: String,
+    pub of: Set,
+    /// Its representation by symbols.
+    pub value: Value,
+}
+
+pub struct Model {
+    pub translator: Translator,
+    pub constants: Vec<Typed>,
+    pub variables: Vec<Typed>,
+    pub history: Vec<String>,
+    /// The constants' types and the assumptions.
+    pub assumed: Vec<Term>,
+    /// What the types and assumptions require to be defined.
+    pub requirements: Vec<Requirement>,
+}
+
+impl Typed {
+    pub fn is_well_typed(&self) -> Result<Term> {
+        self.of.contains(&self.value)
+    }
+
+    /// Returns the interpretation of the symbols under which they represent `value`.
+    pub fn define(&self, value: &Value) -> Result<Vec<Definition>> {
+        define(&self.of, &symbol(&self.name), value)
+    }
+}
+
+fn symbol(name: &str) -> String {
+    format!("state.{name}")
+}
+
+impl Model {
+    pub fn new(source: Source, plan: &Plan) -> Result<Self> {
+        for name in &plan.model_values {
+            if !source.get(name).is_some_and(|declaration| matches!(declaration.meaning, Meaning::Constant)) {
+                return plan.fail(format!("the model value `{name}` is not a constant"));
+            }
+        }
+        let mut translator = Translator::new(source, &plan.model_values);
+        translator.hook = plan.hook.clone();
+        plan.trusted.iter().try_for_each(|fact| translator.trust(fact))?;
+        let (constants, variables, history, assumed, requirements) = Default::default();
+        let mut model = Self { translator, constants, variables, history, assumed, requirements };
+        // No variable has a value yet, so neither a type nor an assumption can depend on one.
+        model.constants = model.types(CONSTANT_TYPES, false)?;
+        if model.defines(ASSUMPTIONS) {
+            let assumptions = model.formula(model.site(ASSUMPTIONS)?, &[])?;
+            model.assume(assumptions);
+        }
+        model.variables = model.types(VARIABLE_TYPES, true)?;
+        model.assume(Term::truth(true));
+        model.history = model.history_variables()?;
+        Ok(model)
+    }
+
+    /// Adds an assumption. That it is defined must follow from the earlier ones alone.
+    fn assume(&mut self, assumption: Term) {
+        let requirements = self.take_requirements().into_iter();
+        self.requirements.extend(requirements.map(|requirement| Requirement { facts: self.assumed.clone(), ..requirement }));
+        self.assumed.push(assumption);
+    }
+
+    /// Gives the variables their values. Until then, only constant expressions can be translated.
+    pub fn enter_state(&mut self) {
+        self.translator.state.extend(self.variables.iter().map(|typed| (typed.name.clone(), typed.value.clone())));
+    }
+
+    pub fn defines(&self, name: &str) -> bool {
+        self.translator.source.get(name).is_some()
+    }
+
+    pub fn site(&self, name: &str) -> Result<Site> {
+        self.translator.source.body(name)
+    }
+
+    pub fn take_requirements(&mut self) -> Vec<Requirement> {
+        std::mem::take(&mut self.translator.requirements)
+    }
+
+    fn types(&mut self, list: &str, of_variables: bool) -> Result<Vec<Typed>> {
+        let kind = if of_variables { "variable" } else { "constant" };
+        let mut untyped = self.translator.source.declarations.clone();
+        untyped.retain(|declaration| match declaration.meaning {
+            Meaning::Variable => of_variables,
+            Meaning::Constant => !of_variables && !self.translator.state.contains_key(&declaration.name),
+            Meaning::Operator(_) => false,
+        });
+        let mut types = Vec::new();
+        for site in if self.defines(list) { self.site(list)?.operands(Op::And) } else { Vec::new() } {
+            let (name, of) = match site.expression {
+                Expr::Binary(Op::In, name, of) if untyped.iter().any(|u| u.name == name.to_string()) => (name.to_string(), of),
+                _ => return site.fail(format!("{list} must have one conjunct `name \\in type` for each {kind}")),
+            };
+            untyped.retain(|declaration| declaration.name != name);
+            let of = self.without_facts(site, |translator| translator.set(of, &Scope::of(site.within)))?;
+            let value = lay_out(&of, &symbol(&name), &[]).map_err(|error| error.at(|| site.place()))?;
+            if !of_variables {
+                self.translator.state.insert(name.clone(), value.clone());
+                self.assume(of.contains(&value)?);
+            }
+            types.push(Typed { name, of, value });
+        }
+        match untyped.first() {
+            Some(first) => Err(Error::new(format!("the {kind} `{}` has no type in {list}", first.name)).at(|| first.place())),
+            None => Ok(types),
+        }
+    }
+
+    fn without_facts<T>(&mut self, site: Site, translate: impl FnOnce(&mut Translator) -> Result<T>) -> Result<T> {
+        self.translator.step.facts.clear();
+        let result = translate(&mut self.translator)?;
+        if and(self.translator.step.facts.drain(..)).is(true) {
+            return Ok(result);
+        }
+        site.fail("a type, assumption, invariant or lemma cannot use CHOOSE or a trusted fact with `\\in`")
+    }
+
+    /// Translates a formula whose meaning depends on no other facts.
+    pub fn formula(&mut self, site: Site, arguments: &[Value]) -> Result<Term> {
+        let scope = scope(site, arguments)?;
+        self.without_facts(site, |translator| translator.formula(site.expression, &scope))
+    }
+
+    /// Returns the variables and right-hand sides of a conjunction of assignments, which can block no step.
+    fn assignments(&self, name: &str) -> Result<Vec<(String, Site)>> {
+        let mut assignments: Vec<(String, Site)> = Vec::new();
+        for site in self.site(name)?.operands(Op::And) {
+            let (target, right) = match site.expression {
+                Expr::Binary(Op::Eq, target, right) => match &**target {
+                    Expr::Prime(target) if name == HISTORY_NEXT => (target.to_string(), right),
+                    target if name == HISTORY_INIT => (target.to_string(), right),
+                    _ => return site.fail(format!("each conjunct of {name} must have the form `variable' = value`")),
+                },
+                _ => return site.fail(format!("each conjunct of {name} must assign a history variable")),
+            };
+            let specification = self.site("Init")?.within.order.max(self.site("Next")?.within.order);
+            let declared = self.translator.source.get(&target).filter(|d| matches!(d.meaning, Meaning::Variable));
+            if declared.is_none_or(|d| d.order < specification) || assignments.iter().any(|(v, _)| *v == target) {
+                return site.fail(format!("`{target}` must be a variable declared after Init and Next, and assigned once"));
+            }
+            assignments.push((target, site.at(right)));
+        }
+        Ok(assignments)
+    }
+
+    fn history_variables(&self) -> Result<Vec<String>> {
+        if !self.defines(HISTORY_INIT) && !self.defines(HISTORY_NEXT) {
+            return Ok(Vec::new());
+        }
+        Ok(self.assignments(HISTORY_INIT)?.into_iter().map(|(variable, _)| variable).collect())
+    }
+
+    /// Returns the disjuncts of Next with their names.
+    pub fn actions(&self) -> Result<Vec<(String, Site)>> {
+        let disjuncts = self.site("Next")?.operands(Op::Or);
+        let name = |index: usize, site: Site| match site.expression {
+            Expr::Ident(name) => name.clone(),
+            _ if disjuncts.len() == 1 => "Next".into(),
+            _ => format!("Next.{}", index + 1),
+        };
+        Ok(disjuncts.iter().enumerate().map(|(index, site)| (name(index, *site), *site)).collect())
+    }
+
+    /// Returns the ways to satisfy Init, as steps whose next state is the initial one.
+    pub fn initial_steps(&mut self) -> Result<Vec<Step>> {
+        self.translator.primed = true;
+        let steps = self.complete_steps(self.site("Init")?, HISTORY_INIT);
+        self.translator.primed = false;
+        steps
+    }
+
+    pub fn steps(&mut self, action: Site) -> Result<Vec<Step>> {
+        self.complete_steps(action, HISTORY_NEXT)
+    }
+
+    fn complete_steps(&mut self, action: Site, history: &str) -> Result<Vec<Step>> {
+        self.translator.names_conditions = true;
+        let steps = self.translator.steps(action.expression, &Scope::of(action.within), Step::default())?;
+        let steps: Vec<_> = steps.into_iter().map(|step| self.with_history(step, history)).collect::<Result<_>>()?;
+        self.translator.names_conditions = false;
+        self.translator.step = Step::default();
+        match self.variables.iter().find(|typed| steps.iter().any(|step| !step.next.contains_key(&typed.name))) {
+            Some(typed) => action.fail(format!("`{}` is not assigned on every path", typed.name)),
+            None => Ok(steps),
+        }
+    }
+
+    fn with_history(&mut self, mut step: Step, history: &str) -> Result<Step> {
+        if self.history.is_empty() {
+            return Ok(step);
+        }
+        if history == HISTORY_NEXT && self.translator.hook.is_some() && step.hook.is_none() {
+            step.next.extend(self.history.iter().map(|name| (name.clone(), self.translator.state[name].clone())));
+            return Ok(step);
+        }
+        let arguments = step.hook.clone().filter(|_| history == HISTORY_NEXT).unwrap_or_default();
+        self.translator.step = step;
+        for (variable, site) in self.assignments(history)? {
+            let value = self.translator.value(site.expression, &scope(site, &arguments)?)?;
+            self.translator.step.next.insert(variable, value);
+        }
+        Ok(self.translator.step.clone())
+    }
+
+    /// Returns the definitions of the symbols that a step changes, and the claim that the new values have their types.
+    pub fn changes(&self, action: Site, next: &HashMap<String, Value>) -> Result<(Vec<Definition>, Term)> {
+        let (mut definitions, mut claims) = (Vec::new(), Vec::new());
+        for typed in &self.variables {
+            let in_variable = |error: Error| Error::new(format!("in the new value of `{}`: {error}", typed.name));
+            let place = |error| in_variable(error).at(|| action.place());
+            definitions.extend(typed.define(&next[&typed.name]).map_err(place)?);
+            claims.push(typed.of.contains(&next[&typed.name]).map_err(place)?);
+        }
+        Ok((definitions, and(claims)))
+    }
+}
+
+pub fn scope(site: Site, arguments: &[Value]) -> Result<Scope> {
+    let Meaning::Operator(def) = &site.within.meaning else { unreachable!("a site is in an operator") };
+    Scope::of(site.within).with_arguments(def, arguments).map_err(|error| error.at(|| site.within.place()))
+}

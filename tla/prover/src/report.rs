@@ -1,0 +1,47 @@
+//! The output.
+
+use std::fmt::Display;
+use std::io::Write;
+
+use crate::error::Result;
+use crate::model::{ASSUMPTIONS, CONSTANT_TYPES};
+use crate::plan::Plan;
+use crate::source::Source;
+
+#[derive(Default)]
+pub struct Report {
+    pub failures: usize,
+}
+
+impl Report {
+    pub fn heading(&self, text: impl Display) {
+        // The exit code has the verdict, even if the reader has closed the pipe.
+        let _ = writeln!(std::io::stdout(), "{text}");
+    }
+
+    pub fn line(&self, label: &str, text: impl Display) {
+        self.heading(format!("  {label:11}{text}"));
+    }
+
+    pub fn failure(&mut self, text: impl Display) {
+        self.failures += 1;
+        self.line("FAILED", text);
+    }
+
+    /// Prints everything that a proof takes for granted.
+    pub fn premises(&self, plan: &Plan, source: &Source) -> Result<()> {
+        for declaration in [CONSTANT_TYPES, ASSUMPTIONS].into_iter().filter_map(|name| source.get(name)) {
+            self.line("assumes", declaration.text());
+        }
+        if !plan.model_values.is_empty() {
+            self.line("assumes", format!("model values: {}", plan.model_values.join(", ")));
+        }
+        for fact in &plan.trusted {
+            self.line("trusts", source.body(fact)?.within.text());
+        }
+        if !plan.disabled.is_empty() {
+            self.line("disabled", plan.disabled.join(", "));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,110 @@
+//! Decides goals with z3. A claim is proved only if z3 finds its negation unsatisfiable.
+
+mod patterns;
+mod query;
+mod z3;
+
+use std::path::PathBuf;
+
+use query::{HINT, Style};
+pub use z3::{Answer, Z3};
+
+use crate::error::{Error, Result};
+use crate::goals::Goal;
+use crate::logic::{Definition, Sort, Term, and};
+
+/// The ways to ask about a claim, in the order in which they are tried.
+const ATTEMPTS: [(Style, &str); 3] = [
+    (Style::Patterns, "(set-option :smt.mbqi false)"),
+    (Style::Patterns, "(set-option :smt.relevancy 0)"),
+    (Style::Macros, ""),
+];
+
+pub struct Solver {
+    pub z3: Z3,
+    /// The limit for each query, in z3's resource units, which do not depend on the machine's speed.
+    pub effort: u32,
+    /// A directory for the queries of claims that are not proved.
+    pub queries: Option<PathBuf>,
+}
+
+impl Solver {
+    fn options(&self, effort: u32, seed: u32, more: &str) -> String {
+        let core = "(set-option :auto_config false)\n(set-option :combined_solver.ignore_solver1 true)";
+        format!("{core}\n(set-option :rlimit {effort})\n(set-option :smt.random_seed {seed})\n{more}\n")
+    }
+
+    fn query(&self, goal: &Goal, attempt: usize, effort: u32, seed: u32) -> String {
+        let claim = and(goal.claims.iter().map(|(_, claim)| *claim));
+        let (witnesses, claim) = claim.instantiated().unwrap_or((Vec::new(), claim));
+        let hints = witnesses.iter().map(|witness| Term::symbol(HINT, &[witness.term()], Sort::Bool));
+        let assertions: Vec<_> = goal.hypotheses.iter().copied().chain([claim.negated()]).chain(hints).collect();
+        let (style, options) = ATTEMPTS[attempt];
+        let options = self.options(effort, seed * ATTEMPTS.len() as u32 + attempt as u32, options);
+        format!("; {}\n{options}{}(check-sat)\n", goal.name, query::write(&assertions, &goal.changes, "+", style))
+    }
+
+    /// Returns the claims that are not proved, each as a goal of its own.
+    pub fn unproved(&self, goals: &[Goal], seed: u32) -> Result<Vec<Goal>> {
+        let (mut pending, mut unproved): (Vec<_>, _) = (goals.iter().map(|goal| (goal.clone(), 0)).collect(), Vec::new());
+        while !pending.is_empty() {
+            let queries: Vec<_> = pending.iter().map(|(goal, try_)| self.query(goal, *try_, self.effort, seed)).collect();
+            for ((goal, attempt), answer) in std::mem::take(&mut pending).into_iter().zip(self.z3.answers(&queries)?) {
+                let parts = split(&goal);
+                match answer {
+                    Answer::Unsatisfiable => {}
+                    _ if parts.len() > 1 => pending.extend(parts.into_iter().map(|part| (part, 0))),
+                    Answer::Unknown if attempt + 1 < ATTEMPTS.len() => pending.push((goal, attempt + 1)),
+                    _ => unproved.push(goal),
+                }
+            }
+        }
+        Ok(unproved)
+    }
+
+    /// Returns whether `unproved` would return nothing, but stops at the first claim that is not proved.
+    pub fn proves_all(&self, goals: &[Goal]) -> Result<bool> {
+        for goal in goals {
+            let parts = split(goal);
+            let is_proved = match parts.len() {
+                1 => self.unproved(&parts, 0)?.is_empty(),
+                _ => {
+                    self.z3.answers(&[self.first_query(goal, 0)])? == [Answer::Unsatisfiable] || self.proves_all(&parts)?
+                }
+            };
+            if !is_proved {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns for each goal whether a short attempt proves it. That suffices to notice contradictory hypotheses.
+    pub fn are_obvious(&self, goals: &[&Goal]) -> Result<Vec<bool>> {
+        let queries: Vec<_> = goals.iter().map(|goal| self.query(goal, 0, self.effort.div_ceil(4), 0)).collect();
+        Ok(self.z3.answers(&queries)?.into_iter().map(|answer| answer == Answer::Unsatisfiable).collect())
+    }
+
+    /// Returns a query for whether the formulas can hold if the symbols have these definitions.
+    pub fn satisfiability(&self, formulas: &[Term], definitions: &[Definition]) -> String {
+        let body = query::write(formulas, definitions, "", Style::Macros);
+        format!("{}{body}(check-sat)\n", self.options(self.effort.saturating_mul(10), 0, ""))
+    }
+
+    /// Writes a query to the directory for queries, if there is one.
+    pub fn save(&self, name: &str, query: impl FnOnce(&Self) -> String) -> Result<()> {
+        let Some(directory) = &self.queries else { return Ok(()) };
+        let path = directory.join(format!("{}.smt2", name.replace(' ', "-")));
+        let written = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, query(self)));
+        written.map_err(|error| Error::new(format!("cannot write {}: {error}", path.display())))
+    }
+
+    pub fn first_query(&self, goal: &Goal, seed: u32) -> String {
+        self.query(goal, 0, self.effort, seed)
+    }
+}
+
+fn split(goal: &Goal) -> Vec<Goal> {
+    let claims = goal.claims.iter().flat_map(|(site, claim)| claim.conjuncts().into_iter().map(|part| (*site, part)));
+    claims.map(|claim| Goal { claims: vec![claim], ..goal.clone() }).collect()
+}
