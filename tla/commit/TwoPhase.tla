@@ -97,8 +97,8 @@ Count(m) ==
   /\ up[Coordinator[m.about]]
   /\ coord[m.about] = "voting"
   /\ LET all == votes[m.about] \cup {m.from}
-     IN  CASE m.vote = "no"               -> Conclude(m.about, "abort")
-           [] all = Participants[m.about] -> Conclude(m.about, "commit")
+     IN  CASE m.vote = "no" -> Conclude(m.about, "abort")
+           [] m.vote = "yes" /\ all = Participants[m.about] -> Conclude(m.about, "commit")
            [] OTHER -> /\ votes' = [votes EXCEPT ![m.about] = all]
                        /\ UNCHANGED <<coord, acked, part, asked, said, up, msgs, crashes>>
 

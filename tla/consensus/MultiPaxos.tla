@@ -27,6 +27,8 @@ vars == <<promised, votes, applied>>
 
 Server == 0 .. N-1
 
+Owner(b) == b % N
+
 Init ==
   /\ promised = [p \in Server |-> 0]
   /\ votes    = [p \in Server |-> {}]
@@ -55,18 +57,18 @@ Cast(p, new) ==
 
 Promise(p, b) ==
   /\ b > promised[p]
-  /\ promised[b % N] >= b \/ p = b % N
+  /\ promised[Owner(b)] >= b \/ p = Owner(b)
   /\ promised' = [promised EXCEPT ![p] = b]
   /\ UNCHANGED <<votes, applied>>
 
 Propose(p, new) ==
-  /\ p = promised[p] % N
+  /\ p = Owner(promised[p])
   /\ \A v \in new : IsSafe(v)
   /\ Cast(p, new)
 
 \* Phase 2. A leader also sends decided slots, for which it does not vote again.
 Accept(p, new) ==
-  /\ \A v \in new : v \in votes[v.ballot % N] \/ Chosen(v.ballot, v.slot, v.command)
+  /\ \A v \in new : v \in votes[Owner(v.ballot)] \/ Chosen(v.ballot, v.slot, v.command)
   /\ Cast(p, new)
 
 Learn(p, log) ==

@@ -149,6 +149,7 @@ Voting ==
   /\ \A p \in Leading : winner[term[p]] = p /\ vote[p] = p
   /\ \A p \in Process : (leader[p] = p => role[p] = "leader") /\ asked[p] <= Len(Script[p])
   /\ \A m \in msgs.commit : winner[m.term] = m.from
+  /\ \A p \in Process : role[p] # "follower" => p \in Voters
 
 WinnersHaveQuorums == \A t \in Nat : winner[t] # None => \E Q \in Majorities : \A q \in Q : cast[q][t] = winner[t]
 
@@ -242,12 +243,16 @@ StableAreAlive ==
 StableAreInherited ==
   \A t, u \in Nat : t <= u /\ winner[u] # None => Prefix(wrote[u], wrote[stable[t].term], stable[t].index)
 
+Replaces(p, s) == Last(s.log) # Last(log[p])
+
 \* A follower that takes entries or a snapshot keeps its log, or replaces it by a prefix of the leader's.
 Follows(p, s) ==
-  /\ winner[s.term] # None /\ s.term >= term[p]
-  /\ whole'[p] = whole[p] \/ Len(whole'[p]) <= Len(wrote[s.term])
-  /\ \A k \in DOMAIN whole'[p] : whole'[p] = whole[p] \/ whole'[p][k].term = wrote[s.term][k].term
-  /\ \A k \in DOMAIN whole'[p] : whole'[p] = whole[p] \/ whole'[p][k].command = wrote[s.term][k].command
+  /\ winner[s.term] # None /\ s.term >= term[p] /\ Len(whole'[p]) = Len(s.log)
+  /\ Prefix(whole[p], wrote[s.term], commit[p])
+  /\ Replaces(p, s) => Len(s.log) <= Len(wrote[s.term])
+  /\ ~Replaces(p, s) => whole'[p] = whole[p]
+  /\ \A k \in DOMAIN s.log : Replaces(p, s) => whole'[p][k].term = wrote[s.term][k].term
+  /\ \A k \in DOMAIN s.log : Replaces(p, s) => whole'[p][k].command = wrote[s.term][k].command
   /\ \A i \in DOMAIN whole[p] : Holds(wrote[s.term], whole[p][i].term, i) => Holds(whole'[p], whole[p][i].term, i)
   /\ \A m \in s.sent : m.matched \in DOMAIN wrote[s.term] /\ Holds(whole'[p], wrote[s.term][m.matched].term, m.matched)
   /\ acked[p][s.term] <= Len(whole'[p])

@@ -29,7 +29,7 @@ pub struct Declaration {
 
 pub struct File {
     pub path: PathBuf,
-    pub text: String,
+    text: String,
     tokens: Vec<Token>,
 }
 

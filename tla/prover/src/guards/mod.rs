@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::error::Result;
-use crate::goals::{Goal, Goals};
+use crate::goals::Goals;
 use crate::model::Model;
 use crate::plan::Plan;
 use crate::report::Report;
@@ -20,15 +20,14 @@ pub fn not_vacuous(goals: &Goals, solver: &Solver, report: &mut Report) -> Resul
     for (action, steps) in &goals.enabled {
         let mut is_disabled = true;
         for step in steps {
-            is_disabled = is_disabled && solver.are_obvious(&[step])?[0];
+            is_disabled = is_disabled && solver.is_obvious(step)?;
         }
         if is_disabled {
             report.failure(format!("{action} is impossible: the assumptions are too strong, or `disabled` must list it"));
         }
     }
-    let violated: Vec<&Goal> = goals.violated.iter().collect();
-    for (goal, is_proved) in violated.iter().zip(solver.are_obvious(&violated)?) {
-        if is_proved {
+    for goal in &goals.violated {
+        if solver.proves_all(std::slice::from_ref(goal))? {
             report.failure(format!("{} is listed as violated, but follows from the invariant", goal.name));
         }
     }

@@ -33,21 +33,23 @@ pub fn run(
     let (module, configuration) = files(plan, instance, model, actions)?;
     let run = || {
         let directory = tempfile::tempdir()?;
-        for file in &model.translator.source.files {
-            std::fs::write(directory.path().join(file.path.file_name().expect("it is a file")), &file.text)?;
-        }
+        let mut library = std::ffi::OsString::from("-DTLA-Library=");
+        let modules = model.translator.source.files.iter().map(|file| file.path.canonicalize());
+        let modules = modules.collect::<std::io::Result<Vec<_>>>()?;
+        library.push(std::env::join_paths(modules.iter().rev().filter_map(|m| m.parent())).map_err(std::io::Error::other)?);
         std::fs::write(directory.path().join(format!("{MODULE}.tla")), module)?;
         std::fs::write(directory.path().join(format!("{MODULE}.cfg")), configuration)?;
         let output = Command::new("java")
             .args(["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xss16m"])
             .arg(format!("-Djava.io.tmpdir={}", directory.path().display()))
+            .arg(library)
             .args([Path::new("-cp"), &jar.canonicalize()?])
             .args(["tlc2.TLC", "-deadlock", "-fp", "0", "-workers", "1", "-dump", "dot,actionlabels", "graph", MODULE])
             .current_dir(&directory)
             .output()?;
         let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         if !output.status.success() || !said.contains("No error has been found") {
-            let reason: Vec<_> = said.lines().skip_while(|line| !line.to_lowercase().contains("error")).take(6).collect();
+            let reason: Vec<_> = said.lines().skip_while(|line| !line.to_lowercase().contains("error")).take(12).collect();
             return Ok(Err(reason.join(" ")));
         }
         let violated = plan.violated.iter().filter(|name| said.contains(&format!("\"{name} is violated\""))).cloned();

@@ -79,10 +79,9 @@ impl Solver {
         Ok(true)
     }
 
-    /// Returns for each goal whether a short attempt proves it. That suffices to notice contradictory hypotheses.
-    pub fn are_obvious(&self, goals: &[&Goal]) -> Result<Vec<bool>> {
-        let queries: Vec<_> = goals.iter().map(|goal| self.query(goal, 0, self.effort.div_ceil(4), 0)).collect();
-        Ok(self.z3.answers(&queries)?.into_iter().map(|answer| answer == Answer::Unsatisfiable).collect())
+    /// Returns whether a short attempt proves a goal. That notices hypotheses which plainly contradict each other.
+    pub fn is_obvious(&self, goal: &Goal) -> Result<bool> {
+        Ok(self.z3.answers(&[self.query(goal, 0, self.effort.div_ceil(4), 0)])? == [Answer::Unsatisfiable])
     }
 
     /// Returns a query for whether the formulas can hold if the symbols have these definitions.
