@@ -1,5 +1,8 @@
 //! The refinement mapping to `tla/consensus/Paxos.tla`.
 
+#[cfg(test)]
+mod larger;
+
 use super::{any_network, three};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};

@@ -11,6 +11,8 @@
 //! and membership changes.
 
 mod between;
+#[cfg(test)]
+mod larger;
 mod words;
 
 use super::*;
