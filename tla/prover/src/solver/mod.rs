@@ -13,12 +13,39 @@ use crate::error::{Error, Result};
 use crate::goals::Goal;
 use crate::logic::{Definition, Sort, Term, and};
 
-/// The ways to ask about a claim, in the order in which they are tried.
-const ATTEMPTS: [(Style, &str); 3] = [
-    (Style::Patterns, "(set-option :smt.mbqi false)"),
-    (Style::Patterns, "(set-option :smt.relevancy 0)"),
-    (Style::Macros, ""),
+/// A way to ask z3. The numbers are values of its options.
+struct Attempt {
+    style: Style,
+    /// 2 is several times faster on quantifiers, and 6 is better at products.
+    arithmetic: u32,
+    relevancy: u32,
+    instantiates_from_models: bool,
+}
+
+/// In the order in which they are tried.
+const ATTEMPTS: [Attempt; 3] = [
+    Attempt { style: Style::Patterns, arithmetic: 2, relevancy: 2, instantiates_from_models: false },
+    Attempt { style: Style::Patterns, arithmetic: 2, relevancy: 0, instantiates_from_models: true },
+    Attempt { style: Style::Macros, arithmetic: 6, relevancy: 2, instantiates_from_models: true },
 ];
+
+impl Attempt {
+    /// Every query sets all options, because they outlive it in a z3 process.
+    fn query(&self, effort: u32, seed: u32, formulas: &[Term], definitions: &[Definition], suffix: &str) -> String {
+        let Self { style, arithmetic, relevancy, instantiates_from_models } = self;
+        format!(
+            "(set-option :auto_config false)\n\
+             (set-option :combined_solver.ignore_solver1 true)\n\
+             (set-option :rlimit {effort})\n\
+             (set-option :smt.random_seed {seed})\n\
+             (set-option :smt.arith.solver {arithmetic})\n\
+             (set-option :smt.relevancy {relevancy})\n\
+             (set-option :smt.mbqi {instantiates_from_models})\n\
+             {}(check-sat)\n",
+            query::write(formulas, definitions, suffix, *style)
+        )
+    }
+}
 
 pub struct Solver {
     pub z3: Z3,
@@ -29,19 +56,13 @@ pub struct Solver {
 }
 
 impl Solver {
-    fn options(&self, effort: u32, seed: u32, more: &str) -> String {
-        let core = "(set-option :auto_config false)\n(set-option :combined_solver.ignore_solver1 true)";
-        format!("{core}\n(set-option :rlimit {effort})\n(set-option :smt.random_seed {seed})\n{more}\n")
-    }
-
     fn query(&self, goal: &Goal, attempt: usize, effort: u32, seed: u32) -> String {
         let claim = and(goal.claims.iter().map(|(_, claim)| *claim));
         let (witnesses, claim) = claim.instantiated().unwrap_or((Vec::new(), claim));
         let hints = witnesses.iter().map(|witness| Term::symbol(HINT, &[witness.term()], Sort::Bool));
         let assertions: Vec<_> = goal.hypotheses.iter().copied().chain([claim.negated()]).chain(hints).collect();
-        let (style, options) = ATTEMPTS[attempt];
-        let options = self.options(effort, seed * ATTEMPTS.len() as u32 + attempt as u32, options);
-        format!("; {}\n{options}{}(check-sat)\n", goal.name, query::write(&assertions, &goal.changes, "+", style))
+        let seed = seed * ATTEMPTS.len() as u32 + attempt as u32;
+        format!("; {}\n{}", goal.name, ATTEMPTS[attempt].query(effort, seed, &assertions, &goal.changes, "+"))
     }
 
     /// Returns the claims that are not proved, each as a goal of its own.
@@ -86,8 +107,7 @@ impl Solver {
 
     /// Returns a query for whether the formulas can hold if the symbols have these definitions.
     pub fn satisfiability(&self, formulas: &[Term], definitions: &[Definition]) -> String {
-        let body = query::write(formulas, definitions, "", Style::Macros);
-        format!("{}{body}(check-sat)\n", self.options(self.effort.saturating_mul(10), 0, ""))
+        ATTEMPTS[2].query(self.effort.saturating_mul(10), 0, formulas, definitions, "")
     }
 
     /// Writes a query to the directory for queries, if there is one.
