@@ -69,11 +69,16 @@ UpToDate(candidate, last) ==
 
 \* A configuration is the set of those who vote; a joint one has two of them, the old one and the new one. Whatever is
 \* decided takes a majority of each.
-IsMajority(S, V)           == 2 * Cardinality(S \cap V) > Cardinality(V)
-IsQuorum(S, configuration) == \A i \in DOMAIN configuration : IsMajority(S, configuration[i])
+IsQuorum(S, configuration) ==
+  \A i \in DOMAIN configuration : 2 * Cardinality(S \cap configuration[i]) > Cardinality(configuration[i])
 
 IsJoint(configuration)    == Len(configuration) = 2
 Electorate(configuration) == UNION {configuration[i] : i \in DOMAIN configuration}
+
+\* The configuration of one set of voters, and the two steps of a change to them.
+Simple(V)                 == <<V>>
+Jointly(configuration, V) == Append(configuration, V)
+Final(joint)              == <<joint[2]>>
 
 \* The last configuration in a log is in force, committed or not; if there is none, that of the snapshot before it.
 Configured(l)       == {0} \cup {i \in DOMAIN l : l[i].voters # None}
@@ -90,7 +95,8 @@ Init ==
   /\ term     = [p \in Process |-> 0]
   /\ vote     = [p \in Process |-> None]
   /\ log      = [p \in Process |-> <<>>]
-  /\ snapshot = [p \in Process |-> [last |-> [term |-> 0, index |-> 0], configuration |-> <<Voters>>, applied |-> <<>>]]
+  /\ snapshot = [p \in Process |->
+                  [last |-> [term |-> 0, index |-> 0], configuration |-> Simple(Voters), applied |-> <<>>]]
   /\ role     = [p \in Process |-> "follower"]
   /\ leader   = [p \in Process |-> None]
   /\ commit   = [p \in Process |-> 0]
@@ -403,8 +409,8 @@ BeginChange(p, new) ==
   /\ new # None
   /\ Settled(p)
   /\ ~IsJoint(InForce(Local(p)))
-  /\ <<new>> # InForce(Local(p))
-  /\ Become(p, Appended(Local(p), None, IF Joint THEN Append(InForce(Local(p)), new) ELSE <<new>>))
+  /\ Simple(new) # InForce(Local(p))
+  /\ Become(p, Appended(Local(p), None, IF Joint THEN Jointly(InForce(Local(p)), new) ELSE Simple(new)))
 
 \* When a joint configuration is committed, whoever leads then goes on to the new one.
 EndChange(p) ==
@@ -413,7 +419,7 @@ EndChange(p) ==
   /\ LET joint == InForce(Local(p))
      IN  /\ IsJoint(joint)
          /\ Settled(p)
-         /\ Become(p, Appended(Local(p), None, <<joint[2]>>))
+         /\ Become(p, Appended(Local(p), None, Final(joint)))
 
 \* A leader that does not vote any more leads until that is committed. Then it may tell another to stand at once.
 StepDown(p) ==

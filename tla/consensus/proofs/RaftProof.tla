@@ -1,164 +1,47 @@
 ----------------------------- MODULE RaftProof -----------------------------
-(* Raft is safe with any number of servers, terms, entries, snapshots and crashes, if the voters never change. *)
-EXTENDS Raft
+(* Raft is safe with any number of servers, terms, entries, snapshots, membership changes and crashes.
 
-\* The sets that contain more than half of the voters. The proof uses only that they intersect.
-CONSTANT Majorities
-
-VARIABLES
-  whole,   \* history: whole[p]: the log of p, including the entries that its snapshot has replaced
-  cast,    \* history: cast[p][t]: the vote of p in term t
-  winner,  \* history: winner[t]: the leader of term t
-  wrote,   \* history: wrote[t]: that leader's whole log
-  acked,   \* history: acked[p][t]: the length of the longest prefix of wrote[t] that p has had in term t
-  dead,    \* history: the positions that the leader of a later term did not have when it was elected
-  stable,  \* history: stable[t]: the furthest position that a leader has committed up to term t
-  learnt   \* history: learnt[p]: the term in which the commit index of p last grew
-
-ConstantTypes ==
-  /\ N \in Nat \ {0}
-  /\ Voters \in SUBSET Process
-  /\ Majorities \in SUBSET (SUBSET Process)
-  /\ Patience \in [Process -> Nat]
-  /\ MaxCrashes \in Nat
-  /\ Compacting \in SUBSET Process
-  /\ Script \in [Process -> Seq([command : Nat \cup {None}, voters : {None}])]
-  /\ Joint \in BOOLEAN
-  /\ Piecemeal \in BOOLEAN
-
-Assumptions == \A Q, R \in Majorities : \E q \in Q : q \in R
-
------------------------------------------------------------------------------
-(* Trusted facts about finite sets. Each replaces an operator that counts or chooses. *)
-
-MinIsLeast(I)    == I # {} => Min(I) \in {i \in I : \A j \in I : i <= j}
-MaxIsGreatest(I) == I # {} => Max(I) \in {i \in I : \A j \in I : j <= i}
-
-AscendingIsASequence(I) == Ascending(I) \in Seq(I)
-
-MajoritiesAreListed(S, V) == V = Voters => IsMajority(S, V) = (\E Q \in Majorities : Q \subseteq S)
-
-Pigeonhole(run, first, last) ==
-  first <= last /\ (\A e, f \in run : Index(e) \in first .. last /\ (Index(e) = Index(f) => e = f))
-    => IsGapless(run, first, last) = (\A i \in first .. last : \E e \in run : Index(e) = i)
-
-\* TLC checks this. The last conjunct says that for any voters, the majorities satisfy Assumptions and the fact above.
-FactsHoldForSmallSets ==
-  /\ \A I \in SUBSET (0 .. 5) : MinIsLeast(I) /\ MaxIsGreatest(I) /\ AscendingIsASequence(I)
-  /\ \A run \in SUBSET [previous : [index : 0 .. 3], term : 1 .. 2], first, last \in 0 .. 5 : Pigeonhole(run, first, last)
-  /\ \A S \in SUBSET Process : MajoritiesAreListed(S, Voters)
-  /\ \A V \in SUBSET (0 .. 5) : LET M == {Q \in SUBSET V : IsMajority(Q, V)} IN
-       /\ \A Q, R \in M : Q \cap R # {}
-       /\ \A S \in SUBSET (0 .. 5) : IsMajority(S, V) = (\E Q \in M : Q \subseteq S)
-
------------------------------------------------------------------------------
-(* Types and history *)
-
-Server == Process \cup {None}
-Item   == [term : Nat, command : Nat \cup {None}, voters : {None}]
-Place  == [term : Nat, index : Nat]
-Image  == [last : Place, configuration : {<<Voters>>}, applied : Seq(Nat)]
-
-Plain(type)  == SUBSET [type : {type}, from : Process, to : Process, term : Nat]
-Asking(type) == SUBSET [type : {type}, from : Process, to : Process, term : Nat, last : Place]
-
-VariableTypes ==
-  /\ term \in [Process -> Nat]
-  /\ vote \in [Process -> Server]
-  /\ log \in [Process -> Seq(Item)]
-  /\ snapshot \in [Process -> Image]
-  /\ role \in [Process -> {"follower", "precandidate", "candidate", "leader"}]
-  /\ leader \in [Process -> Server]
-  /\ commit \in [Process -> Nat]
-  /\ waiting \in [Process -> SUBSET Nat]
-  /\ msgs \in [prevote : Asking("prevote"), prevotegranted : Plain("prevotegranted"),
-               requestvote : Asking("requestvote"), votegranted : Plain("votegranted"), timeoutnow : {{}},
-               entry : SUBSET [type : {"entry"}, from : Process, term : Nat, previous : Place, entry : Item],
-               snapshot : SUBSET [type : {"snapshot"}, from : Process, term : Nat, snapshot : Image],
-               commit : SUBSET [type : {"commit"}, from : Process, term : Nat, commit : Nat],
-               appended : SUBSET [type : {"appended"}, from : Process, to : Process, term : Nat, matched : Nat],
-               propose : SUBSET [type : {"propose"}, from : Process, to : Process, term : Nat, command : Nat]]
-  /\ asked \in [Process -> Nat]
-  /\ timeouts \in [Process -> Nat]
-  /\ crashes \in Nat
-  /\ whole \in [Process -> Seq(Item)]
-  /\ cast \in [Process -> [Nat -> Server]]
-  /\ winner \in [Nat -> Server]
-  /\ wrote \in [Nat -> Seq(Item)]
-  /\ acked \in [Process -> [Nat -> Nat]]
-  /\ dead \in SUBSET Place
-  /\ stable \in [Nat -> Place]
-  /\ learnt \in [Process -> Nat]
-
-HistoryInit ==
-  /\ whole = [p \in Process |-> <<>>]
-  /\ cast = [p \in Process |-> [t \in Nat |-> None]]
-  /\ winner = [t \in Nat |-> None]
-  /\ wrote = [t \in Nat |-> <<>>]
-  /\ acked = [p \in Process |-> [t \in Nat |-> 0]]
-  /\ dead = {}
-  /\ stable = [t \in Nat |-> [term |-> 0, index |-> 0]]
-  /\ learnt = [p \in Process |-> 0]
+   The argument for fixed voters is that an election and a commit always share a server. With membership changes it
+   also needs that their configurations belong to one family: all but the last configuration in a log are committed, so
+   two logs that contain the same committed entries are at most one change apart. *)
+EXTENDS RaftHistory
 
 Prefix(l, m, i) == i <= Len(l) /\ i <= Len(m) /\ \A k \in 1 .. i : l[k] = m[k]
-Holds(l, t, i)  == i \in DOMAIN l /\ l[i].term = t
-Base(p)         == snapshot[p].last.index
-
-Compacts(p, s) == s.snapshot.last.index # Base(p)
-Installs(p, s) == Compacts(p, s) /\ s.commit # commit[p]
-Writes(p, s)   == s.role = "leader" /\ ~Compacts(p, s) /\ Len(s.log) # Len(log[p])
-Wins(p, s)     == Writes(p, s) /\ s.role # role[p]
-
-Whole(p, s) ==
-  IF Installs(p, s) THEN [i \in DOMAIN s.log |-> IF i <= s.commit THEN wrote[s.term][i] ELSE whole[p][i]]
-  ELSE IF Compacts(p, s) THEN whole[p]
-  ELSE [i \in DOMAIN s.log |-> IF i <= Base(p) THEN whole[p][i] ELSE s.log[i]]
-
-\* Accompanies each Become(p, s).
-HistoryNext(p, s) ==
-  /\ whole' = IF ~Compacts(p, s) /\ s.log = log[p] THEN whole ELSE [whole EXCEPT ![p] = Whole(p, s)]
-  /\ cast' = IF s.vote # vote[p] \/ s.term # term[p] THEN [cast EXCEPT ![p][s.term] = s.vote] ELSE cast
-  /\ winner' = IF Wins(p, s) THEN [winner EXCEPT ![s.term] = p] ELSE winner
-  /\ dead' = IF Wins(p, s) THEN dead \cup {x \in Place : x.term < s.term /\ ~Holds(whole[p], x.term, x.index)} ELSE dead
-  /\ wrote' = IF Writes(p, s) THEN [wrote EXCEPT ![s.term] = Whole(p, s)] ELSE wrote
-  /\ acked' = LET A == {m \in s.sent : m.type = "appended"} IN
-              IF Writes(p, s) THEN [acked EXCEPT ![p][s.term] = Len(s.log)]
-              ELSE IF A = {} THEN acked
-              ELSE LET i == (CHOOSE m \in A : TRUE).matched IN [acked EXCEPT ![p][s.term] = IF i > @ THEN i ELSE @]
-  /\ learnt' = IF s.commit > commit[p] THEN [learnt EXCEPT ![p] = s.term] ELSE learnt
-  /\ stable' = IF s.commit > commit[p] /\ s.role = "leader"
-               THEN [t \in Nat |-> IF t >= s.term /\ s.commit > stable[t].index
-                                   THEN [term |-> s.term, index |-> s.commit] ELSE stable[t]]
-               ELSE stable
+Reach(t)        == stable[t].index
+Dead(t, i)      == killer[t][i] > 0
+Stored(p, t, i) == Holds(wrote[t], t, i) /\ i <= acked[p][t]
+Quorums(c)      == Table[c].quorums
+Family(c)       == Table[c].family
 
 -----------------------------------------------------------------------------
-(* The invariant *)
+(* The invariant: elections and logs *)
 
 Compaction ==
   /\ \A p \in Process : Len(whole[p]) = Len(log[p]) /\ Base(p) <= commit[p] /\ commit[p] <= Len(log[p])
   /\ \A p \in Process : \A i \in DOMAIN log[p] : i >= Base(p) => log[p][i].term = whole[p][i].term
   /\ \A p \in Process : \A i \in DOMAIN log[p] : i > Base(p) => log[p][i].command = whole[p][i].command
-  /\ \A p \in Process : Base(p) > 0 => snapshot[p].last.term = whole[p][Base(p)].term
+  /\ \A p \in Process : \A i \in DOMAIN log[p] : log[p][i].voters = IF i > Base(p) THEN whole[p][i].voters ELSE None
+  /\ \A p \in Process : snapshot[p].last = Position(whole[p], Base(p))
+
+Newest == \A p \in Process : End(p) = Last(whole[p])
 
 Voting ==
   /\ \A p \in Process : cast[p][term[p]] = vote[p] /\ (role[p] = "candidate" => vote[p] = p /\ winner[term[p]] # p)
-  /\ \A p \in Process, t \in Nat : cast[p][t] # None => t <= term[p] /\ t <= term[cast[p][t]]
+  /\ \A p \in Process, t \in Nat : cast[p][t] # None => t <= term[p]
+  /\ \A p, q \in Process, t \in Nat : cast[p][t] = q => t <= term[q]
   /\ \A m \in msgs.votegranted : cast[m.from][m.term] = m.to
   /\ \A m \in msgs.requestvote : m.term <= term[m.from]
-  /\ \A t \in Nat : winner[t] # None => t <= term[winner[t]]
+  /\ \A p \in Process, t \in Nat : winner[t] = p => t <= term[p]
   /\ \A p \in Leading : winner[term[p]] = p /\ vote[p] = p
   /\ \A p \in Process : (leader[p] = p => role[p] = "leader") /\ asked[p] <= Len(Script[p])
   /\ \A m \in msgs.commit : winner[m.term] = m.from
-  /\ \A p \in Process : role[p] # "follower" => p \in Voters
-
-WinnersHaveQuorums == \A t \in Nat : winner[t] # None => \E Q \in Majorities : \A q \in Q : cast[q][t] = winner[t]
 
 Written ==
   /\ \A p \in Leading : whole[p] = wrote[term[p]] /\ acked[p][term[p]] = Len(whole[p])
   /\ \A t \in Nat : winner[t] = None => Len(wrote[t]) = 0
   /\ \A p \in Process, t \in Nat : acked[p][t] <= Len(wrote[t]) /\ (t > term[p] => acked[p][t] = 0)
   /\ \A m \in msgs.appended : m.matched <= acked[m.from][m.term]
-  /\ \A m \in msgs.requestvote : role[m.from] = "candidate" /\ term[m.from] = m.term => m.last = Last(whole[m.from])
+  /\ \A m \in msgs.requestvote : role[m.from] = "candidate" /\ term[m.from] = m.term => m.last = End(m.from)
 
 Messages ==
   /\ \A m \in msgs.entry :
@@ -169,17 +52,16 @@ Messages ==
 
 TermsAreBounded ==
   /\ \A p \in Process : \A i \in DOMAIN whole[p] : whole[p][i].term <= term[p]
+  /\ \A p \in Process : role[p] = "candidate" => newest[p] < term[p]
+  /\ \A p \in Process : \A i \in DOMAIN whole[p] : role[p] = "candidate" => whole[p][i].term < term[p]
   /\ \A t \in Nat : \A i \in DOMAIN wrote[t] : wrote[t][i].term <= t
-
-\* Up to each entry, a log equals that of the leader which created the entry.
-IsCopy(l)       == \A i \in DOMAIN l : Prefix(l, wrote[l[i].term], i)
-LogsAreCopies   == \A p \in Process : IsCopy(whole[p])
-WroteAreCopies  == \A t \in Nat : IsCopy(wrote[t])
 
 AckedIsPresent == \A p \in Process : Prefix(whole[p], wrote[term[p]], acked[p][term[p]])
 
-Dead(t, i)      == [term |-> t, index |-> i] \in dead
-Stored(p, t, i) == Holds(wrote[t], t, i) /\ i <= acked[p][t]
+\* Up to each entry, a log equals that of the leader which created the entry.
+IsCopy(l)      == \A i \in DOMAIN l : Prefix(l, wrote[l[i].term], i)
+LogsAreCopies  == \A p \in Process : IsCopy(whole[p])
+WroteAreCopies == \A t \in Nat : IsCopy(wrote[t])
 
 \* Leaders, followers and candidates have each earlier entry that they should have, unless it is dead.
 LeadersInherit == \A t, u, i \in Nat : t < u /\ winner[u] # None => Holds(wrote[u], t, i) \/ Dead(t, i)
@@ -190,24 +72,81 @@ CandidatesHave ==
   \A t, i \in Nat, p, r \in Process :
     role[p] = "candidate" /\ cast[r][term[p]] = p /\ t < term[p] /\ Stored(r, t, i) => Holds(whole[p], t, i) \/ Dead(t, i)
 
-\* A dead entry can never be committed in its term, and a committed one is on a majority.
-DeadHaveNoQuorum == \A x \in dead, Q \in Majorities : \E q \in Q : term[q] > x.term /\ ~Stored(q, x.term, x.index)
+-----------------------------------------------------------------------------
+(* The invariant: configurations *)
 
-StableHaveQuorums ==
-  \A t \in Nat : stable[t].index > 0 => \E Q \in Majorities : \A q \in Q : Stored(q, stable[t].term, stable[t].index)
+IsAt(l, j, c) == IF j = 0 THEN c = Initial ELSE j \in DOMAIN l /\ l[j].voters = c
 
-Commits ==
-  /\ \A t \in Nat : stable[t].term <= t
-  /\ \A t, u \in Nat : t <= u => stable[t].index <= stable[u].index
-  /\ \A p \in Process : learnt[p] <= term[p] /\ commit[p] <= stable[learnt[p]].index
-  /\ \A p \in Process : Prefix(whole[p], wrote[learnt[p]], commit[p])
-  /\ \A m \in msgs.commit : m.commit <= stable[m.term].index
-  /\ \A m \in msgs.snapshot : m.snapshot.last.index <= stable[m.term].index
+\* The regime of position x has the last two configurations of l up to x, and the earlier one is committed.
+Describes(l, x) ==
+  LET r == RegimeAt(x) IN
+    /\ r.before <= r.at /\ r.at <= x.index /\ r.before <= Reach(x.term)
+    /\ IsAt(l, r.at, r.current) /\ IsAt(l, r.before, r.previous) /\ r.current \in Family(r.previous)
+    /\ \A k \in 1 .. x.index : l[k].voters # None => k = r.at \/ k <= r.before
+
+Regimes ==
+  /\ regime[0][0] = FirstRegime
+  /\ \A t, i \in Nat : Holds(wrote[t], t, i) => Describes(wrote[t], [term |-> t, index |-> i])
+
+SnapshotsHaveConfigurations ==
+  /\ \A p \in Process : snapshot[p].configuration = RegimeAt(snapshot[p].last).current
+  /\ \A m \in msgs.snapshot : m.snapshot.configuration = RegimeAt(m.snapshot.last).current
+
+Elections ==
+  \A t \in Nat : winner[t] # None =>
+    /\ won[t].term < t /\ won[t].index <= Len(wrote[t]) /\ won[t] = Position(wrote[t], won[t].index)
+    /\ \A k \in DOMAIN wrote[t] : k > won[t].index => wrote[t][k].term = t
+
+Electors(t) == Quorums(RegimeAt(won[t]).current)
+
+WinnersHaveQuorums == \A t \in Nat : winner[t] # None => \E Q \in Electors(t) : \A q \in Q : cast[q][t] = winner[t]
+
+\* A quorum that elected its killer will never store a dead entry.
+DeadAreRejected ==
+  \A t, i \in Nat : LET u == killer[t][i] IN u > 0 =>
+    /\ winner[u] # None /\ won[u].term <= t /\ t < u
+    /\ \E Q \in Electors(u) : \A q \in Q : term[q] > t /\ ~Stored(q, t, i)
+
+-----------------------------------------------------------------------------
+(* The invariant: commits *)
+
+ReachGrows == (\A t, u \in Nat : t <= u => Reach(t) <= Reach(u)) /\ \A t \in Nat : Reach(t) <= Len(chosen)
+
+ReachHasLeader ==
+  \A t \in Nat : LET u == stable[t].term IN Reach(t) > 0 => u <= t /\ winner[u] # None /\ stable[u] = stable[t]
+
+ChosenTerms == \A t \in Nat : \A k \in 1 .. Reach(t) : chosen[k].term <= t
+
+Top == Reach(top) = Len(chosen) /\ (Len(chosen) > 0 => winner[top] # None)
+
+LeadersHaveChosen == \A t \in Nat : winner[t] # None => Prefix(wrote[t], chosen, Reach(t))
+
+CommittedIsChosen ==
+  /\ \A p \in Process : commit[p] <= Reach(term[p]) /\ Prefix(whole[p], chosen, commit[p])
+  /\ \A m \in msgs.commit : m.commit <= Reach(m.term)
+  /\ \A m \in msgs.snapshot : m.snapshot.last.index <= Reach(m.term)
+
+IsWitnessed(t, j) == Reach(t) > 0 /\ j <= Reach(t) /\ (j = 0 \/ chosen[j].voters # None)
+
+\* For each committed configuration, a quorum in its family has stored all that is committed, or a later configuration.
+WitnessesCover ==
+  \A t, j \in Nat : LET w == witness[t][j] IN IsWitnessed(t, j) =>
+    /\ w.index > 0 /\ w.configuration \in Family(IF j = 0 THEN Initial ELSE chosen[j].voters)
+    /\ w.index = Reach(t) \/ \E k \in j + 1 .. w.index : chosen[k].voters # None
+
+WitnessesAreChosen ==
+  \A t, j \in Nat : LET w == witness[t][j] IN w.index > 0 =>
+    /\ w.term <= t /\ w.index <= Reach(w.term)
+    /\ Holds(chosen, w.term, w.index) /\ ~Dead(w.term, w.index)
+
+WitnessesHaveQuorums ==
+  \A t, j \in Nat : LET w == witness[t][j] IN
+    w.index > 0 => \E Q \in Quorums(w.configuration) : \A q \in Q : Stored(q, w.term, w.index)
 
 Inductive ==
   /\ Compaction
+  /\ Newest
   /\ Voting
-  /\ WinnersHaveQuorums
   /\ Written
   /\ Messages
   /\ TermsAreBounded
@@ -217,45 +156,154 @@ Inductive ==
   /\ LeadersInherit
   /\ FollowersKeep
   /\ CandidatesHave
-  /\ DeadHaveNoQuorum
-  /\ StableHaveQuorums
-  /\ Commits
+  /\ Regimes
+  /\ SnapshotsHaveConfigurations
+  /\ Elections
+  /\ WinnersHaveQuorums
+  /\ DeadAreRejected
+  /\ ReachGrows
+  /\ ReachHasLeader
+  /\ ChosenTerms
+  /\ Top
+  /\ LeadersHaveChosen
+  /\ CommittedIsChosen
+  /\ WitnessesCover
+  /\ WitnessesAreChosen
+  /\ WitnessesHaveQuorums
 
 -----------------------------------------------------------------------------
-(* Lemmas *)
-
-OneWinner ==
-  \A p \in Process : role[p] = "candidate" /\ IsMajority(For(p, "votegranted"), Voters) => winner[term[p]] = None
+(* Lemmas about logs *)
 
 Matching ==
   \A p \in Process, t \in Nat : \A i \in DOMAIN whole[p] :
     Holds(wrote[t], whole[p][i].term, i) => Prefix(whole[p], wrote[t], i)
 
+MatchingChosen ==
+  \A p \in Process : \A i \in DOMAIN whole[p] : Holds(chosen, whole[p][i].term, i) => Prefix(whole[p], chosen, i)
+
 Sorted == \A t \in Nat : \A i, k \in DOMAIN wrote[t] : k <= i => wrote[t][k].term <= wrote[t][i].term
+
+LogsInherit == \A p \in Process, t, i \in Nat : t < newest[p] => Holds(whole[p], t, i) \/ Dead(t, i)
 
 UpToDateHasAll ==
   \A p, r \in Process : \A i \in DOMAIN whole[r] :
-    UpToDate(Last(whole[p]), Last(whole[r])) => Holds(whole[p], whole[r][i].term, i) \/ Dead(whole[r][i].term, i)
+    UpToDate(End(p), End(r)) => Holds(whole[p], whole[r][i].term, i) \/ Dead(whole[r][i].term, i)
 
-StableAreAlive ==
-  \A t \in Nat : LET x == stable[t] IN x.index > 0 => x \notin dead /\ Holds(wrote[x.term], x.term, x.index)
+\* The positions that ghosts and snapshots refer to exist, so a leader that appends does not change their regimes.
+Exists(x) == x = Origin \/ Holds(wrote[x.term], x.term, x.index)
 
-StableAreInherited ==
-  \A t, u \in Nat : t <= u /\ winner[u] # None => Prefix(wrote[u], wrote[stable[t].term], stable[t].index)
+PositionsExist ==
+  /\ \A p \in Process : Exists(snapshot[p].last)
+  /\ \A m \in msgs.snapshot : Exists(m.snapshot.last)
+  /\ \A t \in Nat : winner[t] # None => Exists(won[t])
 
-Replaces(p, s) == Last(s.log) # Last(log[p])
+EndsAreDescribed      == \A p \in Process : Describes(whole[p], End(p))
+SnapshotsAreDescribed == \A p \in Process : Describes(whole[p], snapshot[p].last)
+CommitsAreDescribed   == \A p \in Process : Describes(whole[p], Position(whole[p], commit[p]))
+ElectionsAreDescribed == \A t \in Nat : winner[t] # None => Describes(wrote[t], won[t])
+
+IsSettled(x) ==
+  LET r == RegimeAt(x) IN
+    /\ r.before <= Reach(x.term) /\ (r.before > 0 => chosen[r.before].term <= x.term)
+    /\ IsAt(chosen, r.before, r.previous) /\ r.current \in Family(r.previous)
+
+PreviousIsChosen    == \A p \in Process : Prefix(whole[p], chosen, Regime(p).before)
+EndsAreSettled      == \A p \in Process : IsSettled(End(p))
+ElectionsAreSettled == \A t \in Nat : winner[t] # None => IsSettled(won[t])
+
+\* A configuration is in the family of each one that its log has, or must have, from the previous one on.
+EndsAreInFamily ==
+  \A p \in Process : \A j \in DOMAIN whole[p] :
+    j >= Regime(p).before /\ whole[p][j].voters # None => Regime(p).current \in Family(whole[p][j].voters)
+
+ElectionsAreInFamily ==
+  \A u \in Nat : \A j \in 1 .. Reach(u) : LET r == RegimeAt(won[u])  e == chosen[j] IN
+    winner[u] # None /\ j >= r.before /\ e.term < u /\ e.voters # None => r.current \in Family(e.voters)
+
+-----------------------------------------------------------------------------
+(* Lemmas about quorums *)
+
+IsElected(p) == role[p] = "candidate" /\ IsQuorum(For(p, "votegranted"), Regime(p).current)
+
+HasWitness(p, t, j) == IsWitnessed(t, j) /\ Holds(whole[p], witness[t][j].term, witness[t][j].index)
+HasChosen(p, t)     == Reach(t) = 0 \/ Holds(whole[p], chosen[Reach(t)].term, Reach(t))
+
+\* A log with a witness has all that is committed, or the next configuration.
+AfterPrevious ==
+  \A p \in Process, t \in Nat : LET r == Regime(p) IN
+    HasWitness(p, t, r.before) => HasChosen(p, t) \/ (IsWitnessed(t, r.at) /\ IsAt(chosen, r.at, r.current))
+
+AfterCurrent == \A p \in Process, t \in Nat : HasWitness(p, t, Regime(p).at) => HasChosen(p, t)
+
+ElectedHaveWitness(p, t, j, c) ==
+  IsElected(p) /\ t < term[p] /\ IsWitnessed(t, j) /\ IsAt(chosen, j, c) => HasWitness(p, t, j)
+
+ElectedHavePrevious == \A p \in Process, t \in Nat : ElectedHaveWitness(p, t, Regime(p).before, Regime(p).previous)
+ElectedHaveCurrent  == \A p \in Process, t \in Nat : ElectedHaveWitness(p, t, Regime(p).at, Regime(p).current)
+
+ElectedHaveLastChosen == \A p \in Process, t \in Nat : IsElected(p) /\ t < term[p] => HasChosen(p, t)
+ElectedHaveChosen     == \A p \in Process, t \in Nat : IsElected(p) /\ t < term[p] => Prefix(whole[p], chosen, Reach(t))
+
+Related(r, o) ==
+  \/ r.current \in Family(r.previous) /\ o.current \in Family(r.previous)
+  \/ r.current \in Family(o.previous) /\ o.current \in Family(o.previous)
+
+RivalsAreRelated ==
+  \A p \in Process : IsElected(p) /\ winner[term[p]] # None => Related(Regime(p), RegimeAt(won[term[p]]))
+
+KillersAreRelated ==
+  \A p \in Leading, u \in Nat :
+    winner[u] # None /\ won[u].term <= term[p] /\ term[p] < u => Related(Regime(p), RegimeAt(won[u]))
+
+OneWinner == \A p \in Process : IsElected(p) => winner[term[p]] = None
+
+-----------------------------------------------------------------------------
+(* Lemmas about the step Become(p, s) of some actions *)
+
+Leads(p, s) ==
+  /\ IsElected(p)
+  /\ winner[s.term] = None
+  /\ Prefix(whole[p], chosen, Reach(s.term))
+
+Changes(p, s) ==
+  /\ Regime(p).at <= commit[p]
+  /\ s.log[Len(s.log)].voters \in Family(Regime(p).current)
+
+CommitsOnQuorum(p, s) == \E Q \in Quorums(Regime(p).current) : \A q \in Q : Stored(q, s.term, s.commit)
+
+CommitsNothingDead(p, s) == ~Dead(s.term, s.commit)
+
+ExtendsChosen(p, s) ==
+  /\ \A u \in Nat : u >= s.term /\ winner[u] # None => Holds(wrote[u], s.term, s.commit)
+  /\ \A u \in Nat : u >= s.term /\ winner[u] # None => Prefix(whole[p], wrote[u], s.commit)
+  /\ Prefix(chosen, chosen', Len(chosen))
+  /\ Prefix(whole[p], chosen', s.commit)
+  /\ newest[p] <= s.term
+
+TakesSnapshot(p, s) == s.snapshot.configuration = RegimeAt(s.snapshot.last).current
 
 \* A follower that takes entries or a snapshot keeps its log, or replaces it by a prefix of the leader's.
 Follows(p, s) ==
   /\ winner[s.term] # None /\ s.term >= term[p] /\ Len(whole'[p]) = Len(s.log)
-  /\ Prefix(whole[p], wrote[s.term], commit[p])
   /\ Replaces(p, s) => Len(s.log) <= Len(wrote[s.term])
-  /\ ~Replaces(p, s) => whole'[p] = whole[p]
-  /\ \A k \in DOMAIN s.log : Replaces(p, s) => whole'[p][k].term = wrote[s.term][k].term
-  /\ \A k \in DOMAIN s.log : Replaces(p, s) => whole'[p][k].command = wrote[s.term][k].command
+  /\ Prefix(whole[p], wrote[s.term], commit[p])
+
+KeepsLog(p, s) == ~Replaces(p, s) => whole'[p] = whole[p]
+
+CopiesLog(p, s) == \A k \in DOMAIN s.log : Replaces(p, s) => whole'[p][k] = wrote[s.term][k]
+
+LosesNothing(p, s) ==
   /\ \A i \in DOMAIN whole[p] : Holds(wrote[s.term], whole[p][i].term, i) => Holds(whole'[p], whole[p][i].term, i)
   /\ \A m \in s.sent : m.matched \in DOMAIN wrote[s.term] /\ Holds(whole'[p], wrote[s.term][m.matched].term, m.matched)
-  /\ acked[p][s.term] <= Len(whole'[p])
+
+KeepsAcked(p, s) ==
+  /\ LET i == acked[p][s.term] IN i > 0 => Holds(whole'[p], wrote[s.term][i].term, i)
+  /\ Prefix(whole'[p], wrote[s.term], acked'[p][s.term])
+
+LearnsCommit(p, s) ==
+  /\ s.commit = commit[p] \/ s.commit <= acked'[p][s.term]
+  /\ commit[p] > 0 => Holds(whole'[p], wrote[s.term][commit[p]].term, commit[p])
+  /\ Prefix(whole'[p], wrote[s.term], s.commit)
 
 -----------------------------------------------------------------------------
 (* Theorems besides those of Raft.tla, which cannot speak of compacted entries *)

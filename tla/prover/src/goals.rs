@@ -107,7 +107,8 @@ impl<'a> Goals<'a> {
             // An operator that read a variable would not be a function of its arguments. That is an error here.
             let site = self.model.site(name)?;
             let Meaning::Operator(def) = &site.within.meaning else { unreachable!("it has a body") };
-            let arguments: Vec<_> = def.params.iter().map(|_| Value::Scalar(crate::logic::Variable::fresh().term())).collect();
+            let arguments: Vec<_> =
+                def.params.iter().map(|_| Value::Scalar(crate::logic::Variable::fresh().term())).collect();
             self.model.translator.value(site.expression, &scope(site, &arguments)?)?;
             self.model.take_requirements();
         }
@@ -128,9 +129,8 @@ impl<'a> Goals<'a> {
         Ok(())
     }
 
-    /// Returns the hypotheses for the proof of a formula. `after` has the invariants that the current step is known to
-    /// keep.
-    fn hypotheses(&self, name: &str, after: &HashMap<String, Term>) -> Result<Vec<Term>> {
+    /// Returns the hypotheses for the proof of a formula. `of_step` has what is already proved about the current step.
+    fn hypotheses(&self, name: &str, of_step: &HashMap<String, Term>) -> Result<Vec<Term>> {
         let mut hypotheses = [&self.constant[..], &self.well_typed].concat();
         let Some(uses) = self.plan.uses.get(name) else {
             let earlier = self.invariants.iter().map(|(name, _)| name).chain(&self.plan.lemmas);
@@ -138,7 +138,7 @@ impl<'a> Goals<'a> {
             return Ok(hypotheses);
         };
         for used in uses.split_whitespace() {
-            match used.strip_suffix('\'').map_or_else(|| self.known.get(used), |kept| after.get(kept)) {
+            match of_step.get(used).or(self.known.get(used)) {
                 Some(formula) => hypotheses.push(*formula),
                 None => return self.plan.fail(format!("`{name}` uses `{used}`, which is not proved before it")),
             }
@@ -174,14 +174,24 @@ impl<'a> Goals<'a> {
             let requirements = self.model.take_requirements();
             self.defined(name, &hypotheses, requirements);
             self.known.entry(name.clone()).or_insert(and([and(facts.clone()), claim]));
-            self.add(format!("{INDUCTIVE} implies {name}"), [hypotheses, facts].concat(), &Rc::default(), vec![(site, claim)]);
+            self.add(
+                format!("{INDUCTIVE} implies {name}"),
+                [hypotheses, facts].concat(),
+                &Rc::default(),
+                vec![(site, claim)],
+            );
         }
         for name in &self.plan.violated {
             let site = self.model.site(name)?;
             let (facts, claim) = self.theorem(site)?;
             self.model.take_requirements();
             let hypotheses = [self.hypotheses(name, &HashMap::new())?, facts].concat();
-            self.violated.push(Goal { name: name.clone(), hypotheses, changes: Rc::default(), claims: vec![(site, claim)] });
+            self.violated.push(Goal {
+                name: name.clone(),
+                hypotheses,
+                changes: Rc::default(),
+                claims: vec![(site, claim)],
+            });
         }
         Ok(())
     }
@@ -216,7 +226,8 @@ impl<'a> Goals<'a> {
         let requirements = self.model.take_requirements();
         self.defined(action, &self.hypotheses(VARIABLE_TYPES, &HashMap::new())?, requirements);
         let everything = self.hypotheses(INDUCTIVE, &HashMap::new())?;
-        let disabled = |step: &Step| contradiction(format!("{action} is disabled"), site, [&everything[..], &step.facts].concat());
+        let disabled =
+            |step: &Step| contradiction(format!("{action} is disabled"), site, [&everything[..], &step.facts].concat());
         if self.plan.disabled.iter().any(|name| name == action) {
             self.to_prove.extend(steps.iter().map(disabled));
             return Ok(());
@@ -237,33 +248,37 @@ impl<'a> Goals<'a> {
         let hypotheses = [&self.hypotheses(VARIABLE_TYPES, &after)?[..], &step.facts].concat();
         self.add(format!("{action} keeps {VARIABLE_TYPES}"), hypotheses, &changes, types);
 
-        let lemma = self.step_lemma(action, step, &changes)?;
+        let lemmas = self.step_lemmas(action, step, &changes)?;
         for (name, formula) in self.invariants.clone() {
             let mut hypotheses = self.hypotheses(&name, &after)?;
             let is_replaced = self.plan.steps.get(action).is_some_and(|s| s.replaces_action_for.contains(&name));
             hypotheses.extend(step.facts.iter().filter(|fact| !is_replaced || fact.level == 0));
-            hypotheses.extend(lemma.iter().filter(|_| is_replaced));
+            hypotheses.extend(&lemmas);
             let (before, mut claims) = (conjunction(&formula).conjuncts(), primed(&formula, &changes));
-            after.insert(name.clone(), conjunction(&claims));
+            after.insert(format!("{name}'"), conjunction(&claims));
             claims.retain(|(_, claim)| !before.contains(claim));
             self.add(format!("{action} keeps {name}"), hypotheses, &changes, claims);
         }
         self.step_theorems.clone().into_iter().try_for_each(|(name, site)| self.step_theorem(action, step, &name, site))
     }
 
-    /// Adds goals for the conjuncts of an action's lemma, each of which may use the earlier ones, and returns them.
-    fn step_lemma(&mut self, action: &str, step: &Step, changes: &Rc<Vec<Definition>>) -> Result<Vec<Term>> {
-        let Some(name) = self.plan.steps.get(action).map(|step| &step.lemma) else { return Ok(Vec::new()) };
+    /// Adds goals for an action's lemmas, and returns the lemmas. A conjunct may use the earlier ones of its lemma.
+    fn step_lemmas(&mut self, action: &str, step: &Step, changes: &Rc<Vec<Definition>>) -> Result<Vec<Term>> {
+        let Some(names) = self.plan.steps.get(action).map(|step| &step.lemmas) else { return Ok(Vec::new()) };
         let primed = |typed: &Typed| (typed.name.clone(), typed.value.mapped(&mut |term| term.primed(changes)));
         self.model.translator.step.next = self.model.variables.iter().map(primed).collect();
-        let lemma = self.auxiliary(name, step.hook.as_deref().unwrap_or_default())?;
-        self.model.translator.step = Step::default();
-        let mut hypotheses = [&self.hypotheses(name, &HashMap::new())?[..], &step.facts].concat();
-        for &(site, claim) in &lemma {
-            self.add(format!("{action} satisfies {name}"), hypotheses.clone(), changes, vec![(site, claim)]);
-            hypotheses.push(claim);
+        let mut proved = HashMap::new();
+        for name in names {
+            let lemma = self.auxiliary(name, step.hook.as_deref().unwrap_or_default())?;
+            let mut hypotheses = [&self.hypotheses(name, &proved)?[..], &step.facts].concat();
+            for &(site, claim) in &lemma {
+                self.add(format!("{action} satisfies {name}"), hypotheses.clone(), changes, vec![(site, claim)]);
+                hypotheses.push(claim);
+            }
+            proved.insert(name.clone(), conjunction(&lemma));
         }
-        Ok(lemma.into_iter().map(|(_, claim)| claim).collect())
+        self.model.translator.step = Step::default();
+        Ok(names.iter().map(|name| proved[name]).collect())
     }
 
     fn step_theorem(&mut self, action: &str, step: &Step, name: &str, site: Site) -> Result<()> {

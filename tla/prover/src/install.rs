@@ -48,7 +48,8 @@ impl Package {
         let (name, version, option) = (self.name, self.version, self.option);
         let path = cache.join("synod").join(format!("{name}-{version}")).join(self.file);
         if !path.is_file() {
-            let failed = |error| Error::new(format!("cannot install {name} {version}: {error}; pass {option} PATH instead"));
+            let failed =
+                |error| Error::new(format!("cannot install {name} {version}: {error}; pass {option} PATH instead"));
             self.install(&path).map_err(failed)?;
         }
         Ok(path)

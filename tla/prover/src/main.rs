@@ -51,8 +51,8 @@ struct Arguments {
     /// Apply this seeded error, and list the goals that are then not proved
     #[arg(long, value_name = "NAME", conflicts_with = "guards")]
     error: Option<String>,
-    /// Limit for each query, in z3's resource units
-    #[arg(long, value_name = "UNITS", default_value = "600000")]
+    /// Limit for a goal's first query, in z3's resource units
+    #[arg(long, value_name = "UNITS", default_value = "300000")]
     effort: NonZero<u32>,
     /// Number of z3 processes at a time [default: the number of cores]
     #[arg(long, value_name = "N")]
@@ -97,7 +97,8 @@ fn run(arguments: &Arguments) -> Result<bool> {
     let plans = modules(&arguments.proofs)?.iter().map(|module| Plan::read(module)).collect::<Result<Vec<_>>>()?;
     let program = arguments.z3.clone().map_or_else(|| install::Z3.installed(), Ok)?;
     let jobs = arguments.jobs.or(std::thread::available_parallelism().ok()).map_or(1, NonZero::get);
-    let solver = Solver { z3: Z3 { program, jobs }, effort: arguments.effort.get(), queries: arguments.queries.clone() };
+    let solver =
+        Solver { z3: Z3 { program, jobs }, effort: arguments.effort.get(), queries: arguments.queries.clone() };
     let (version, mut passed) = (solver.z3.version()?, 0);
     for plan in &plans {
         let mut report = Report::default();
@@ -110,7 +111,8 @@ fn run(arguments: &Arguments) -> Result<bool> {
 
 /// Returns the paths of the proof modules that the arguments name.
 fn modules(names: &[String]) -> Result<Vec<PathBuf>> {
-    let entries = |directory: &Path| std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
+    let entries =
+        |directory: &Path| std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
     let tla = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package is in tla/");
     let tla = std::env::current_dir().ok().and_then(|here| tla.strip_prefix(here).ok()).unwrap_or(tla);
     let files = entries(&Path::new(".").join(tla)).flat_map(|family| entries(&family.join("proofs")));

@@ -80,7 +80,8 @@ impl Model {
     /// Adds an assumption. That it is defined must follow from the earlier ones alone.
     fn assume(&mut self, assumption: Term) {
         let requirements = self.take_requirements().into_iter();
-        self.requirements.extend(requirements.map(|requirement| Requirement { facts: self.assumed.clone(), ..requirement }));
+        self.requirements
+            .extend(requirements.map(|requirement| Requirement { facts: self.assumed.clone(), ..requirement }));
         self.assumed.push(assumption);
     }
 
@@ -112,11 +113,20 @@ impl Model {
         let mut types = Vec::new();
         for site in if self.defines(list) { self.site(list)?.operands(Op::And) } else { Vec::new() } {
             let (name, of) = match site.expression {
-                Expr::Binary(Op::In, name, of) if untyped.iter().any(|u| u.name == name.to_string()) => (name.to_string(), of),
-                _ => return site.fail(format!("{list} must have one conjunct `name \\in type` for each {kind}")),
+                Expr::Binary(Op::In, name, of) => {
+                    (name.to_string(), self.without_facts(site, |this| this.set(of, &Scope::of(site.within)))?)
+                }
+                // Its elements are only compared, so integers can stand for them, whatever they are.
+                Expr::Apply(operator, set) if operator.to_string() == "IsFiniteSet" && !of_variables => (
+                    set.iter().map(Expr::to_string).collect(),
+                    Set::subsets(Set::of_integers(|_| Ok(Term::truth(true)))?),
+                ),
+                _ => return site.fail(format!("each conjunct of {list} must have the form `name \\in type`")),
             };
-            untyped.retain(|declaration| declaration.name != name);
-            let of = self.without_facts(site, |translator| translator.set(of, &Scope::of(site.within)))?;
+            let Some(position) = untyped.iter().position(|declaration| declaration.name == name) else {
+                return site.fail(format!("`{name}` is not a {kind}, or has a type already"));
+            };
+            untyped.remove(position);
             let value = lay_out(&of, &symbol(&name), &[]).map_err(|error| error.at(|| site.place()))?;
             if !of_variables {
                 self.translator.state.insert(name.clone(), value.clone());
@@ -125,7 +135,9 @@ impl Model {
             types.push(Typed { name, of, value });
         }
         match untyped.first() {
-            Some(first) => Err(Error::new(format!("the {kind} `{}` has no type in {list}", first.name)).at(|| first.place())),
+            Some(first) => {
+                Err(Error::new(format!("the {kind} `{}` has no type in {list}", first.name)).at(|| first.place()))
+            }
             None => Ok(types),
         }
     }
@@ -160,7 +172,8 @@ impl Model {
             let specification = self.site("Init")?.within.order.max(self.site("Next")?.within.order);
             let declared = self.translator.source.get(&target).filter(|d| matches!(d.meaning, Meaning::Variable));
             if declared.is_none_or(|d| d.order < specification) || assignments.iter().any(|(v, _)| *v == target) {
-                return site.fail(format!("`{target}` must be a variable declared after Init and Next, and assigned once"));
+                return site
+                    .fail(format!("`{target}` must be a variable declared after Init and Next, and assigned once"));
             }
             assignments.push((target, site.at(right)));
         }

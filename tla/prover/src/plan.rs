@@ -23,17 +23,17 @@ pub struct Plan {
     pub violated: Vec<String>,
     /// For a formula, the names of the formulas that its proof may use.
     pub uses: BTreeMap<String, String>,
-    pub steps: BTreeMap<String, StepLemma>,
+    pub steps: BTreeMap<String, StepLemmas>,
     pub errors: BTreeMap<String, SeededError>,
     pub instances: BTreeMap<String, Instance>,
 }
 
-/// A formula about each step of an action, which is proved and then used.
+/// Formulas about each step of an action, which are proved and then used for all invariants.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct StepLemma {
-    pub lemma: String,
-    /// The invariants whose proofs use the lemma instead of the action's quantified facts.
+pub struct StepLemmas {
+    pub lemmas: Vec<String>,
+    /// The invariants whose proofs ignore the action's quantified facts.
     #[serde(default)]
     pub replaces_action_for: Vec<String>,
 }
@@ -63,7 +63,8 @@ pub struct Instance {
 impl Plan {
     pub fn read(module: &Path) -> Result<Self> {
         let path = module.with_extension("toml");
-        let text = std::fs::read_to_string(&path).map_err(|e| Error::new(e.to_string()).at(|| path.display().to_string()))?;
+        let text =
+            std::fs::read_to_string(&path).map_err(|e| Error::new(e.to_string()).at(|| path.display().to_string()))?;
         let plan: Self = toml::from_str(&text).map_err(|error| {
             let line = text[..error.span().map_or(0, |span| span.start)].matches('\n').count() + 1;
             Error::new(error.message()).at(|| format!("{}:{line}", path.display()))

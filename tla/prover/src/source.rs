@@ -70,7 +70,8 @@ impl Source {
         let syntax = |error: tla_syntax::Error| {
             Error::new(format!("syntax error: {}", error.message)).at(|| format!("{}:{}", path.display(), error.line))
         };
-        let (module, tokens) = (tla_syntax::parse_module(&text).map_err(syntax)?, tla_syntax::lex(&text).map_err(syntax)?);
+        let (module, tokens) =
+            (tla_syntax::parse_module(&text).map_err(syntax)?, tla_syntax::lex(&text).map_err(syntax)?);
         let file: &File = Box::leak(Box::new(File { path: path.into(), text, tokens }));
         seen.push(module.name.clone());
         for name in module.extends.iter().filter(|name| !STANDARD_MODULES.contains(&name.as_str())) {
@@ -82,7 +83,9 @@ impl Source {
         self.files.push(file);
         for unit in module.units {
             match unit {
-                Unit::Constants(all) => all.into_iter().try_for_each(|c| self.declare(file, c.name, Meaning::Constant))?,
+                Unit::Constants(all) => {
+                    all.into_iter().try_for_each(|c| self.declare(file, c.name, Meaning::Constant))?
+                }
                 Unit::Variables(all) => all.into_iter().try_for_each(|v| self.declare(file, v, Meaning::Variable))?,
                 Unit::Def(def) => self.declare(file, def.name.clone(), Meaning::Operator(def))?,
                 Unit::Instance { name: None, module, .. } if !STANDARD_MODULES.contains(&module.as_str()) => {
@@ -114,7 +117,9 @@ impl Source {
     /// Returns the body of an operator.
     pub fn body(&self, name: &str) -> Result<Site> {
         match self.get(name) {
-            Some(within @ Declaration { meaning: Meaning::Operator(def), .. }) => Ok(Site { within, expression: &def.body }),
+            Some(within @ Declaration { meaning: Meaning::Operator(def), .. }) => {
+                Ok(Site { within, expression: &def.body })
+            }
             _ => Err(Error::new(format!("no operator `{name}` is defined")).at(|| self.root().display().to_string())),
         }
     }
@@ -132,7 +137,11 @@ impl Source {
 /// The translator gives some infix operators their standard meaning, so a module must not give them another.
 pub fn check_name(name: &str) -> std::result::Result<(), &'static str> {
     let is_identifier = name.chars().all(|c| c.is_alphanumeric() || c == '_');
-    if is_identifier { Ok(()) } else { Err("is a user-defined infix, prefix or postfix operator, which is not supported") }
+    if is_identifier {
+        Ok(())
+    } else {
+        Err("is a user-defined infix, prefix or postfix operator, which is not supported")
+    }
 }
 
 fn find(from: &Path, module: &str) -> Option<PathBuf> {

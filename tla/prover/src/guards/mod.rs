@@ -23,7 +23,8 @@ pub fn not_vacuous(goals: &Goals, solver: &Solver, report: &mut Report) -> Resul
             is_disabled = is_disabled && solver.is_obvious(step)?;
         }
         if is_disabled {
-            report.failure(format!("{action} is impossible: the assumptions are too strong, or `disabled` must list it"));
+            report
+                .failure(format!("{action} is impossible: the assumptions are too strong, or `disabled` must list it"));
         }
     }
     for goal in &goals.violated {
@@ -75,12 +76,13 @@ pub fn against_tlc(plan: &Plan, solver: &Solver, jar: &Path, report: &mut Report
             }
         };
         let samples = run.graph.samples();
-        let refused = steps::not_allowed(&mut model, instance, &actions, &samples, solver)?;
+        let refused = steps::not_allowed(&mut model, &run.constants, &actions, &samples, solver)?;
         for action in &refused {
             report.failure(format!("z3 cannot confirm that the translation allows a step of {action} in {name}"));
         }
         let (states, allowed) = (run.graph.states.len(), samples.len() - refused.len());
-        report.line("guard", format!("TLC agrees in the {states} states of {name}; {allowed} of its steps are allowed"));
+        report
+            .line("guard", format!("TLC agrees in the {states} states of {name}; {allowed} of its steps are allowed"));
         taken.extend(samples.iter().filter_map(|sample| Some(actions[sample.from?.0].name.clone())));
         violated.extend(run.violated);
     }

@@ -1,10 +1,12 @@
 //! Checks that the translation allows steps that TLC has found. A translation that lost a step would prove too much.
 
+use tla_syntax::Expr;
+use tla_syntax::token::Op;
+
 use super::graph::Sample;
 use crate::error::{Error, Result, fail};
-use crate::logic::{Term, and, or};
+use crate::logic::{Term, Variable, and, or};
 use crate::model::{INDUCTIVE, Model, Typed};
-use crate::plan::Instance;
 use crate::solver::{Answer, Solver};
 use crate::source::Site;
 use crate::translate::{Scope, Step};
@@ -19,13 +21,12 @@ pub struct Action {
 /// Returns the action of each sample for which z3 finds no model of the translation.
 pub fn not_allowed(
     model: &mut Model,
-    instance: &Instance,
+    constants: &[String],
     actions: &[Action],
     samples: &[Sample],
     solver: &Solver,
 ) -> Result<Vec<String>> {
     let initial = model.initial_steps()?;
-    let constants: Vec<_> = instance.constants.iter().map(|(name, value)| format!("{name} = {value}")).collect();
     let (mut names, mut queries) = (Vec::new(), Vec::new());
     for sample in samples {
         let (name, steps, before) = match sample.from {
@@ -33,7 +34,7 @@ pub fn not_allowed(
             None => ("Init", &initial, &[][..]),
         };
         let (mut definitions, mut formulas) = (Vec::new(), model.assumed.clone());
-        for (name, value) in values(model, &[&constants, before].concat())? {
+        for (name, value) in values(model, &[constants, before].concat())? {
             let typed = typed(model, &name)?;
             definitions.extend(typed.define(&value)?);
             // This also checks that the symbols can represent the value.
@@ -68,11 +69,45 @@ fn values(model: &mut Model, equations: &[String]) -> Result<Vec<(String, Value)
     let (scope, mut values) = (Scope::of(model.site(INDUCTIVE)?.within), Vec::new());
     for (name, text) in equations.iter().filter_map(|equation| equation.split_once(" = ")) {
         if !model.history.iter().any(|history| history == name) {
-            let in_value = |error: &dyn std::fmt::Display| Error::new(format!("in an instance's value of `{name}`: {error}"));
+            let in_value =
+                |error: &dyn std::fmt::Display| Error::new(format!("in an instance's value of `{name}`: {error}"));
             let expression = tla_syntax::parse_expression(text).map_err(|error| in_value(&error))?;
+            let expression = with_scalars(expression, &typed(model, name)?.value)?;
             let value = model.translator.value(Box::leak(Box::new(expression)), &scope).map_err(|e| in_value(&e))?;
             values.push((name.into(), value));
         }
     }
     Ok(values)
+}
+
+/// Replaces each compound value for which `shape` has a scalar by a string. It is an element of a constant set that the
+/// proof treats as arbitrary.
+fn with_scalars(value: Expr, shape: &Value) -> Result<Expr> {
+    let at = |index: Term| Ok::<_, Error>(shape.function()?.at(index));
+    Ok(match (value, shape) {
+        (scalar @ (Expr::Num(_) | Expr::Str(_) | Expr::Bool(_) | Expr::Ident(_)), _) => scalar,
+        (compound, Value::Scalar(_)) => Expr::Str(compound.to_string()),
+        (Expr::Record(fields), Value::Record(shapes)) if fields.iter().all(|(name, _)| shapes.contains_key(name)) => {
+            let each = fields.into_iter().map(|(name, field)| Ok((name.clone(), with_scalars(field, &shapes[&name])?)));
+            Expr::Record(each.collect::<Result<_>>()?)
+        }
+        (Expr::Tuple(items), Value::Function(_)) => {
+            let shape = at(Variable::fresh().term())?;
+            Expr::Tuple(items.into_iter().map(|item| with_scalars(item, &shape)).collect::<Result<_>>()?)
+        }
+        (Expr::Binary(Op::AtAt, a, b), _) => {
+            Expr::Binary(Op::AtAt, with_scalars(*a, shape)?.into(), with_scalars(*b, shape)?.into())
+        }
+        (Expr::Binary(Op::OneTo, argument, result), _) => {
+            let x = Variable::fresh().term();
+            let (argument, result) = (with_scalars(*argument, &Value::Scalar(x))?, with_scalars(*result, &at(x)?)?);
+            Expr::Binary(Op::OneTo, argument.into(), result.into())
+        }
+        (Expr::SetEnum(elements), Value::Set(set)) => {
+            let parts = set.parts()?;
+            let each = |element| parts.iter().try_fold(element, |element, part| with_scalars(element, &part.element));
+            Expr::SetEnum(elements.into_iter().map(each).collect::<Result<_>>()?)
+        }
+        (other, _) => other,
+    })
 }

@@ -18,6 +18,8 @@ const MODULE: &str = "ProverInstance";
 
 pub struct Run {
     pub graph: Graph,
+    /// One `name = value` for each constant.
+    pub constants: Vec<String>,
     /// Those of the plan's violated formulas that are false in some state.
     pub violated: BTreeSet<String>,
 }
@@ -36,7 +38,9 @@ pub fn run(
         let mut library = std::ffi::OsString::from("-DTLA-Library=");
         let modules = model.translator.source.files.iter().map(|file| file.path.canonicalize());
         let modules = modules.collect::<std::io::Result<Vec<_>>>()?;
-        library.push(std::env::join_paths(modules.iter().rev().filter_map(|m| m.parent())).map_err(std::io::Error::other)?);
+        library.push(
+            std::env::join_paths(modules.iter().rev().filter_map(|m| m.parent())).map_err(std::io::Error::other)?,
+        );
         std::fs::write(directory.path().join(format!("{MODULE}.tla")), module)?;
         std::fs::write(directory.path().join(format!("{MODULE}.cfg")), configuration)?;
         let output = Command::new("java")
@@ -49,18 +53,22 @@ pub fn run(
             .output()?;
         let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         if !output.status.success() || !said.contains("No error has been found") {
-            let reason: Vec<_> = said.lines().skip_while(|line| !line.to_lowercase().contains("error")).take(12).collect();
+            let reason: Vec<_> =
+                said.lines().skip_while(|line| !line.to_lowercase().contains("error")).take(12).collect();
             return Ok(Err(reason.join(" ")));
         }
         let violated = plan.violated.iter().filter(|name| said.contains(&format!("\"{name} is violated\""))).cloned();
         let graph = Graph::read(&std::fs::read_to_string(directory.path().join("graph.dot"))?);
-        Ok(Ok(Run { graph, violated: violated.collect() }))
+        let printed = said.lines().filter_map(|line| line.strip_prefix("\"constant ")?.strip_suffix('"'));
+        let constants = printed.map(|equation| equation.replace("\\\"", "\"")).collect();
+        Ok(Ok(Run { graph, constants, violated: violated.collect() }))
     };
-    run().map_err(|error: std::io::Error| Error::new(format!("cannot run TLC with java and {}: {error}", jar.display())))
+    run()
+        .map_err(|error: std::io::Error| Error::new(format!("cannot run TLC with java and {}: {error}", jar.display())))
 }
 
 fn files(plan: &Plan, instance: &Instance, model: &Model, actions: &[Action]) -> Result<(String, String)> {
-    let mut module = vec![format!("---- MODULE {MODULE} ----\nEXTENDS {}, TLC, Naturals", plan.name())];
+    let mut module = vec![format!("---- MODULE {MODULE} ----\nEXTENDS {}, TLC, Naturals, Sequences", plan.name())];
     let mut configuration = vec!["INIT ProverInit\nNEXT ProverNext\nINVARIANT ProverViolated".to_string()];
     let natural_numbers = ("Nat".to_string(), format!("0 .. {}", instance.largest));
     for (name, value) in instance.constants.clone().into_iter().chain([natural_numbers]) {
@@ -71,13 +79,18 @@ fn files(plan: &Plan, instance: &Instance, model: &Model, actions: &[Action]) ->
     let assumed = [CONSTANT_TYPES, ASSUMPTIONS].into_iter().filter(|name| model.defines(name));
     module.extend(assumed.chain(instance.facts.iter().map(String::as_str)).map(|name| format!("ASSUME {name}")));
 
+    let print = |name: &String| format!("ASSUME PrintT(\"constant {name} = \" \\o ToString({name}))");
+    module.extend(model.constants.iter().map(|constant| print(&constant.name)));
+
     if let Some(hook) = &plan.hook {
         let declaration = model.site(hook)?.within;
         let Meaning::Operator(def) = &declaration.meaning else { unreachable!("it has a body") };
         let parameters = (0..def.params.len()).map(|index| format!("prover{index}")).collect::<Vec<_>>().join(", ");
         let original = declaration.path().file_stem().unwrap_or_default().display();
         module.push(format!("ProverOriginal == INSTANCE {original}"));
-        module.push(format!("ProverHook({parameters}) == ProverOriginal!{hook}({parameters}) /\\ {HISTORY_NEXT}({parameters})"));
+        module.push(format!(
+            "ProverHook({parameters}) == ProverOriginal!{hook}({parameters}) /\\ {HISTORY_NEXT}({parameters})"
+        ));
         configuration.push(format!("CONSTANT {hook} <- ProverHook"));
     }
     module.push(format!("ProverInit == Init /\\ {}", if model.history.is_empty() { "TRUE" } else { HISTORY_INIT }));
@@ -99,7 +112,9 @@ fn files(plan: &Plan, instance: &Instance, model: &Model, actions: &[Action]) ->
 
     module.push("ProverViolated == TRUE".into());
     module.extend(plan.violated.iter().map(|name| format!("  /\\ ({name} \\/ PrintT(\"{name} is violated\"))")));
-    for name in [VARIABLE_TYPES, INDUCTIVE].into_iter().chain(plan.lemmas.iter().chain(&plan.theorems).map(String::as_str)) {
+    for name in
+        [VARIABLE_TYPES, INDUCTIVE].into_iter().chain(plan.lemmas.iter().chain(&plan.theorems).map(String::as_str))
+    {
         if let Expr::Unary(Op::Always, _) = model.site(name)?.expression {
             configuration.push(format!("PROPERTY {name}"));
         } else {

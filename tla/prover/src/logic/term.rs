@@ -18,7 +18,10 @@ pub enum Sort {
 pub enum Variable {
     Free(u32),
     /// The variable with this index of the nearest enclosing binder with this level.
-    Bound { level: u32, index: u32 },
+    Bound {
+        level: u32,
+        index: u32,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -37,7 +40,11 @@ pub enum Head {
     /// Any other operator on integers, by its name in SMT-LIB.
     Arithmetic(&'static str),
     IfThenElse,
-    Quantifier { universal: bool, level: u32, count: u32 },
+    Quantifier {
+        universal: bool,
+        level: u32,
+        count: u32,
+    },
 }
 
 #[derive(Debug)]
@@ -211,7 +218,11 @@ impl Term {
             && self.arguments[1].is_closed()
             && matches!(self.arguments[0].head, Head::Variable(x @ Variable::Free(_))
                 if Substitution::new([(x, self.arguments[1])]).apply(otherwise) == then);
-        if self.is(false) || is_redundant { otherwise } else { Self::literal(Head::IfThenElse, vec![self, then, otherwise]) }
+        if self.is(false) || is_redundant {
+            otherwise
+        } else {
+            Self::literal(Head::IfThenElse, vec![self, then, otherwise])
+        }
     }
 
     /// Returns `true` if the term has no variable of an enclosing binder.

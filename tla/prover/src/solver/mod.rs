@@ -11,45 +11,49 @@ pub use z3::{Answer, Z3};
 
 use crate::error::{Error, Result};
 use crate::goals::Goal;
-use crate::logic::{Definition, Sort, Term, and};
+use crate::logic::{Definition, Head, Sort, Term, and, forall, or};
 
-/// A way to ask z3. The numbers are values of its options.
+/// A way to ask z3.
 struct Attempt {
     style: Style,
-    /// 2 is several times faster on quantifiers, and 6 is better at products.
+    /// A multiple of the solver's effort.
+    effort: u32,
+    /// Whether z3 may instantiate quantifiers freely. Otherwise it follows short chains of patterns only.
+    is_thorough: bool,
+    /// z3's arithmetic solver: 2 is several times faster on quantifiers, and 6 is better at products.
     arithmetic: u32,
-    relevancy: u32,
-    instantiates_from_models: bool,
 }
 
-/// In the order in which they are tried.
-const ATTEMPTS: [Attempt; 3] = [
-    Attempt { style: Style::Patterns, arithmetic: 2, relevancy: 2, instantiates_from_models: false },
-    Attempt { style: Style::Patterns, arithmetic: 2, relevancy: 0, instantiates_from_models: true },
-    Attempt { style: Style::Macros, arithmetic: 6, relevancy: 2, instantiates_from_models: true },
-];
+const QUICK: Attempt = Attempt { style: Style::Patterns, effort: 1, is_thorough: false, arithmetic: 2 };
+const THOROUGH: Attempt = Attempt { is_thorough: true, ..QUICK };
+const DEFAULTS: Attempt = Attempt { style: Style::Macros, arithmetic: 6, ..THOROUGH };
+
+/// In the order in which they are tried, each with another seed.
+const ATTEMPTS: [Attempt; 4] = [QUICK, THOROUGH, DEFAULTS, Attempt { effort: 4, ..QUICK }];
 
 impl Attempt {
     /// Every query sets all options, because they outlive it in a z3 process.
     fn query(&self, effort: u32, seed: u32, formulas: &[Term], definitions: &[Definition], suffix: &str) -> String {
-        let Self { style, arithmetic, relevancy, instantiates_from_models } = self;
-        format!(
-            "(set-option :auto_config false)\n\
-             (set-option :combined_solver.ignore_solver1 true)\n\
-             (set-option :rlimit {effort})\n\
-             (set-option :smt.random_seed {seed})\n\
-             (set-option :smt.arith.solver {arithmetic})\n\
-             (set-option :smt.relevancy {relevancy})\n\
-             (set-option :smt.mbqi {instantiates_from_models})\n\
-             {}(check-sat)\n",
-            query::write(formulas, definitions, suffix, *style)
-        )
+        let (eager, lazy) = if self.is_thorough { (10, 20) } else { (7, 7) };
+        let options = [
+            "auto_config false".into(),
+            "combined_solver.ignore_solver1 true".into(),
+            format!("rlimit {}", effort.saturating_mul(self.effort)),
+            format!("smt.random_seed {seed}"),
+            format!("smt.arith.solver {}", self.arithmetic),
+            format!("smt.relevancy {}", if self.is_thorough && self.style == Style::Patterns { 0 } else { 2 }),
+            format!("smt.mbqi {}", self.is_thorough),
+            format!("smt.qi.eager_threshold {eager}"),
+            format!("smt.qi.lazy_threshold {lazy}"),
+        ];
+        let options = options.map(|option| format!("(set-option :{option})\n")).concat();
+        format!("{options}{}(check-sat)\n", query::write(formulas, definitions, suffix, self.style))
     }
 }
 
 pub struct Solver {
     pub z3: Z3,
-    /// The limit for each query, in z3's resource units, which do not depend on the machine's speed.
+    /// The limit for a first attempt, in z3's resource units, which do not depend on the machine's speed.
     pub effort: u32,
     /// A directory for the queries of claims that are not proved.
     pub queries: Option<PathBuf>,
@@ -67,9 +71,11 @@ impl Solver {
 
     /// Returns the claims that are not proved, each as a goal of its own.
     pub fn unproved(&self, goals: &[Goal], seed: u32) -> Result<Vec<Goal>> {
-        let (mut pending, mut unproved): (Vec<_>, _) = (goals.iter().map(|goal| (goal.clone(), 0)).collect(), Vec::new());
+        let (mut pending, mut unproved): (Vec<_>, _) =
+            (goals.iter().map(|goal| (goal.clone(), 0)).collect(), Vec::new());
         while !pending.is_empty() {
-            let queries: Vec<_> = pending.iter().map(|(goal, try_)| self.query(goal, *try_, self.effort, seed)).collect();
+            let queries: Vec<_> =
+                pending.iter().map(|(goal, try_)| self.query(goal, *try_, self.effort, seed)).collect();
             for ((goal, attempt), answer) in std::mem::take(&mut pending).into_iter().zip(self.z3.answers(&queries)?) {
                 let parts = split(&goal);
                 match answer {
@@ -90,7 +96,8 @@ impl Solver {
             let is_proved = match parts.len() {
                 1 => self.unproved(&parts, 0)?.is_empty(),
                 _ => {
-                    self.z3.answers(&[self.first_query(goal, 0)])? == [Answer::Unsatisfiable] || self.proves_all(&parts)?
+                    self.z3.answers(&[self.first_query(goal, 0)])? == [Answer::Unsatisfiable]
+                        || self.proves_all(&parts)?
                 }
             };
             if !is_proved {
@@ -102,12 +109,12 @@ impl Solver {
 
     /// Returns whether a short attempt proves a goal. That notices hypotheses which plainly contradict each other.
     pub fn is_obvious(&self, goal: &Goal) -> Result<bool> {
-        Ok(self.z3.answers(&[self.query(goal, 0, self.effort.div_ceil(4), 0)])? == [Answer::Unsatisfiable])
+        Ok(self.z3.answers(&[self.query(goal, 0, self.effort.div_ceil(2), 0)])? == [Answer::Unsatisfiable])
     }
 
     /// Returns a query for whether the formulas can hold if the symbols have these definitions.
     pub fn satisfiability(&self, formulas: &[Term], definitions: &[Definition]) -> String {
-        ATTEMPTS[2].query(self.effort.saturating_mul(10), 0, formulas, definitions, "")
+        Attempt { effort: 20, ..DEFAULTS }.query(self.effort, 0, formulas, definitions, "")
     }
 
     /// Writes a query to the directory for queries, if there is one.
@@ -123,7 +130,24 @@ impl Solver {
     }
 }
 
+/// Returns a goal for each claim, or for each part of the only claim.
 fn split(goal: &Goal) -> Vec<Goal> {
-    let claims = goal.claims.iter().flat_map(|(site, claim)| claim.conjuncts().into_iter().map(|part| (*site, part)));
-    claims.map(|claim| Goal { claims: vec![claim], ..goal.clone() }).collect()
+    let claims = match goal.claims[..] {
+        [(site, claim)] => parts(claim).into_iter().map(|part| (site, part)).collect(),
+        _ => goal.claims.clone(),
+    };
+    claims.into_iter().map(|claim| Goal { claims: vec![claim], ..goal.clone() }).collect()
+}
+
+/// Returns formulas whose conjunction is the claim. `\A x : P => A /\ B` has two.
+fn parts(claim: Term) -> Vec<Term> {
+    let (variables, body) = claim.instantiated().unwrap_or((Vec::new(), claim));
+    let mut others = body.disjuncts();
+    match others.last() {
+        Some(last) if last.head == Head::And => {
+            let conclusion = others.pop().expect("there is a last one");
+            forall(&variables, or(others).negated(), conclusion).conjuncts()
+        }
+        _ => vec![claim],
+    }
 }

@@ -12,6 +12,11 @@ pub fn patterns(quantifier: Term) -> Vec<Vec<Term>> {
     let variables = quantifier.binds();
     let mut candidates = Vec::new();
     collect(quantifier.arguments[0], &variables, &[], &mut candidates);
+    // With `P(x)` as a pattern, `\A x : P(x) => R(x, y)` would create `R(x, y)` for all pairs.
+    let relations: Vec<_> =
+        candidates.iter().copied().filter(|c| c.sort() == Sort::Bool && c.arguments.len() > 1).collect();
+    let is_related = |x: &Term| relations.iter().any(|relation| relation.arguments.contains(x));
+    candidates.retain(|c| !(c.sort() == Sort::Bool && matches!(&c.arguments[..], [x] if is_related(x))));
     candidates.truncate(MOST_CANDIDATES);
 
     let mut covers: Vec<Vec<Term>> = Vec::new();
@@ -54,7 +59,8 @@ fn collect(term: Term, variables: &[Variable], inner: &[Variable], found: &mut V
         Head::Variable(variable) => !inner.contains(&variable),
         Head::Plus => is_usable && own(term) == 0,
         Head::Symbol(..) => {
-            let is_smallest = term.arguments.iter().all(|argument| !found.contains(argument) || own(*argument) < own(term));
+            let is_smallest =
+                term.arguments.iter().all(|argument| !found.contains(argument) || own(*argument) < own(term));
             if is_usable && own(term) > 0 && is_smallest && !found.contains(&term) {
                 found.push(term);
             }

@@ -63,7 +63,9 @@ impl Z3 {
         };
         let output = run().map_err(|error| self.cannot_run(error))?;
         let said = String::from_utf8_lossy(&output.stdout);
-        let failed = |said: &str| fail(format!("z3 failed ({}): {}", output.status, said.trim().lines().next().unwrap_or("no answer")));
+        let failed = |said: &str| {
+            fail(format!("z3 failed ({}): {}", output.status, said.trim().lines().next().unwrap_or("no answer")))
+        };
         let replies: Vec<_> = said.split(END).collect();
         if replies.len() != queries.len() + 1 {
             return failed(replies[replies.len() - 1]).map(|answer| vec![answer]);

@@ -34,15 +34,19 @@ impl Translator {
                 let each = firsts.into_iter().map(|step| self.steps(second, scope, step));
                 return Ok(each.collect::<Result<Vec<_>>>()?.concat());
             }
-            Expr::Binary(relation @ (Op::Eq | Op::In), target, right) => return self.assign(*relation, target, right, scope),
+            Expr::Binary(relation @ (Op::Eq | Op::In), target, right) => {
+                return self.assign(*relation, target, right, scope);
+            }
             Expr::Unary(Op::Unchanged, variables) => {
                 self.keep(variables, scope)?;
                 return Ok(vec![self.step.clone()]);
             }
             Expr::Binary(Op::Or, a, b) => vec![(always, a, scope.clone()), (always, b, scope.clone())],
-            Expr::Quant { bounds, body, .. } => {
-                self.bindings(bounds, scope)?.into_iter().map(|binding| (binding.guard, &**body, binding.scope)).collect()
-            }
+            Expr::Quant { bounds, body, .. } => self
+                .bindings(bounds, scope)?
+                .into_iter()
+                .map(|binding| (binding.guard, &**body, binding.scope))
+                .collect(),
             Expr::If { cond, then, otherwise } => {
                 let condition = self.formula(cond, scope)?;
                 vec![(condition, then, scope.clone()), (condition.negated(), otherwise, scope.clone())]
@@ -63,7 +67,8 @@ impl Translator {
             }
         };
         let before = self.step.clone();
-        let each = alternatives.into_iter().map(|(guard, action, scope)| self.steps(action, &scope, before.guarded(guard)));
+        let each =
+            alternatives.into_iter().map(|(guard, action, scope)| self.steps(action, &scope, before.guarded(guard)));
         Ok(each.collect::<Result<Vec<_>>>()?.concat())
     }
 
@@ -100,11 +105,19 @@ impl Translator {
         name.filter(|name| !self.step.next.contains_key(*name))
     }
 
-    fn assign(&mut self, relation: Op, target: &'static Expr, right: &'static Expr, scope: &Scope) -> Result<Vec<Step>> {
+    fn assign(
+        &mut self,
+        relation: Op,
+        target: &'static Expr,
+        right: &'static Expr,
+        scope: &Scope,
+    ) -> Result<Vec<Step>> {
         let name = self.unassigned(target, scope).expect("the action may assign");
         let values: Vec<(Term, Value)> = match relation {
             Op::Eq => vec![(Term::truth(true), self.value(right, scope)?)],
-            _ => self.set(right, scope)?.merged()?.parts()?.into_iter().map(|part| (part.guard, part.element)).collect(),
+            _ => {
+                self.set(right, scope)?.merged()?.parts()?.into_iter().map(|part| (part.guard, part.element)).collect()
+            }
         };
         let each = values.into_iter().map(|(guard, value)| {
             let mut step = self.step.guarded(guard);

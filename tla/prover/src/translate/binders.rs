@@ -50,7 +50,11 @@ impl Translator {
         let (is_universal, mut operands) = (kind == QuantKind::Forall, Vec::new());
         for binding in self.bindings(bounds, scope)? {
             let (variables, guard, body) = (&binding.variables, binding.guard, self.condition(&binding, body)?);
-            operands.push(if is_universal { forall(variables, guard, body) } else { exists(variables, and([guard, body])) });
+            operands.push(if is_universal {
+                forall(variables, guard, body)
+            } else {
+                exists(variables, and([guard, body]))
+            });
         }
         Ok(Value::Scalar(if is_universal { and(operands) } else { or(operands) }))
     }
@@ -78,7 +82,13 @@ impl Translator {
     }
 
     /// Returns any element that satisfies the condition. A proof cannot rely on CHOOSE being deterministic.
-    pub(super) fn choose(&mut self, bound: &'static Bound, body: &'static Expr, site: Site, scope: &Scope) -> Result<Value> {
+    pub(super) fn choose(
+        &mut self,
+        bound: &'static Bound,
+        body: &'static Expr,
+        site: Site,
+        scope: &Scope,
+    ) -> Result<Value> {
         let (names, sets) = self.ranges(std::slice::from_ref(bound), scope)?;
         let sets = sets.iter().map(Set::merged).collect::<Result<Vec<_>>>()?;
         let candidates = self.satisfying(bind(&names, &sets, scope)?, body)?;
@@ -91,7 +101,8 @@ impl Translator {
         let parameters: Vec<_> = self.bound.iter().map(|variable| variable.term()).collect();
         let (mut element, mut is_member) = (Value::Undefined, Vec::new());
         for part in set.parts()? {
-            let witness = |variable: &Variable| (*variable, Term::symbol(&fresh_name("chosen"), &parameters, Sort::Int));
+            let witness =
+                |variable: &Variable| (*variable, Term::symbol(&fresh_name("chosen"), &parameters, Sort::Int));
             let mut witnesses = Substitution::new(part.variables.iter().map(witness));
             let guard = witnesses.apply(part.guard);
             element = Value::select(guard, &part.element.substituted(&mut witnesses), &element)?;

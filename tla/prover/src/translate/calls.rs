@@ -34,10 +34,13 @@ impl Translator {
             && let Expr::Ident(operator) = &**operator
             && arguments.iter().cloned().eq(def.params.iter().map(|parameter| Expr::Ident(parameter.name.clone())))
         {
-            self.trusted.insert(operator.clone(), Fact { within: site.within, def, premise, relation: *relation, right });
+            self.trusted
+                .insert(operator.clone(), Fact { within: site.within, def, premise, relation: *relation, right });
             return Ok(());
         }
-        site.fail("a trusted fact must have the form `Name(x, y) == [premise =>] Operator(x, y) \\in set`, or `= value`")
+        site.fail(
+            "a trusted fact must have the form `Name(x, y) == [premise =>] Operator(x, y) \\in set`, or `= value`",
+        )
     }
 
     /// Returns the top-level declaration that a name refers to.
@@ -71,11 +74,15 @@ impl Translator {
         }
         let (known, problem) = match (scope.get(name), global.map(|declaration| &declaration.meaning)) {
             (None, None) => return self.standard(name, &arguments, site),
-            _ if !arguments.is_empty() => (None, "is an operator that is a parameter or constant, which is not supported"),
+            _ if !arguments.is_empty() => {
+                (None, "is an operator that is a parameter or constant, which is not supported")
+            }
             (Some(Local::Bound(value) | Local::Evaluated(value)), _) => (Some(value), ""),
             (Some(_), _) => (None, "is an argument or a LET definition, and priming those is not supported"),
             (_, Some(Meaning::Variable)) if self.primed => (self.step.next.get(name), "is read before it is assigned"),
-            (_, Some(Meaning::Variable)) => (self.state.get(name), "is a variable, but only constants are allowed here"),
+            (_, Some(Meaning::Variable)) => {
+                (self.state.get(name), "is a variable, but only constants are allowed here")
+            }
             (_, Some(_)) => (self.state.get(name), "is used before ConstantTypes gives it a type"),
         };
         known.cloned().map_or_else(|| fail(format!("`{name}` {problem}")), Ok)
@@ -129,7 +136,11 @@ impl Translator {
             ("SubSeq", [sequence, first, last]) => {
                 self.subsequence(sequence, first.scalar(Sort::Int)?, last.scalar(Sort::Int)?, site)?
             }
-            _ => return fail(format!("`{name}` is recursive, not defined, or a standard operator that is not supported")),
+            _ => {
+                return fail(format!(
+                    "`{name}` is recursive, not defined, or a standard operator that is not supported"
+                ));
+            }
         })
     }
 }

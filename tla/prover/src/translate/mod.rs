@@ -122,7 +122,12 @@ impl Translator {
         self.evaluate(expression, scope).map_err(|error| error.at(|| scope.site(expression).place()))
     }
 
-    fn converted<T>(&mut self, expression: &'static Expr, scope: &Scope, to: impl Fn(&Value) -> Result<T>) -> Result<T> {
+    fn converted<T>(
+        &mut self,
+        expression: &'static Expr,
+        scope: &Scope,
+        to: impl Fn(&Value) -> Result<T>,
+    ) -> Result<T> {
         to(&self.value(expression, scope)?).map_err(|error| error.at(|| scope.site(expression).place()))
     }
 
@@ -176,7 +181,9 @@ impl Translator {
             Expr::SetEnum(elements) => Value::Set(Set::of_elements(self.values(elements, scope)?)),
             Expr::Tuple(items) => Value::Tuple(self.values(items, scope)?),
             Expr::Record(fields) => Value::Record(by_name(fields, |field| self.value(field, scope))?),
-            Expr::RecordSet(fields) => Value::Set(Set::Records(by_name(fields, |field| self.set(field, scope))?.into())),
+            Expr::RecordSet(fields) => {
+                Value::Set(Set::Records(by_name(fields, |field| self.set(field, scope))?.into()))
+            }
             Expr::Field(record, name) => self.value(record, scope)?.field(name)?.clone(),
             Expr::FnDef { bounds, body } => self.function(bounds, body, scope)?,
             Expr::FnSet { domain, range } => Value::Set(self.function_set(domain, range, scope)?),

@@ -47,7 +47,9 @@ impl Translator {
         match (operator, left) {
             (Op::And | Op::Or | Op::Implies, _) => return self.connective(operator, left, right, scope),
             (Op::Cartesian, Expr::Binary(Op::Cartesian, ..)) => {
-                return fail("`\\X` of three sets is not supported; write {<<a, b, c>> : a \\in A, b \\in B, c \\in C}");
+                return fail(
+                    "`\\X` of three sets is not supported; write {<<a, b, c>> : a \\in A, b \\in B, c \\in C}",
+                );
             }
             (Op::Times | Op::Div, Expr::Binary(Op::Mod, ..)) => {
                 return fail("`%` to the left of `*` or `\\div` is not supported; name the remainder with LET");
@@ -93,7 +95,8 @@ impl Translator {
     fn connective(&mut self, operator: Op, left: &'static Expr, right: &'static Expr, scope: &Scope) -> Result<Value> {
         let left = self.formula(left, scope)?;
         let matters = if operator == Op::Or { left.negated() } else { left };
-        let right = if matters.is(false) { matters } else { self.under(&[], matters, |this| this.formula(right, scope))? };
+        let right =
+            if matters.is(false) { matters } else { self.under(&[], matters, |this| this.formula(right, scope))? };
         Ok(Value::Scalar(match operator {
             Op::And => and([left, right]),
             Op::Or => or([left, right]),

@@ -39,7 +39,10 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
         Set::Subsets { base, .. } => {
             let each = base.merged()?.parts()?.into_iter().enumerate().map(|(index, part)| {
                 let (name, parameters) = (format!("{name}.{index}"), [parameters, &part.variables].concat());
-                Ok(Part { guard: symbol(&name, &parameters, Sort::Bool, &|| new.set()?.contains(&part.element))?, ..part })
+                Ok(Part {
+                    guard: symbol(&name, &parameters, Sort::Bool, &|| new.set()?.contains(&part.element))?,
+                    ..part
+                })
             });
             Ok(Value::Set(Set::of_parts(each.collect::<Result<Vec<_>>>()?)))
         }
@@ -47,7 +50,8 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
             let domain = match domain {
                 Some(domain) => Set::clone(domain),
                 None => {
-                    let length = symbol(&format!("{name}$length"), parameters, Sort::Int, &|| new.function()?.length())?;
+                    let length =
+                        symbol(&format!("{name}$length"), parameters, Sort::Int, &|| new.function()?.length())?;
                     Set::Interval(Term::number(1), length)
                 }
             };

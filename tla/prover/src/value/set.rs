@@ -26,9 +26,16 @@ pub enum Set {
     /// Both bounds are natural numbers.
     Interval(Term, Term),
     Records(Rc<BTreeMap<String, Set>>),
-    Subsets { base: Rc<Set>, numbering: String },
+    Subsets {
+        base: Rc<Set>,
+        numbering: String,
+    },
     /// Sequences, if there is no domain.
-    Functions { domain: Option<Rc<Set>>, range: Rc<Set>, numbering: String },
+    Functions {
+        domain: Option<Rc<Set>>,
+        range: Rc<Set>,
+        numbering: String,
+    },
 }
 
 impl Part {
@@ -60,7 +67,11 @@ impl Set {
     }
 
     pub fn of_elements(elements: impl IntoIterator<Item = Value>) -> Self {
-        Self::of_parts(elements.into_iter().map(|element| Part { variables: vec![], guard: Term::truth(true), element }))
+        Self::of_parts(elements.into_iter().map(|element| Part {
+            variables: vec![],
+            guard: Term::truth(true),
+            element,
+        }))
     }
 
     pub fn of_integers(condition: impl FnOnce(Term) -> Result<Term>) -> Result<Self> {
@@ -88,8 +99,10 @@ impl Set {
             },
             Self::Records(fields) => {
                 let sets = fields.values().map(Self::merged).collect::<Result<Vec<_>>>()?;
-                Self::of_parts(Part::product(&sets)?.into_iter().map(|(variables, guard, values)| {
-                    Part { variables, guard, element: Value::Record(fields.keys().cloned().zip(values).collect()) }
+                Self::of_parts(Part::product(&sets)?.into_iter().map(|(variables, guard, values)| Part {
+                    variables,
+                    guard,
+                    element: Value::Record(fields.keys().cloned().zip(values).collect()),
                 }))
             }
             Self::Subsets { base, numbering } => {
@@ -98,7 +111,11 @@ impl Set {
                     let name = format!("{numbering}.{index}.{}", part.variables.len());
                     Part { guard: and([part.guard, Term::symbol(&name, &arguments, Sort::Bool)]), ..part }
                 }));
-                Self::of_parts([Part { variables: vec![number], guard: Term::truth(true), element: Value::Set(subset) }])
+                Self::of_parts([Part {
+                    variables: vec![number],
+                    guard: Term::truth(true),
+                    element: Value::Set(subset),
+                }])
             }
             Self::Functions { numbering, .. } => {
                 let element = lay_out(self, numbering, &[number])?;
