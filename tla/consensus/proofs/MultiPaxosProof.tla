@@ -30,7 +30,8 @@ OwnersAreServers == \A b \in Nat : Owner(b) \in Server
 \* No lower ballot can ever get a write quorum for another command.
 HasNoRival(v) ==
   \A b \in Ballots, c \in Commands, W \in WriteQuorums :
-    b < v.ballot /\ c # v.command => \E q \in W : promised[q] > b /\ [v EXCEPT !.ballot = b, !.command = c] \notin votes[q]
+    b < v.ballot /\ c # v.command =>
+      \E q \in W : promised[q] > b /\ [v EXCEPT !.ballot = b, !.command = c] \notin votes[q]
 
 HistoryInit == roots = {}
 
@@ -60,7 +61,8 @@ Inductive == Voting /\ RootsHaveNoRivals /\ VotesHaveRoots /\ AppliedIsDecided
 -----------------------------------------------------------------------------
 (* Lemmas and theorems *)
 
-DecidedRootsPrevail == \A r, o \in roots : r.slot = o.slot /\ r.ballot <= o.ballot /\ HasQuorum(r) => r.command = o.command
+DecidedRootsPrevail ==
+  \A r, o \in roots : r.slot = o.slot /\ r.ballot <= o.ballot /\ HasQuorum(r) => r.command = o.command
 
 RootsAreAlone ==
   \A r \in roots, p \in Server : \A v \in votes[p] : v.ballot = r.ballot /\ v.slot = r.slot => v.command = r.command

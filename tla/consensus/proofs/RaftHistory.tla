@@ -10,7 +10,8 @@ ConstantTypes ==
   /\ N \in Nat \ {0}
   /\ IsFiniteSet(VoterSets)
   /\ IsFiniteSet(Configurations)
-  /\ Table \in [Configurations -> [quorums : SUBSET (SUBSET Process), family : SUBSET Configurations, isJoint : BOOLEAN]]
+  /\ Table \in [Configurations -> [quorums : SUBSET (SUBSET Process), family : SUBSET Configurations,
+                                   isJoint : BOOLEAN]]
   /\ SimpleOf \in [VoterSets -> Configurations]
   /\ Voters \in VoterSets
   /\ Patience \in [Process -> Nat]
@@ -57,12 +58,13 @@ TableOver(sets) ==
 
 FactsHoldForSmallSets ==
   /\ \A I \in SUBSET (0 .. 5) : MinIsLeast(I) /\ MaxIsGreatest(I) /\ AscendingIsASequence(I)
-  /\ \A run \in SUBSET [previous : [index : 0 .. 3], term : 1 .. 2], first, last \in 0 .. 5 : Pigeonhole(run, first, last)
+  /\ \A run \in SUBSET [previous : [index : 0 .. 3], term : 1 .. 2], first, last \in 0 .. 5 :
+       Pigeonhole(run, first, last)
   /\ \A c \in Configurations, V \in VoterSets, S \in SUBSET Process :
        /\ QuorumInTable(S, c) /\ IsJointInTable(c) /\ FinalInFamily(c)
        /\ JointlyInFamily(c, V) /\ SimpleInTable(V) /\ VotersAreProcesses(c)
   /\ Laws(TableOver(SUBSET (0 .. 2)))
-  /\ Laws(TableOver({0 .. 2, 0 .. 4, 1 .. 4}))
+  /\ Laws(TableOver({0 .. 4, 1 .. 4}))
 
 -----------------------------------------------------------------------------
 (* History *)
@@ -80,7 +82,7 @@ VARIABLES
   chosen,   \* the committed log
   top,      \* the term in which it last grew
   stable,   \* stable[t]: the furthest position that a leader has committed up to term t
-  witness   \* witness[t][j]: the commit that last advanced stable[t] while the configuration at j was one of the last two
+  witness   \* witness[t][j]: the last commit that advanced stable[t] with at most one configuration after index j
 
 Server == Process \cup {None}
 Item   == [term : Nat, command : Nat \cup {None}, voters : Configurations \cup {None}]
@@ -100,7 +102,8 @@ VariableTypes ==
   /\ commit \in [Process -> Nat]
   /\ waiting \in [Process -> SUBSET Nat]
   /\ msgs \in [prevote : Asking("prevote"), prevotegranted : Plain("prevotegranted"),
-               requestvote : Asking("requestvote"), votegranted : Plain("votegranted"), timeoutnow : Plain("timeoutnow"),
+               requestvote : Asking("requestvote"), votegranted : Plain("votegranted"),
+               timeoutnow : Plain("timeoutnow"),
                entry : SUBSET [type : {"entry"}, from : Process, term : Nat, previous : Place, entry : Item],
                snapshot : SUBSET [type : {"snapshot"}, from : Process, term : Nat, snapshot : Image],
                commit : SUBSET [type : {"commit"}, from : Process, term : Nat, commit : Nat],

@@ -70,7 +70,8 @@ FollowersKeep == \A t, i \in Nat, p \in Process : Stored(p, t, i) => Holds(whole
 
 CandidatesHave ==
   \A t, i \in Nat, p, r \in Process :
-    role[p] = "candidate" /\ cast[r][term[p]] = p /\ t < term[p] /\ Stored(r, t, i) => Holds(whole[p], t, i) \/ Dead(t, i)
+    role[p] = "candidate" /\ cast[r][term[p]] = p /\ t < term[p] /\ Stored(r, t, i) =>
+      Holds(whole[p], t, i) \/ Dead(t, i)
 
 -----------------------------------------------------------------------------
 (* The invariant: configurations *)
@@ -189,7 +190,7 @@ UpToDateHasAll ==
   \A p, r \in Process : \A i \in DOMAIN whole[r] :
     UpToDate(End(p), End(r)) => Holds(whole[p], whole[r][i].term, i) \/ Dead(whole[r][i].term, i)
 
-\* The positions that ghosts and snapshots refer to exist, so a leader that appends does not change their regimes.
+\* The positions that elections and snapshots refer to exist, so a leader that appends does not change their regimes.
 Exists(x) == x = Origin \/ Holds(wrote[x.term], x.term, x.index)
 
 PositionsExist ==

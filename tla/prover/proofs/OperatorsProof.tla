@@ -96,7 +96,8 @@ FalseExcept == \A x, y \in I : [f EXCEPT ![x].rest = {}][y].rest = {}
 TrueMerge  == (0 :> 1 @@ K :> 2 @@ 0 :> 3) = [x \in {0, K} |-> IF x = 0 THEN 1 ELSE 2]
 FalseMerge == (0 :> 1 @@ 0 :> 3)[0] = 3
 
-TrueTuple  == <<K, A>>[2] = A /\ <<1>> # <<1, 1>> /\ [<<1, 2>> EXCEPT ![2] = K] = [i \in 1 .. 2 |-> IF i = 1 THEN 1 ELSE K]
+TrueTuple  == <<K, A>>[2] = A /\ <<1>> # <<1, 1>>
+                /\ [<<1, 2>> EXCEPT ![2] = K] = [i \in 1 .. 2 |-> IF i = 1 THEN 1 ELSE K]
 FalseTuple == <<0, K>> = <<K, 0>>
 TrueSeq  == <<>> \in Seq({}) /\ Append(s, 0) \in Seq(I) /\ DOMAIN s = 1 .. Len(s)
 FalseSeq == Append(s, K + 1) \in Seq(I)

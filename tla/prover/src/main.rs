@@ -38,7 +38,7 @@ const STACK_BYTES: usize = 256 << 20;
 #[command(name = "tla/prove", bin_name = "tla/prove")]
 #[command(after_help = "Exit code: 0 if everything is proved, 1 if not, 2 for an error in the input or the usage.")]
 struct Arguments {
-    /// A proof module (PATH.tla, with PATH.toml beside it), or the name of one of Synod's proofs [default: all of those]
+    /// A proof module (PATH.tla, with PATH.toml beside it), or the name of one of Synod's [default: all of those]
     #[arg(value_name = "PROOF")]
     proofs: Vec<String>,
     /// Also run these guards, or all of them

@@ -198,7 +198,8 @@ impl Site {
         let file = self.within.file;
         let mut wanted = tla_syntax::lex(&self.expression.to_string()).unwrap_or_default();
         wanted.retain(is_word);
-        let words: Vec<_> = (self.within.token..file.tokens.len()).filter(|i| is_word(&file.tokens[*i])).collect();
+        let body = (self.within.token..file.tokens.len()).skip_while(|i| file.tokens[*i].tok != Tok::DefEq);
+        let words: Vec<_> = body.filter(|i| is_word(&file.tokens[*i])).collect();
         let is_match = |window: &&[usize]| window.iter().zip(&wanted).all(|(i, word)| file.tokens[*i].tok == word.tok);
         file.place(words.windows(wanted.len().max(1)).find(is_match).map_or(self.within.token, |window| window[0]))
     }

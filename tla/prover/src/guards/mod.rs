@@ -1,4 +1,4 @@
-//! Checks that a proof means something. An error in the translator, or a contradictory assumption, could prove anything.
+//! Checks on a proof. An error in the translator, or a contradictory assumption, could prove anything.
 
 mod graph;
 mod steps;
