@@ -92,7 +92,7 @@ fn what_is_not_understood_is_an_error_with_its_line() {
         ("Release", "`Release` is recursive, not defined"),
         ("holders = 1", "cannot compare a set with a number"),
         ("free = 1", "cannot compare a Boolean with a number"),
-        ("c", "expected a Boolean"),
+        ("7", "expected a Boolean"),
         ("-1 < 0", "the prefix operator `-` is not supported"),
         (r"(\E x : x = c)", "`x` is not supported"),
         ("(7 % 2 * 2 = 3)", "`%` to the left of"),
