@@ -43,7 +43,8 @@ HistoryNext ==
 \* All that the proof uses of the arithmetic of ballots.
 BallotsGrow ==
   /\ \A b \in Nat : Round(b) \in Nat
-  /\ \A p \in Process, b, r \in Nat : r = Round(b) + 1 => Ballot(p, r) > b /\ Proposer(Ballot(p, r)) = p
+  /\ \A p \in Process, b, r \in Nat : r = Round(b) + 1 => Ballot(p, r) > b
+  /\ \A p \in Process, r \in Nat \ {0} : Proposer(Ballot(p, r)) = p
 
 -----------------------------------------------------------------------------
 (* The invariant *)

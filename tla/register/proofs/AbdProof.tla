@@ -52,7 +52,8 @@ FirstStore(v) == [type |-> "store", from |-> Writer(v.stamp), to |-> Peer(v.stam
 StampsGrow ==
   /\ \A s \in Nat : Number(s) \in Nat
   /\ \A s \in Nat \ {0} : Writer(s) \in Process /\ Peer(s) \in Process \ {Writer(s)}
-  /\ \A p \in Process, s, n \in Nat : n = Number(s) + 1 => Stamp(p, n) > s /\ Writer(Stamp(p, n)) = p
+  /\ \A p \in Process, s, n \in Nat : n = Number(s) + 1 => Stamp(p, n) > s
+  /\ \A p \in Process, n \in Nat \ {0} : Writer(Stamp(p, n)) = p
 
 HistoryInit == written = {} /\ start = [p \in Process |-> [q \in Process |-> 0]]
 

@@ -20,13 +20,11 @@ struct Attempt {
     effort: u32,
     /// Whether z3 may instantiate quantifiers freely. Otherwise it follows short chains of patterns only.
     is_thorough: bool,
-    /// z3's arithmetic solver: 2 is several times faster on quantifiers, and 6 is better at products.
-    arithmetic: u32,
 }
 
-const QUICK: Attempt = Attempt { style: Style::Patterns, effort: 1, is_thorough: false, arithmetic: 2 };
+const QUICK: Attempt = Attempt { style: Style::Patterns, effort: 1, is_thorough: false };
 const THOROUGH: Attempt = Attempt { is_thorough: true, ..QUICK };
-const DEFAULTS: Attempt = Attempt { style: Style::Macros, arithmetic: 6, ..THOROUGH };
+const DEFAULTS: Attempt = Attempt { style: Style::Macros, ..THOROUGH };
 
 /// In the order in which they are tried, each with another seed.
 const ATTEMPTS: [Attempt; 4] = [QUICK, THOROUGH, DEFAULTS, Attempt { effort: 4, ..QUICK }];
@@ -34,20 +32,23 @@ const ATTEMPTS: [Attempt; 4] = [QUICK, THOROUGH, DEFAULTS, Attempt { effort: 4, 
 impl Attempt {
     /// Every query sets all options, because they outlive it in a z3 process.
     fn query(&self, effort: u32, seed: u32, formulas: &[Term], definitions: &[Definition], suffix: &str) -> String {
+        let body = query::write(formulas, definitions, suffix, self.style);
+        // z3's arithmetic solver 2 is several times faster on quantifiers, and 6 is better at products.
+        let has_products = ["(* ", "(div ", "(mod "].iter().any(|operator| body.contains(operator));
         let (eager, lazy) = if self.is_thorough { (10, 20) } else { (7, 7) };
         let options = [
             "auto_config false".into(),
             "combined_solver.ignore_solver1 true".into(),
             format!("rlimit {}", effort.saturating_mul(self.effort)),
             format!("smt.random_seed {seed}"),
-            format!("smt.arith.solver {}", self.arithmetic),
+            format!("smt.arith.solver {}", if has_products || self.style == Style::Macros { 6 } else { 2 }),
             format!("smt.relevancy {}", if self.is_thorough && self.style == Style::Patterns { 0 } else { 2 }),
             format!("smt.mbqi {}", self.is_thorough),
             format!("smt.qi.eager_threshold {eager}"),
             format!("smt.qi.lazy_threshold {lazy}"),
         ];
         let options = options.map(|option| format!("(set-option :{option})\n")).concat();
-        format!("{options}{}(check-sat)\n", query::write(formulas, definitions, suffix, self.style))
+        format!("{options}{body}(check-sat)\n")
     }
 }
 
