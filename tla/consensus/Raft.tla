@@ -50,6 +50,9 @@ Types ==
 Min(I) == CHOOSE i \in I : \A j \in I : i <= j
 Max(I) == CHOOSE i \in I : \A j \in I : j <= i
 
+\* A set of numbers as a sorted sequence.
+Ascending(I) == [n \in 1 .. Cardinality(I) |-> CHOOSE i \in I : Cardinality({j \in I : j <= i}) = n]
+
 -----------------------------------------------------------------------------
 (* Logs and configurations *)
 
@@ -72,6 +75,11 @@ IsQuorum(S, configuration) ==
 IsJoint(configuration)    == Len(configuration) = 2
 Electorate(configuration) == UNION {configuration[i] : i \in DOMAIN configuration}
 
+\* The configuration of one set of voters, and the two steps of a change to them.
+Simple(V)                 == <<V>>
+Jointly(configuration, V) == Append(configuration, V)
+Final(joint)              == <<joint[2]>>
+
 \* The last configuration in a log is in force, committed or not; if there is none, that of the snapshot before it.
 Configured(l)       == {0} \cup {i \in DOMAIN l : l[i].voters # None}
 At(l, i, s)         == IF i = 0 THEN s.configuration ELSE l[i].voters
@@ -87,7 +95,8 @@ Init ==
   /\ term     = [p \in Process |-> 0]
   /\ vote     = [p \in Process |-> None]
   /\ log      = [p \in Process |-> <<>>]
-  /\ snapshot = [p \in Process |-> [last |-> [term |-> 0, index |-> 0], configuration |-> <<Voters>>, applied |-> <<>>]]
+  /\ snapshot = [p \in Process |->
+                  [last |-> [term |-> 0, index |-> 0], configuration |-> Simple(Voters), applied |-> <<>>]]
   /\ role     = [p \in Process |-> "follower"]
   /\ leader   = [p \in Process |-> None]
   /\ commit   = [p \in Process |-> 0]
@@ -294,8 +303,10 @@ Learn(q, s, i, c) ==
 \* if it may begin in several places, it makes no difference where.
 Run(E, first, last) == {e \in E : Index(e) \in first .. last}
 
+IsGapless(run, first, last) == Cardinality(run) = last + 1 - first
+
 ReceiveRun(q, s, run, first, last, c) ==
-  /\ Cardinality(run) = last + 1 - first
+  /\ IsGapless(run, first, last)
   /\ Learn(q, Merged(s, run, Differing(s, run), last), last, c)
 
 ReceiveFrom(q, s, E, I, last, c) == I # {} /\ ReceiveRun(q, s, Run(E, Max(I), last), Max(I), last, c)
@@ -352,9 +363,8 @@ Propose(p, m) ==
 
 \* The commands of committed entries up to i, in their order.
 AppliedUpTo(s, i) ==
-  LET new    == {k \in s.snapshot.last.index + 1 .. i : s.log[k].command # None}
-      nth(n) == CHOOSE k \in new : Cardinality({j \in new : j <= k}) = n
-  IN  s.snapshot.applied \o [n \in 1 .. Cardinality(new) |-> s.log[nth(n)].command]
+  LET new == Ascending({k \in s.snapshot.last.index + 1 .. i : s.log[k].command # None})
+  IN  s.snapshot.applied \o [n \in 1 .. Len(new) |-> s.log[new[n]].command]
 
 \* Puts a snapshot in place of the entries that it stands for, before those that follow it in log l.
 Compacted(s, new, l) ==
@@ -399,8 +409,8 @@ BeginChange(p, new) ==
   /\ new # None
   /\ Settled(p)
   /\ ~IsJoint(InForce(Local(p)))
-  /\ <<new>> # InForce(Local(p))
-  /\ Become(p, Appended(Local(p), None, IF Joint THEN Append(InForce(Local(p)), new) ELSE <<new>>))
+  /\ Simple(new) # InForce(Local(p))
+  /\ Become(p, Appended(Local(p), None, IF Joint THEN Jointly(InForce(Local(p)), new) ELSE Simple(new)))
 
 \* When a joint configuration is committed, whoever leads then goes on to the new one.
 EndChange(p) ==
@@ -409,7 +419,7 @@ EndChange(p) ==
   /\ LET joint == InForce(Local(p))
      IN  /\ IsJoint(joint)
          /\ Settled(p)
-         /\ Become(p, Appended(Local(p), None, <<joint[2]>>))
+         /\ Become(p, Appended(Local(p), None, Final(joint)))
 
 \* A leader that does not vote any more leads until that is committed. Then it may tell another to stand at once.
 StepDown(p) ==
