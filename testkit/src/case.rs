@@ -129,7 +129,8 @@ impl Case {
     /// violation, other properties may be violated too, but not by a shorter run.
     pub fn foresees(&self, fallen: &Fallen) -> bool {
         let steps = fallen.shrunk.trace.as_ref().map(|trace| trace.steps.len());
-        matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least) || self.system.is_resized())
+        let is_resized = self.system.is_resized();
+        matches!(self.expects, Expectation::Violated { steps: least, .. } if steps >= Some(least) || is_resized)
     }
 
     /// Model-checks the system. If a violation is expected, the report includes its counterexample.

@@ -5,7 +5,7 @@
 //!
 //! | method | checks |
 //! | --- | --- |
-//! | [`Replayer::with_oracle`] | the requests and indications of all nodes, with your [`Oracle`] or one of `synod-problems` |
+//! | [`Replayer::with_oracle`] | all requests and indications, with your [`Oracle`] or one of `synod-problems` |
 //! | [`Replayer::with_conformance`] | every step of the merged run, against a TLA+ specification |
 //!
 //! ```no_run
