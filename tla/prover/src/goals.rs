@@ -7,7 +7,7 @@ use tla_syntax::Expr;
 use tla_syntax::token::Op;
 
 use crate::error::Result;
-use crate::logic::{Definition, Term, and};
+use crate::logic::{Definition, Term, Variable, and};
 use crate::model::{INDUCTIVE, Model, Typed, VARIABLE_TYPES, scope};
 use crate::plan::Plan;
 use crate::source::{Meaning, Site, Source};
@@ -107,8 +107,7 @@ impl<'a> Goals<'a> {
             // An operator that read a variable would not be a function of its arguments. That is an error here.
             let site = self.model.site(name)?;
             let Meaning::Operator(def) = &site.within.meaning else { unreachable!("it has a body") };
-            let arguments: Vec<_> =
-                def.params.iter().map(|_| Value::Scalar(crate::logic::Variable::fresh().term())).collect();
+            let arguments: Vec<_> = def.params.iter().map(|_| Value::Scalar(Variable::fresh().term())).collect();
             self.model.translator.value(site.expression, &scope(site, &arguments)?)?;
             self.model.take_requirements();
         }

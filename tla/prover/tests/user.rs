@@ -51,6 +51,19 @@ fn a_wrong_specification_is_not_proved() {
 }
 
 #[test]
+fn strings_can_be_any_text() {
+    let edits = [
+        (
+            "ConstantTypes == IsFiniteSet(Client)",
+            r#"CONSTANT F ConstantTypes == Client \in {{1}} /\ F \in [{"a)", "b c"} -> BOOLEAN]"#,
+        ),
+        ("FreeMeansUnheld ==", r#"Same == F["a)"] = F["b c"] FreeMeansUnheld =="#),
+        (THEOREMS, r#"theorems = ["Same"]"#),
+    ];
+    assert_fails(1, &edits, &[], "not proved: Inductive implies Same");
+}
+
+#[test]
 fn a_part_of_the_goals_is_not_a_proof() {
     assert_fails(1, &[], &["--only", "Release"], "which is not a proof");
     assert_fails(1, &[], &["--effort", "1"], "not proved");
@@ -88,8 +101,9 @@ fn a_proof_module_cannot_change_the_specification() {
 fn what_is_not_understood_is_an_error_with_its_line() {
     for (guard, expected) in [
         ("Cardinality(holders) = 0", "Cardinality is supported only"),
-        ("Unknown", "`Unknown` is recursive, not defined"),
-        ("Release", "`Release` is recursive, not defined"),
+        ("Unknown", "`Unknown` is not defined"),
+        ("Release", "`Release` is recursive"),
+        ("(LET Len(s) == Len(s) IN Len(<<>>) = 0)", "`Len` is recursive"),
         ("holders = 1", "cannot compare a set with a number"),
         ("free = 1", "cannot compare a Boolean with a number"),
         ("7", "expected a Boolean"),

@@ -73,7 +73,8 @@ impl Translator {
             return self.value(&def.body, &outer.with_arguments(def, &arguments)?);
         }
         let (known, problem) = match (scope.get(name), global.map(|declaration| &declaration.meaning)) {
-            (None, None) => return self.standard(name, &arguments, site),
+            (None, None) if self.source.get(name).is_none() => return self.standard(name, &arguments, site),
+            (None | Some(Local::Later), None) => (None, "is recursive or used before its definition"),
             _ if !arguments.is_empty() => {
                 (None, "is an operator that is a parameter or constant, which is not supported")
             }
@@ -104,7 +105,8 @@ impl Translator {
     /// Adds the definitions of a LET. Those without parameters are evaluated at once, so they must be defined even
     /// where they are not used.
     pub(super) fn with_definitions(&mut self, defs: &'static [Def], scope: &Scope) -> Result<Scope> {
-        defs.iter().try_fold(scope.clone(), |scope, def| {
+        let scope = defs.iter().fold(scope.clone(), |scope, def| scope.with(&def.name, Local::Later));
+        defs.iter().try_fold(scope, |scope, def| {
             check_name(&def.name).or_else(|problem| fail(format!("`{}` {problem}", def.name)))?;
             let local = match def.params[..] {
                 [] => Local::Evaluated(self.value(&def.body, &scope)?),
@@ -137,9 +139,7 @@ impl Translator {
                 self.subsequence(sequence, first.scalar(Sort::Int)?, last.scalar(Sort::Int)?, site)?
             }
             _ => {
-                return fail(format!(
-                    "`{name}` is recursive, not defined, or a standard operator that is not supported"
-                ));
+                return fail(format!("`{name}` is not defined, or is a standard operator that is not supported"));
             }
         })
     }

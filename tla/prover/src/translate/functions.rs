@@ -5,7 +5,7 @@ use tla_syntax::{Bound, ExceptPath, Expr};
 use super::scope::Local;
 use super::{Scope, Translator};
 use crate::error::{Result, fail};
-use crate::logic::{Sort, Term, and};
+use crate::logic::{Sort, Term, and, or};
 use crate::source::Site;
 use crate::value::{Function, Set, Value};
 
@@ -56,7 +56,7 @@ impl Translator {
             }
         };
         let matches: Vec<_> = entries.into_iter().map(|(key, value)| (argument.equals(key), value)).collect();
-        self.require(site, crate::logic::or(matches.iter().map(|(is_key, _)| *is_key)));
+        self.require(site, or(matches.iter().map(|(is_key, _)| *is_key)));
         let mut possible = matches.into_iter().filter(|(is_key, _)| !is_key.is(false));
         possible.try_fold(Value::Undefined, |rest, (is_key, value)| Value::select(is_key, value, &rest))
     }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use tla_syntax::{Def, Expr};
 
+use crate::error::{Result, fail};
 use crate::source::{Declaration, Site};
 use crate::value::Value;
 
@@ -16,6 +17,8 @@ pub enum Local {
     /// An evaluated name as seen under a prime, where its value would be that of the wrong state.
     Stale,
     Operator(&'static Def, Scope),
+    /// A name of the same LET that is not defined yet.
+    Later,
 }
 
 #[derive(Clone)]
@@ -46,16 +49,16 @@ impl Scope {
         let primed = |local: &Rc<Local>| match &**local {
             Local::Evaluated(_) => Rc::new(Local::Stale),
             Local::Operator(def, scope) => Rc::new(Local::Operator(def, scope.under_prime())),
-            Local::Bound(_) | Local::Stale => local.clone(),
+            Local::Bound(_) | Local::Stale | Local::Later => local.clone(),
         };
         Self { within: self.within, locals: self.locals.iter().map(|(name, local)| (*name, primed(local))).collect() }
     }
 
     /// Returns the scope of an operator's body.
-    pub fn with_arguments(&self, def: &'static Def, arguments: &[Value]) -> crate::error::Result<Self> {
+    pub fn with_arguments(&self, def: &'static Def, arguments: &[Value]) -> Result<Self> {
         if def.params.len() != arguments.len() {
             let (name, expected, given) = (&def.name, def.params.len(), arguments.len());
-            return crate::error::fail(format!("`{name}` takes {expected} arguments, not {given}"));
+            return fail(format!("`{name}` takes {expected} arguments, not {given}"));
         }
         let pairs = def.params.iter().zip(arguments);
         Ok(pairs.fold(self.clone(), |scope, (name, value)| scope.with(&name.name, Local::Evaluated(value.clone()))))

@@ -30,9 +30,12 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
     };
     match of {
         Set::Records(fields) => {
-            let each = fields.iter().map(|(field, of)| {
+            let each = fields.iter().enumerate().map(|(index, (field, of))| {
+                // A field's name may be any string, which must not clash with another symbol or break the query.
+                let is_plain = !field.is_empty() && field.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+                let name = if is_plain { format!("{name}.{field}") } else { format!("{name}${index}") };
                 let new = if is_given { new.field(field)? } else { new };
-                Ok((field.clone(), visit(of, &format!("{name}.{field}"), parameters, new, out)?))
+                Ok((field.clone(), visit(of, &name, parameters, new, out)?))
             });
             Ok(Value::Record(each.collect::<Result<_>>()?))
         }
