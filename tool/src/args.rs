@@ -128,7 +128,7 @@ pub struct Mutants {
     /// With --simulate: the first random seed [default: 1]
     #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, requires = "simulate")]
     pub seed: Option<u64>,
-    /// With --simulate: set each system's first parameter, its size, to N; skips systems without one
+    /// With --simulate: set each system's first parameter to N, and skip systems without one
     #[arg(long, value_name = "N", requires = "simulate")]
     pub processes: Option<usize>,
     /// Print one line of JSON per mutant

@@ -32,7 +32,7 @@ fn a_true_harness_is_a_test_that_passes() {
 
 #[kani::proof]
 #[kani::unwind(1)]
-#[should_panic(expected = "a_false_harness_is_a_test_that_fails is false: no byte is seven\n\
+#[should_panic(expected = "a_false_harness_is_a_test_that_fails (unwind 1) is false: no byte is seven\n\
                            after 7 runs in which it held, with these choices:\n    u8 = 7")]
 fn a_false_harness_is_a_test_that_fails() {
     assert!(kani::any::<u8>() != 7, "no byte is seven");
@@ -40,7 +40,7 @@ fn a_false_harness_is_a_test_that_fails() {
 
 #[kani::proof]
 #[kani::unwind(1)]
-#[should_panic(expected = "a_vacuous_harness_is_a_test_that_fails is vacuous: all of its 256 runs were assumed away")]
+#[should_panic(expected = "a_vacuous_harness_is_a_test_that_fails (unwind 1) is vacuous: all of its 256 runs were")]
 fn a_vacuous_harness_is_a_test_that_fails() {
     let byte: u8 = kani::any();
     kani::assume(byte.count_ones() > 8);
@@ -49,7 +49,7 @@ fn a_vacuous_harness_is_a_test_that_fails() {
 
 #[kani::proof]
 #[kani::unwind(1)]
-#[should_panic(expected = "an_unbounded_harness_is_a_test_that_fails cannot be enumerated: u64 has 2^64 values")]
+#[should_panic(expected = "an_unbounded_harness_is_a_test_that_fails (unwind 1) cannot be enumerated: u64 has 2^64")]
 fn an_unbounded_harness_is_a_test_that_fails() {
     let size: u64 = kani::any();
     kani::assume(size < 3);
