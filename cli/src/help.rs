@@ -85,8 +85,8 @@ Examples:
   synod trace paxos/two_ballots --property \"a recovery\"       a run that reaches this property
   synod trace paxos/two_ballots --mutant promise_not_saved    a mutant's counterexample
   synod trace paxos/lossy --svg lossy.svg                     with a sequence diagram
-  synod trace paxos/lossy --itf lossy.itf.json                with a copy in the Informal Trace Format
-  synod trace paxos/lossy --cover runs                        ITF files that cover every kind of step
+  synod trace paxos/lossy --itf lossy.itf.json                with a copy in ITF
+  synod trace paxos/lossy --cover runs                        ITF files with every kind of step
 
 --mutant needs cargo and a source checkout, unless synod was built with --features mutants. It looks
 in the current directory and its parents, then where synod was built.",

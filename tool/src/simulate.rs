@@ -24,14 +24,14 @@ pub fn run(
         let why = "the number of runs that --events takes is not known in advance";
         return Err(Refusal(format!("--shard {share} requires --runs: {why}; add --runs 1000, for example")));
     }
+    let mut worst = Exit::Fine;
+    // An empty shard still prints its results, because `join` needs those of every shard.
     if let (Some(share), Some(runs)) = (args.sharding.shard, args.runs)
         && args.sharding.part(runs).is_empty()
     {
-        return Err(Refusal(format!(
-            "--shard {share} gets none of the {runs} runs: raise --runs, or use fewer shards"
-        )));
+        out.remark(format_args!("--shard {share} gets none of the {runs} runs: raise --runs, or use fewer shards"));
+        worst = Exit::Incomplete;
     }
-    let mut worst = Exit::Fine;
     let wanted = select::systems(algorithms, &args.names)?;
     if wanted.is_empty() {
         return Err(Refusal("nothing to simulate: the selected algorithms have no systems".to_string()));

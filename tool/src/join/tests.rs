@@ -18,7 +18,8 @@ fn simulated(names: &[&str], runs: u64, seed: u64, sharding: Sharding) -> (Exit,
     let (exit, text, remarks) = Output::of(|out| {
         simulate::run(&args, &samples::algorithms(), &Interrupt::default(), out).expect("it can be simulated")
     });
-    assert_eq!(remarks, "");
+    let is_empty = args.sharding.part(runs).is_empty();
+    assert_eq!((!remarks.is_empty(), exit == Exit::Incomplete), (is_empty, is_empty), "{remarks}");
     (exit, text)
 }
 

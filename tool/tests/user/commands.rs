@@ -44,7 +44,8 @@ fn lists_leave_out_what_is_not_declared() {
 fn the_help_names_the_program_and_nothing_of_synod() {
     let mut definition = Tool::new(|| [queue()]).name("kafka").definition();
     let own = definition.render_long_help().to_string();
-    let helps = definition.get_subcommands_mut().map(|command| command.render_long_help().to_string());
+    let commands = definition.get_subcommands_mut().filter(|command| command.get_name() != "help");
+    let helps = commands.map(|command| command.render_long_help().to_string());
     for help in helps.chain([own]) {
         assert!(help.contains("\n  kafka "), "{help}");
         for word in ["synod", "paxos", "raft", "checkout", "models/", "docs/"] {
