@@ -69,7 +69,7 @@ impl<'a> Direct<'a> {
     /// Finds the steps of a state and returns their number, or `None` if the state needs the general code.
     pub fn plan(&mut self, cells: &mut Interned<'a>, row: &Row) -> Option<usize> {
         let row: &[Word] = row;
-        let (mut standings, mut up, mut liars) = (0_u128, 0_u64, 0_u64);
+        let (mut standings, mut up, mut byzantine) = (0_u128, 0_u64, 0_u64);
         for (id, process) in row[..self.processes].iter().enumerate() {
             if *process == LARGE {
                 return None;
@@ -80,7 +80,7 @@ impl<'a> Direct<'a> {
             }
             standings = standings << 2 | standing as u128;
             up |= u64::from(standing == Standing::Up) << id;
-            liars |= u64::from(standing == Standing::Byzantine) << id;
+            byzantine |= u64::from(standing == Standing::Byzantine) << id;
         }
         let history = Some(row[self.processes]).filter(|history| *history != LARGE)?;
         let spent = self.load(row)?;
@@ -93,7 +93,7 @@ impl<'a> Direct<'a> {
             self.plan_list(cells, row, context);
         }
         for (id, process) in row[..self.processes].iter().enumerate() {
-            if liars >> id & 1 == 0 {
+            if byzantine >> id & 1 == 0 {
                 self.add(cells, row, context, (Owner::Process(id), *process), 0);
                 continue;
             }
