@@ -42,7 +42,7 @@ fn environments(actor: &Epochs, askers: usize) -> Vec<Toy> {
     let retransmitting = |network| Epochs { retransmits: true, ..actor.clone() }.system(askers).network(network);
     let (perfect, lossy) = (Network::unordered, || Network::unordered().loss(Limit::Unlimited));
     let (n, all) = (actor.processes, || Faults::at_most(1));
-    let lies = move |liar: Id| Vec::from_iter(synod::event::others(n, liar).map(|to| (to, (1, 1))));
+    let lies = move |sender: Id| Vec::from_iter(synod::event::others(n, sender).map(|to| (to, (1, 1))));
     vec![
         on(perfect()),
         on(perfect().loss(1)),

@@ -311,7 +311,7 @@ fn default_runs_with_every_kind_of_fault_and_timing_are_runs_of_the_system() {
             system.clone().crash_stop(1).firings(3),
             system.clone().network(network.clone().loss(any)).crash_recovery(Faults::at_most(3).at_once(1)),
             system.clone().omission(Faults::at_most(2).among([1])),
-            system.byzantine(1, |liar| vec![(Id::from(1 - usize::from(liar)), 1)]),
+            system.byzantine(1, |sender| vec![(Id::from(1 - usize::from(sender)), 1)]),
         ] {
             let simulation = Simulation::new(system).expect("it can be simulated");
             for seed in seeds.by_ref().take(4) {

@@ -34,7 +34,6 @@ fn a_view_change_that_adopts_the_longest_log_loses_an_operation() {
 }
 
 #[test]
-#[ignore = "takes too long in a debug build"]
 fn the_bugs_are_found_with_five_replicas() {
     finds(kafka::system(Cut::Watermark, 5, 1, 1, 1), KEPT, 8..=50, 3, 100_000);
     finds(kafka::system(Cut::Kip101, 5, 2, 2, 0), SAME, 10..=50, 3, 100_000);

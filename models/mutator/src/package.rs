@@ -59,7 +59,8 @@ impl Package {
             workspace.target_directory = target_directory.to_path_buf();
             profile = if name == "debug" { "dev".into() } else { name.to_string_lossy().into_owned() };
         }
-        let libraries = workspace.linked().into_iter().filter_map(|it| Some((it, workspace.packages[it].library()?)));
+        let libraries =
+            workspace.linked().into_iter().filter_map(|it| Some((it, workspace.packages[it].lib_target()?)));
         let (mut sources, mut crates) = (Vec::<Source>::new(), Vec::new());
         for (index, target) in libraries.chain([(0, &workspace.executable)]) {
             let package = &workspace.packages[index];

@@ -48,7 +48,7 @@ impl Local {
         self.manifest_path.parent().unwrap_or(&self.manifest_path)
     }
 
-    pub fn library(&self) -> Option<&Target> {
+    pub fn lib_target(&self) -> Option<&Target> {
         self.targets.iter().find(|target| target.kind.iter().any(|kind| kind == "lib" || kind == "rlib"))
     }
 

@@ -35,7 +35,7 @@ pub fn sender_crashes<A: BroadcastActor>(system: System<A, Deliveries>, senders:
 /// Requires a run in which a process delivers a relayed message, while the copies from at least `stopped` crashed
 /// processes, including the sender, are still in flight to it.
 pub fn relays<A: RelayActor>(system: System<A, Deliveries>, stopped: usize) -> System<A, Deliveries> {
-    system.sometimes("a relay stands in for who has stopped").everything(move |view: View<'_, A, Deliveries>| {
+    system.sometimes("a relay replaces a crashed sender").everything(move |view: View<'_, A, Deliveries>| {
         view.messages.iter().any(|awaited| {
             let (to, message) = (awaited.to, &awaited.message);
             let copies = view.messages.iter().filter(|copy| copy.to == to && copy.message == *message);
@@ -72,7 +72,7 @@ pub fn sender_waits<A: BroadcastActor>(system: System<A, Deliveries>) -> System<
 /// Requires a run in which a process crashes after delivering a message that a correct process has yet to deliver. This
 /// is the case that uniform agreement covers.
 pub fn crash_after_delivery<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    system.sometimes("who has delivered stops before all others have").history(|d: &Deliveries| {
+    system.sometimes("a process delivers and crashes before others do").history(|d: &Deliveries| {
         let of_the_stopped = d.crashed.iter().flat_map(|process| d.by(process).keys());
         of_the_stopped.into_iter().any(|message| d.correct().any(|process| !d.by(process).contains_key(message)))
     })

@@ -127,7 +127,7 @@ mod tests {
     use synod::consistency::{Answer, Call, Linearizable, Register, Regular, Safe};
     use tla_eval::{Evaluator, Spec};
 
-    /// Compares a judge with a predicate on all histories of three processes that have up to so many further events.
+    /// Compares a checker with a predicate on all histories of three processes, up to a number of further events.
     /// Returns how many both refuse.
     fn compare(judge: &impl RegisterChecker, holds: &dyn Fn(&History) -> bool, history: &History, events: u8) -> u64 {
         assert_eq!(judge.is_satisfied(), holds(history), "{history:?}");

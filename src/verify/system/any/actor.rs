@@ -143,7 +143,7 @@ pub(super) fn of_any_actors<A: Module, H: Data>(system: &System<A, H>) -> System
         .map(|obituary| -> Obituaries<Value> { Arc::new(move |stopped| any(obituary(stopped))) });
     let lies = system.lies.clone().map(|lies| -> Lies<Value> {
         let erased = |lie: EnvelopeOf<A>| Envelope { from: lie.from, to: lie.to, message: any(lie.message) };
-        Arc::new(move |liar| lies(liar).into_iter().map(erased).collect())
+        Arc::new(move |sender| lies(sender).into_iter().map(erased).collect())
     });
     let quotable =
         system.quotable.clone().map(|was_said| -> Arc<dyn Fn(&Value, &Envelope<Value>) -> bool + Send + Sync> {
