@@ -15,6 +15,28 @@ impl<A: Module, H: Data> System<A, H> {
         Claim::new(self, name, Some(Kind::Always))
     }
 
+    /// Adds the invariant "the durable state is saved": `is_saved` holds for the state and the storage of every running
+    /// process. The storage is `None` before the first save.
+    ///
+    /// The invariant detects a missing save in the step that omits it, so the system needs no crash.
+    ///
+    /// ```
+    /// # use synod::check::check;
+    /// # use synod::consensus::{Propose, paxos::Paxos};
+    /// # use synod::quorum::Majority;
+    /// # use synod::system::{Script, System};
+    /// let system = System::new(vec![Paxos::<u8, _>::new(Majority::new(2)); 2])
+    ///     .script(0, Script::at_any_time([Propose(7)]))
+    ///     .firings(0)
+    ///     .durable(|state, saved| state.acceptor == saved.cloned().unwrap_or_default());
+    /// check(&system).verified();
+    /// ```
+    pub fn durable(self, is_saved: impl Fn(&A::State, Option<&A::Storage>) -> bool + Send + Sync + 'static) -> Self {
+        self.always("the durable state is saved").processes(move |processes| {
+            processes.states().all(|(id, state)| is_saved(state, processes.get(id).storage.as_ref()))
+        })
+    }
+
     /// Adds a reachability property: some reachable state must satisfy the condition. Use it to show that other
     /// properties are not vacuous.
     pub fn sometimes(self, name: &'static str) -> Claim<A, H> {
