@@ -195,7 +195,7 @@ fn cluster(scripts: &[&[Operation]], dynamo: Dynamo<u8, Cart>) -> Cluster {
 
 /// Like [`cluster`], with other settings for each node.
 fn mixed(scripts: &[&[Operation]], dynamo: impl Fn(usize) -> Dynamo<u8, Cart>) -> Cluster {
-    scripted(scripts, |id| Node { dynamo: dynamo(id), keeps_log: false }).durable()
+    scripted(scripts, |id| Node { dynamo: dynamo(id), keeps_log: false }).without_lost_writes()
 }
 
 fn scripted(scripts: &[&[Operation]], node: impl Fn(usize) -> Node) -> Cluster {

@@ -94,7 +94,7 @@ fn surviving(processes: Processes<'_, Node>) -> Writes {
 /// The properties, as methods of a system.
 pub trait Properties {
     /// Only a write that has seen an acknowledged write replaces it, and every request gets a response.
-    fn durable(self) -> Self;
+    fn without_lost_writes(self) -> Self;
     /// A read sees every write that was acknowledged before it began.
     fn fresh(self) -> Self;
     /// A read returns no value whose replacement was acknowledged before it began.
@@ -110,7 +110,7 @@ pub trait Properties {
 }
 
 impl Properties for Cluster {
-    fn durable(self) -> Self {
+    fn without_lost_writes(self) -> Self {
         self.always("no acknowledged write is lost")
             .everything(|view| {
                 view.history.acknowledged.is_subset(&(&surviving(view.processes) | &view.history.replaced))
