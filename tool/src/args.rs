@@ -104,17 +104,19 @@ A mutant is caught if its property is violated first, with the pinned number of 
 if it has them. To see the run: synod trace NAME/SYSTEM --mutant MUTANT
 
 --generated mutates the source automatically: it makes a condition always true or false, shifts a
-comparison by one, deletes a statement or swaps two arguments. It then checks the algorithm's
-systems, except slow ones. Each mutant has one of these outcomes:
+comparison by one, deletes a statement, swaps two arguments or min and max, or reads the wrong
+variable or field. It then checks the algorithm's systems, except slow ones. Each mutant has one of
+these outcomes:
 
   caught     a property is violated, which is the goal
-  counted    only a state count differs from that of the original code
-  tested     no system detects it, but one of the algorithm's unit tests does
+  tested     no property detects it, but one of the algorithm's unit tests does
   harmless   harmless.txt explains why it may survive
   open       harmless.txt describes the check that would detect it
-  missed     nothing detects it: a system or property is missing, and the exit code is 1
+  counted    only a state count differs from that of the original code
+  missed     nothing detects it
 
-The exit code is also 1 if harmless.txt lists a mutant that is caught or does not exist.")]
+The exit code is 1 if a mutant is counted or missed, because a system or property is missing. It is
+also 1 if harmless.txt lists a mutant that is caught or does not exist.")]
 pub struct Mutants {
     /// Algorithms or mutants, or what --generated mutates [default: all]
     #[arg(value_name = "NAME[/MUTANT]", value_parser = former::renamed)]
@@ -122,6 +124,9 @@ pub struct Mutants {
     /// Generate mutants from the source and report survivors
     #[arg(long, conflicts_with_all = ["max_memory", "max_depth", "max_time"])]
     pub generated: bool,
+    /// With --generated: skip the mutants that an earlier run has detected
+    #[arg(long, requires = "generated")]
+    pub iterate: bool,
     /// Simulate the safety mutants instead, for --max-time each [default: 10s]
     #[arg(long, conflicts_with_all = ["generated", "threads", "max_states", "max_memory", "max_steps", "max_depth"])]
     pub simulate: bool,

@@ -4,8 +4,10 @@
 //! only nodes read. A `while` condition is never replaced with `true`, because it takes no search to see that such a
 //! loop never ends.
 
+use crate::declarations::Declarations;
 use crate::modules::{Source, has_tests_alone, one_line};
 use crate::signatures::Signatures;
+use crate::substitute::{Substitution, substitutions};
 use std::collections::BTreeSet;
 use std::ops::Range;
 use syn::punctuated::Punctuated;
@@ -13,8 +15,8 @@ use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 use syn::{
     AngleBracketedGenericArguments, BinOp, Block, Expr, ExprBinary, ExprCall, ExprForLoop, ExprIf, ExprLoop,
-    ExprMethodCall, ExprRepeat, ExprWhile, ImplItemConst, ImplItemFn, ItemConst, ItemFn, ItemImpl, ItemMod, ItemStatic,
-    Lit, Local, PatGuard, ReturnType, Signature, Stmt, Token, TraitItemFn, Type, Variant,
+    ExprMethodCall, ExprRepeat, ExprWhile, Ident, ImplItemConst, ImplItemFn, ItemConst, ItemFn, ItemImpl, ItemMod,
+    ItemStatic, Lit, Local, PatGuard, ReturnType, Signature, Stmt, Token, TraitItemFn, Type, Variant,
 };
 
 /// A mutation of a file.
@@ -46,6 +48,8 @@ pub enum Shape {
     Chain,
     /// An expression that produces a value.
     Expression,
+    /// A variable that initializes the field of the same name: `Vote { term }`.
+    Shorthand,
 }
 
 /// What these methods are given says yes or no.
@@ -65,13 +69,14 @@ const ASKING: [&str; 12] = [
 ];
 
 /// Returns the mutations of a file in source order.
-pub fn errors(source: &Source, signatures: &Signatures) -> Vec<Found> {
+pub fn errors(source: &Source, signatures: &Signatures, declarations: &Declarations) -> Vec<Found> {
     if source.is_for_tests {
         return Vec::new();
     }
     let mut finder = Finder {
         text: &source.text,
         signatures,
+        declarations,
         owner: None,
         function: String::new(),
         found: Vec::new(),
@@ -86,6 +91,7 @@ pub fn errors(source: &Source, signatures: &Signatures) -> Vec<Found> {
 struct Finder<'a> {
     text: &'a str,
     signatures: &'a Signatures,
+    declarations: &'a Declarations,
     /// The type whose methods are read.
     owner: Option<String>,
     function: String,
@@ -198,6 +204,18 @@ impl<'a> Finder<'a> {
         }
     }
 
+    /// Replaces a call of `min` with one of `max`, and the reverse. `name` is the called function or method.
+    fn opposite(&mut self, call: &impl Spanned, name: &Ident) {
+        let opposite = match name.to_string().as_str() {
+            name @ ("min" | "min_by" | "min_by_key") => name.replace("min", "max"),
+            name @ ("max" | "max_by" | "max_by_key") => name.replace("max", "min"),
+            _ => return,
+        };
+        let (whole, name) = (call.span().byte_range(), name.span().byte_range());
+        let with = [&self.text[whole.start..name.start], &opposite, &self.text[name.end..whole.end]].concat();
+        self.replace(call, &with, false);
+    }
+
     fn function(&mut self, signature: &Signature, block: &Block, visit: impl FnOnce(&mut Self)) {
         if signature.constness.is_some() {
             return;
@@ -212,6 +230,8 @@ impl<'a> Finder<'a> {
             _ => {}
         }
         visit(self);
+        let found = substitutions(self.text, self.declarations, self.owner.as_deref(), (signature, block));
+        found.into_iter().for_each(|Substitution { read, shape, with, change }| self.add(read, shape, with, change));
         self.function = outer;
     }
 }
@@ -225,7 +245,7 @@ fn binds(condition: &Expr) -> bool {
     }
 }
 
-fn is_assignment(op: &BinOp) -> bool {
+pub fn is_assignment(op: &BinOp) -> bool {
     matches!(op, BinOp::AddAssign(_) | BinOp::SubAssign(_) | BinOp::MulAssign(_) | BinOp::DivAssign(_))
         || matches!(op, BinOp::BitOrAssign(_) | BinOp::BitAndAssign(_) | BinOp::BitXorAssign(_) | BinOp::RemAssign(_))
 }
@@ -392,6 +412,7 @@ impl<'ast> Visit<'ast> for Finder<'_> {
             && let Some(name) = function.path.segments.last()
         {
             self.exchange(call, &name.ident.to_string(), &call.args);
+            self.opposite(call, &name.ident);
         }
         visit::visit_expr_call(self, call);
     }
@@ -399,6 +420,7 @@ impl<'ast> Visit<'ast> for Finder<'_> {
     fn visit_expr_method_call(&mut self, call: &'ast ExprMethodCall) {
         let method = call.method.to_string();
         self.exchange(call, &method, &call.args);
+        self.opposite(call, &call.method);
         match call.args.first() {
             Some(Expr::Closure(closure)) if ASKING.contains(&method.as_str()) => match &*closure.body {
                 Expr::Block(_) => {}
@@ -436,7 +458,10 @@ mod tests {
     fn found(text: &str) -> Vec<(String, String)> {
         let source = Source::parse(PathBuf::new(), text).expect("it is Rust");
         let signatures = Signatures::of(std::slice::from_ref(&source));
-        errors(&source, &signatures).into_iter().map(|found| (found.function, found.change)).collect()
+        errors(&source, &signatures, &Declarations::default())
+            .into_iter()
+            .map(|found| (found.function, found.change))
+            .collect()
     }
 
     /// What can go wrong in a function with this body.
@@ -498,6 +523,14 @@ mod tests {
         assert_changes("let x = y.len() - 1;", vec!["replace y.len() - 1 with y.len()"]);
         assert_changes("let x = y.checked_add(1);", vec!["replace y.checked_add(1) with y.checked_add(0)"]);
         assert_changes("let x = y + 2 * z;", vec![]);
+    }
+
+    #[test]
+    fn minimum_and_maximum_are_swapped() {
+        assert_changes("let x = min.max(y);", vec!["replace min.max(y) with min.min(y)"]);
+        assert_changes("let x = cmp::min(y, z);", vec!["replace cmp::min(y, z) with cmp::max(y, z)"]);
+        assert_changes("let x = y.min_by_key(g);", vec!["replace y.min_by_key(g) with y.max_by_key(g)"]);
+        assert_changes("let x = y.minutes();", vec![]);
     }
 
     #[test]

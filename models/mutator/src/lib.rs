@@ -9,6 +9,7 @@
 //! mutated and how the copy is compiled; [`Package`] is the host for the running program's own Cargo package.
 
 mod compile;
+mod declarations;
 mod find;
 mod manifest;
 mod mirror;
@@ -19,6 +20,7 @@ mod package;
 mod program;
 mod signatures;
 mod splice;
+mod substitute;
 pub mod switch;
 mod workspace;
 

@@ -1,6 +1,7 @@
 //! All mutants of some files, with their numbers and names, and whether each compiles.
 
 use crate::compile::Complaint;
+use crate::declarations::Declarations;
 use crate::find::{self, Found, Shape};
 use crate::mirror::normalize;
 use crate::modules::Source;
@@ -41,8 +42,10 @@ pub struct Mutants<'a> {
 impl<'a> Mutants<'a> {
     /// Finds the mutants of `sources`.
     pub fn of(sources: &'a [Source]) -> Result<Self, String> {
-        let signatures = Signatures::of(sources);
-        let in_file = |(index, source)| find::errors(source, &signatures).into_iter().map(move |found| (index, found));
+        let (signatures, declarations) = (Signatures::of(sources), Declarations::of(sources));
+        let in_file = |(index, source)| {
+            find::errors(source, &signatures, &declarations).into_iter().map(move |found| (index, found))
+        };
         let found: Vec<_> = sources.iter().enumerate().flat_map(in_file).collect();
         if found.len() >= switch::LIMIT {
             let (count, limit) = (found.len(), switch::LIMIT - 1);

@@ -70,7 +70,11 @@ impl<'a> Writer<'a> {
                     self.write(inner.clone(), places);
                     self.alternative(&place[0], " && !erring::comes_to(", ")");
                 }
-                Shape::Expression => {
+                Shape::Expression | Shape::Shorthand => {
+                    if *shape == Shape::Shorthand {
+                        self.take(inner.clone());
+                        self.put(": ");
+                    }
                     self.put("(");
                     for alternative in place {
                         let asks = if alternative.is_question { "makes" } else { "comes_to" };

@@ -1,6 +1,7 @@
 //! `mutants --generated`: mutation testing. Generates mutants from the source, and reports those that no system
 //! detects.
 
+mod detected;
 mod harmless;
 mod process;
 mod report;
@@ -15,6 +16,7 @@ use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
 use crate::output::{self, Output};
 use crate::{args, catalog};
+use detected::Detected;
 use harmless::Harmless;
 use report::Report;
 use run::Runner;
@@ -75,10 +77,20 @@ fn mutate(
     let shard = program.mutants.iter().filter(|mutant| args.sharding.has(mutant.number as usize - 1));
     let (viable, unviable): (Vec<_>, Vec<_>) = shard.partition(|mutant| mutant.viable);
     unviable.iter().for_each(|mutant| report.add(mutant, None, out));
+    let mut detected = Detected::read(&target.host.directory());
+    let mut pending = Vec::new();
+    for mutant in viable {
+        // A listed mutant runs again, because its entry must be removed if it is caught.
+        match detected.outcome(mutant).filter(|_| args.iterate && !harmless.reasons.contains_key(&mutant.name)) {
+            Some(outcome) => report.add(mutant, Some(outcome.clone()), out),
+            None => pending.push(mutant),
+        }
+    }
     let threads = args.effort.threads.or_else(|| available_parallelism().ok()).map_or(1, NonZeroUsize::get);
-    let finished = runner.run_all(&viable, threads, |mutant, outcome| {
+    let finished = runner.run_all(&pending, threads, |mutant, outcome| {
         // An interrupt kills the running mutants, so their outcomes mean nothing.
         if !interrupt.has_come() {
+            detected.record(mutant, &outcome);
             report.add(mutant, Some(outcome), out);
         }
         !interrupt.has_come() && out.is_read()

@@ -93,7 +93,8 @@ impl<'a> Report<'a> {
         if !self.json {
             out.line(format_args!("{}: {}", self.name, self.summary()));
         }
-        if self.counts.contains_key(&Standing::Missed) || !stale.is_empty() { Exit::NotSo } else { Exit::Fine }
+        let survives = [Standing::Counted, Standing::Missed].iter().any(|it| self.counts.contains_key(it));
+        if survives || !stale.is_empty() { Exit::NotSo } else { Exit::Fine }
     }
 
     /// Returns the entries that the harmless list should not have, each with the cause.
@@ -169,6 +170,16 @@ mod tests {
         let gone = "that no longer exists";
         assert_eq!(report.stale(), [("caught", "that is caught"), ("gone", gone), ("unviable", gone)]);
         assert_eq!(Output::of(|out| report.finish(out)).0, Exit::NotSo);
+    }
+
+    #[test]
+    fn a_changed_state_count_alone_fails_the_run() {
+        let (mutants, harmless) = ([mutant("a.rs: f: leave out g()", true)], Harmless::default());
+        for (outcome, exit) in [(Outcome::Counted(seen()), Exit::NotSo), (Outcome::Tested(seen()), Exit::Fine)] {
+            let mut report = Report::new("flood", false, &mutants, &harmless);
+            Output::of(|out| report.add(&mutants[0], Some(outcome), out));
+            assert_eq!(Output::of(|out| report.finish(out)).0, exit);
+        }
     }
 
     #[test]

@@ -3,6 +3,7 @@
 use super::process::{self, Ended, Limits};
 use super::search::{self, Finding, GRACE, JOB, Job};
 use crate::interrupt::Interrupt;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 use std::process::Command;
@@ -16,13 +17,13 @@ use synod_mutator::{Executable, Mutation, Program, switch};
 const ADDRESS_SPACE: u64 = 2 << 30;
 
 /// What detects a mutant.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub enum Outcome {
     /// A property: it is violated, or its expected violation has disappeared.
     Caught(Seen),
-    /// No property, but a system has a different number of states.
+    /// No property or test, but a system has a different number of states.
     Counted(Seen),
-    /// No system, but a unit test.
+    /// No property, but a unit test.
     Tested(Seen),
     /// Nothing.
     Missed,
@@ -31,7 +32,7 @@ pub enum Outcome {
 }
 
 /// Where a mutant was detected, and how.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Seen {
     pub system: Option<String>,
     pub why: String,
@@ -45,14 +46,23 @@ struct Surveyed {
     reached: BTreeSet<u32>,
 }
 
+/// A unit test that has passed without a mutant.
+struct Test<'a> {
+    executable: &'a Executable,
+    name: String,
+    time: Duration,
+    /// The mutants that would change its behavior.
+    reached: BTreeSet<u32>,
+}
+
 /// Runs a program's mutants in its systems and tests.
 pub struct Runner<'a> {
     program: &'a Program,
     interrupt: &'a Interrupt,
     /// From the smallest to the largest.
     systems: Vec<Surveyed>,
-    /// Each with the time that it takes without a mutant.
-    tests: Vec<(&'a Executable, Duration)>,
+    /// From the fastest to the slowest.
+    tests: Vec<Test<'a>>,
 }
 
 impl<'a> Runner<'a> {
@@ -64,7 +74,7 @@ impl<'a> Runner<'a> {
     pub fn survey(&mut self, label: &str, job: Job) -> Result<Finding, String> {
         let (finding, output) = self.search(0, &job, Limits::default())?;
         if let Finding::Expected(baseline) = finding {
-            let reached = output.lines().filter_map(|line| line.strip_prefix(switch::REACHED)?.parse().ok()).collect();
+            let reached = reached(&output);
             let job = Job { threads: Some(NonZeroUsize::MIN), baseline: Some(baseline), ..job };
             self.systems.push(Surveyed { label: label.to_string(), job, reached });
             self.systems.sort_by_key(|system| system.job.baseline.map(|baseline| baseline.states));
@@ -76,15 +86,24 @@ impl<'a> Runner<'a> {
         !self.systems.is_empty()
     }
 
-    /// Runs the unit tests without a mutant, and returns the first failure.
+    /// Runs each unit test without a mutant, and returns the first failure.
     pub fn survey_tests(&mut self) -> Result<Option<String>, String> {
-        for tests in self.program.tests.iter().flatten() {
-            let started = Instant::now();
-            if let Some(failure) = self.test(None, tests, None)? {
-                return Ok(Some(failure));
+        for executable in self.program.tests.iter().flatten() {
+            let list = self.run_tests(executable, &["--list", "--format=terse"], 0, None)?;
+            let Some(Ended { success: true, output: list }) = list else {
+                return Ok(Some("the tests cannot be listed".to_string()));
+            };
+            for name in list.lines().filter_map(|line| line.strip_suffix(": test")) {
+                let started = Instant::now();
+                let Some(Ended { success: true, output }) = self.run_tests(executable, &["--exact", name], 0, None)?
+                else {
+                    return Ok(Some(format!("the test {name} fails")));
+                };
+                let (name, time, reached) = (name.to_string(), started.elapsed(), reached(&output));
+                self.tests.push(Test { executable, name, time, reached });
             }
-            self.tests.push((tests, started.elapsed()));
         }
+        self.tests.sort_by_key(|test| test.time);
         Ok(None)
     }
 
@@ -100,19 +119,20 @@ impl<'a> Runner<'a> {
         })
     }
 
-    /// Returns the first test that fails with this mutant.
-    fn test(&self, number: Option<u32>, tests: &Executable, time: Option<Duration>) -> Result<Option<String>, String> {
+    fn run_tests(
+        &self,
+        tests: &Executable,
+        arguments: &[&str],
+        number: u32,
+        time: Option<Duration>,
+    ) -> Result<Option<Ended>, String> {
         let mut command = Command::new(&tests.path);
-        command.args(["--quiet", "--test-threads=1"]).current_dir(&tests.package).env_remove(switch::VARIABLE);
-        command.envs(number.map(|number| (switch::VARIABLE, number.to_string())));
-        command.env("CARGO_MANIFEST_DIR", &tests.package);
-        Ok(match process::run(&mut command, Limits { time, memory: Some(2 * ADDRESS_SPACE) }, self.interrupt)? {
-            Some(Ended { success, output }) => (!success).then(|| first_failure(&output)),
-            None => Some("the tests do not end".to_string()),
-        })
+        command.args(arguments).arg("--test-threads=1").current_dir(&tests.package);
+        command.env(switch::VARIABLE, number.to_string()).env("CARGO_MANIFEST_DIR", &tests.package);
+        process::run(&mut command, Limits { time, memory: Some(2 * ADDRESS_SPACE) }, self.interrupt)
     }
 
-    /// Searches the systems that a mutant affects until one catches it. If none detects it, runs the unit tests.
+    /// Searches the systems that a mutant affects until one catches it, and then runs the tests that it affects.
     fn run(&self, number: u32) -> Result<Outcome, String> {
         let (mut counted, mut outcome) = (None, Outcome::Unmet);
         for Surveyed { label, job, .. } in self.systems.iter().filter(|system| system.reached.contains(&number)) {
@@ -126,15 +146,15 @@ impl<'a> Runner<'a> {
                 Finding::Expected(_) => outcome = Outcome::Missed,
             }
         }
-        if let Some(seen) = counted {
-            return Ok(Outcome::Counted(seen));
+        for Test { executable, name, time, .. } in self.tests.iter().filter(|test| test.reached.contains(&number)) {
+            let why = match self.run_tests(executable, &["--exact", name], number, Some(search::time_limit(*time)))? {
+                Some(Ended { success: true, .. }) => continue,
+                Some(_) => format!("the test {name} fails"),
+                None => format!("the test {name} does not end"),
+            };
+            return Ok(Outcome::Tested(Seen { system: None, why }));
         }
-        for (tests, time) in &self.tests {
-            if let Some(why) = self.test(Some(number), tests, Some(search::time_limit(*time) + GRACE))? {
-                return Ok(Outcome::Tested(Seen { system: None, why }));
-            }
-        }
-        Ok(outcome)
+        Ok(counted.map_or(outcome, Outcome::Counted))
     }
 
     /// Runs `mutants` on `threads` threads, and reports their outcomes in order until `report` returns `false`.
@@ -177,22 +197,7 @@ impl<'a> Runner<'a> {
     }
 }
 
-/// Names the first test in the list of failures that ends the output.
-fn first_failure(output: &str) -> String {
-    let names = output.rsplit_once("failures:\n").map_or("", |(_, names)| names);
-    let name = names.lines().next().map_or("", str::trim);
-    if name.is_empty() { "the tests crash".to_string() } else { format!("the test {name} fails") }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_first_test_that_fails_is_named() {
-        let output = "running 3 tests\n.FF\nfailures:\n\n---- a::b stdout ----\n\
-                      failures:\n    a::b\n    a::c\n\ntest result: FAILED.";
-        assert_eq!(first_failure(output), "the test a::b fails");
-        assert_eq!(first_failure("running 3 tests\n."), "the tests crash");
-    }
+/// Returns the mutants that would have changed the run with this output.
+fn reached(output: &str) -> BTreeSet<u32> {
+    output.lines().filter_map(|line| line.strip_prefix(switch::REACHED)?.parse().ok()).collect()
 }

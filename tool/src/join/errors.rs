@@ -53,7 +53,7 @@ pub fn tell(lines: &[Line], out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
     let errors = || algorithms.values().flat_map(BTreeMap::values);
     errors().for_each(|(line, _)| out.line(&line.text));
-    Ok(if errors().any(|(_, made)| made.outcome == "missed") { Exit::NotSo } else { Exit::Fine })
+    Ok(if errors().any(|(_, made)| ["counted", "missed"].contains(&&*made.outcome)) { Exit::NotSo } else { Exit::Fine })
 }
 
 #[cfg(test)]
@@ -83,6 +83,7 @@ mod tests {
         assert_eq!((exit, text), (Exit::NotSo, format!("{one}\n{two}\n{three}\n")));
         assert_eq!(remarks, "synod: uniform: the input has no total, so mutants after number 3 may be missing\n");
         assert_eq!(joined(&[one]).map(|(exit, ..)| exit), Ok(Exit::Fine));
+        assert_eq!(joined(&[line(1, "counted", "")]).map(|(exit, ..)| exit), Ok(Exit::NotSo));
     }
 
     #[test]
