@@ -31,11 +31,14 @@ pub fn substitutions<'ast>(
     owner: Option<&str>,
     (signature, body): (&'ast Signature, &'ast Block),
 ) -> Vec<Substitution<'ast>> {
-    let mut finder = Finder { text, declarations, owner, scope: Vec::new(), found: Vec::new() };
+    let mut finder = Finder { text, declarations, owner, sender: None, scope: Vec::new(), found: Vec::new() };
     for input in &signature.inputs {
         if let syn::FnArg::Typed(typed) = input {
             finder.bind(&typed.pat, Some(finder.text(&typed.ty)));
         }
+    }
+    if let (true, Some(syn::FnArg::Typed(sender))) = (signature.ident == "on_msg", signature.inputs.iter().nth(3)) {
+        finder.sender = Some(finder.text(&sender.pat));
     }
     finder.visit_block(body);
     finder.found
@@ -45,6 +48,8 @@ struct Finder<'a, 'ast> {
     text: &'a str,
     declarations: &'a Declarations,
     owner: Option<&'a str>,
+    /// The parameter of `on_msg` that holds the sender.
+    sender: Option<String>,
     /// The variables in the order of their declarations, each with its type if that is known.
     scope: Vec<(String, Option<String>)>,
     found: Vec<Substitution<'ast>>,
@@ -189,7 +194,13 @@ impl<'ast> Visit<'ast> for Finder<'_, 'ast> {
     }
 
     fn visit_arm(&mut self, arm: &'ast Arm) {
-        self.scoped(|finder| visit::visit_arm(finder, arm));
+        self.scoped(|finder| {
+            // The sender of a request is the process itself, so swapping the two would change nothing.
+            if finder.text(&arm.pat).starts_with("Event::Request") {
+                finder.scope.extend(finder.sender.clone().map(|sender| (sender, None)));
+            }
+            visit::visit_arm(finder, arm);
+        });
     }
 
     fn visit_expr_closure(&mut self, closure: &'ast ExprClosure) {
@@ -279,6 +290,13 @@ mod tests {
             ["s.commit with s.applied in s.commit * p.commit", "p.commit with p.next in s.commit * p.commit"];
         assert_eq!(changes("fn f(s: &mut Cow<State>, p: Peer) { g(s.commit * p.commit, s.term, &s.log); }"), expected);
         assert_eq!(changes("fn f() { g(h().commit); }"), [""; 0]);
+    }
+
+    #[test]
+    fn the_sender_of_a_request_is_not_swapped_with_its_receiver() {
+        let arms = "Event::Request(_) => g(id, from), Event::Wire(_) => h(id)";
+        let handler = format!("fn on_msg(&self, id: Id, s: State, from: Id) {{ match event {{ {arms} }} }}");
+        assert_eq!(changes(&handler), ["id with from in h(id)"]);
     }
 
     #[test]
