@@ -109,7 +109,7 @@ variable or field. It then checks the algorithm's systems, except slow ones. Eac
 these outcomes:
 
   caught     a property is violated, which is the goal
-  tested     no property detects it, but one of the algorithm's unit tests does
+  tested     a unit test fails, and no system of up to 10,000 states catches it
   harmless   harmless.txt explains why it may survive
   open       harmless.txt describes the check that would detect it
   counted    only a state count differs from that of the original code

@@ -16,6 +16,9 @@ use synod_mutator::{Executable, Mutation, Program, switch};
 /// The address space of a mutated program, in addition to the memory of its search.
 const ADDRESS_SPACE: u64 = 2 << 30;
 
+/// Systems with more states are searched only after the unit tests, which are faster.
+const SMALL: u64 = 10_000;
+
 /// What detects a mutant.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub enum Outcome {
@@ -23,7 +26,7 @@ pub enum Outcome {
     Caught(Seen),
     /// No property or test, but a system has a different number of states.
     Counted(Seen),
-    /// No property, but a unit test.
+    /// No property of a small system, but a unit test.
     Tested(Seen),
     /// Nothing.
     Missed,
@@ -132,29 +135,46 @@ impl<'a> Runner<'a> {
         process::run(&mut command, Limits { time, memory: Some(2 * ADDRESS_SPACE) }, self.interrupt)
     }
 
-    /// Searches the systems that a mutant affects until one catches it, and then runs the tests that it affects.
+    /// Tries the checks that a mutant affects until one detects it: small systems, unit tests, and large systems.
     fn run(&self, number: u32) -> Result<Outcome, String> {
-        let (mut counted, mut outcome) = (None, Outcome::Unmet);
-        for Surveyed { label, job, .. } in self.systems.iter().filter(|system| system.reached.contains(&number)) {
+        let systems = self.systems.iter().filter(|system| system.reached.contains(&number));
+        let (small, large) = systems.partition(|system| system.job.baseline.is_some_and(|it| it.states <= SMALL));
+        let outcome = self.search_all(number, small, Outcome::Unmet)?;
+        if let Outcome::Caught(_) = outcome {
+            return Ok(outcome);
+        }
+        match self.first_failure(number)? {
+            Some(why) => Ok(Outcome::Tested(Seen { system: None, why })),
+            None => self.search_all(number, large, outcome),
+        }
+    }
+
+    /// Searches `systems` until one catches the mutant. `outcome` is that of the earlier searches.
+    fn search_all(&self, number: u32, systems: Vec<&Surveyed>, mut outcome: Outcome) -> Result<Outcome, String> {
+        for Surveyed { label, job, .. } in systems {
             let time = job.baseline.map(|baseline| baseline.max_time() + GRACE);
             let memory = job.baseline.map(|baseline| baseline.max_memory() + ADDRESS_SPACE);
             let seen = |why: &str| Seen { system: Some(label.clone()), why: why.to_string() };
-            match self.search(number, job, Limits { time, memory })?.0 {
-                Finding::Caught(why) => return Ok(Outcome::Caught(seen(&why))),
-                Finding::Counted(why) => counted = counted.or(Some(seen(&why))),
-                Finding::Incomplete => counted = counted.or(Some(seen("the search exceeded its limits"))),
-                Finding::Expected(_) => outcome = Outcome::Missed,
+            outcome = match (self.search(number, job, Limits { time, memory })?.0, outcome) {
+                (Finding::Caught(why), _) => return Ok(Outcome::Caught(seen(&why))),
+                (_, counted @ Outcome::Counted(_)) => counted,
+                (Finding::Counted(why), _) => Outcome::Counted(seen(&why)),
+                (Finding::Incomplete, _) => Outcome::Counted(seen("the search exceeded its limits")),
+                (Finding::Expected(_), _) => Outcome::Missed,
+            };
+        }
+        Ok(outcome)
+    }
+
+    fn first_failure(&self, number: u32) -> Result<Option<String>, String> {
+        for Test { executable, name, time, .. } in self.tests.iter().filter(|test| test.reached.contains(&number)) {
+            match self.run_tests(executable, &["--exact", name], number, Some(search::time_limit(*time)))? {
+                Some(Ended { success: true, .. }) => {}
+                Some(_) => return Ok(Some(format!("the test {name} fails"))),
+                None => return Ok(Some(format!("the test {name} does not end"))),
             }
         }
-        for Test { executable, name, time, .. } in self.tests.iter().filter(|test| test.reached.contains(&number)) {
-            let why = match self.run_tests(executable, &["--exact", name], number, Some(search::time_limit(*time)))? {
-                Some(Ended { success: true, .. }) => continue,
-                Some(_) => format!("the test {name} fails"),
-                None => format!("the test {name} does not end"),
-            };
-            return Ok(Outcome::Tested(Seen { system: None, why }));
-        }
-        Ok(counted.map_or(outcome, Outcome::Counted))
+        Ok(None)
     }
 
     /// Runs `mutants` on `threads` threads, and reports their outcomes in order until `report` returns `false`.
