@@ -1,11 +1,14 @@
 //! The systems of [`synod::commit::first_vote`].
 
-use super::runs::{ANY, YES, faultless, repeating, terminating, voting};
+use super::runs::{
+    ANY, YES, eventually_terminating, faultless, independent, repeating, terminating, two_transactions, voting,
+};
 use super::{Outcomes, spec};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::broadcast::sequencer::Sequencer;
+use synod::commit::Vote;
 use synod::commit::first_vote::{FirstVote, Message};
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::stack::{Both, Either, Stack};
@@ -35,6 +38,12 @@ systems! {
     stops: verified(4_581, stopping(voting(group(3), 1, &[0, 1, 2], YES), &[1, 2]));
     /// the coordinator and another participant may falsely suspect each other at any time
     suspected: verified(11_964, suspected());
+    /// two coordinators use the same number, and only one of the two transactions gets a no
+    two_coordinators: verified(256, forgetting(independent(two_transactions(group(2), [0, 1], &[0, 1]), [0, 1])));
+    /// a participant or the coordinator of two transactions crashes: the other decides both
+    two_open: verified(3_143, stopping(two_transactions(group(3), [1, 1], &[2]), &[1, 2]));
+    /// liveness: the coordinator or the other participant may crash, and every live process eventually decides
+    eventually: verified(3_839, crashing(eventually_terminating(voting(group(3), 1, &[1, 2], ANY)), &[1, 2]));
     /// the sequencer crashes: expects that no process decides
     sequencer_stops: violated(72, "termination", 5, stopping(voting(group(3), 1, &[1, 2], YES), &[0]));
 }
@@ -55,13 +64,33 @@ fn group(n: usize) -> Vec<Process> {
     vec![process(n, Oracle::new()); n]
 }
 
+/// Adds FIFO links, and the invariants about the state.
+fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
+    system
+        .network(Network::fifo())
+        .always("the suspects are those of the detector")
+        .processes(|p| p.states().all(|(_, state)| state.layer.suspected == state.below.first))
+        .always("a yes is counted only if it was cast")
+        .everything(|view| {
+            let open = view.processes.states().flat_map(|(_, state)| &state.layer.open);
+            open.filter(|(_, open)| !open.missing.is_empty()).all(|(transaction, open)| {
+                let mut counted = view.history.asked[transaction].difference(open.missing).iter();
+                counted.all(|id| view.history.votes.get(&(*transaction, id)) == Some(&Vote::Yes))
+            })
+        })
+}
+
 fn forgetting(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
-    let system = system.network(Network::fifo());
+    let system = checked(system);
     system.finally("all is forgotten").processes(|p| p.states().all(|(_, state)| state.layer.open.is_empty()))
 }
 
 fn stopping(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Process, Outcomes> {
-    let system = terminating(system).network(Network::fifo()).crash_stop(Faults::at_most(2).among(mortal.to_vec()));
+    crashing(terminating(system), mortal)
+}
+
+fn crashing(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Process, Outcomes> {
+    let system = checked(system).crash_stop(Faults::at_most(2).among(mortal.to_vec()));
     system.obituaries(|stopped| Either::First(Obituary(stopped)))
 }
 

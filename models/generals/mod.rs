@@ -87,6 +87,11 @@ pub fn system<A: General>(generals: Vec<A>) -> System<A, Campaign> {
         .history(|campaign| campaign.is_over() && campaign.only(1) && !campaign.traitors.is_empty())
 }
 
+/// Replaces termination in the final states with termination in every fair run.
+pub fn eventually_terminating<A: General>(system: System<A, Campaign>) -> System<A, Campaign> {
+    system.without_property("termination").eventually("every loyal general decides").history(Campaign::is_over)
+}
+
 /// Returns a check that `system` conforms to the specification.
 pub fn held<A: General>(system: System<A, Campaign>) -> Conformance {
     let generals = system.process_count();

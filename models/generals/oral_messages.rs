@@ -1,6 +1,6 @@
 //! The systems of [`synod::generals::oral_messages`].
 
-use super::{Campaign, DELAY, ROUND, held, system};
+use super::{Campaign, DELAY, ROUND, eventually_terminating, held, system};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use std::time::Duration;
@@ -29,6 +29,8 @@ systems! {
     lieutenant: verified(21_512, betrayed(4, ROUND, 3));
     /// four generals; the commander has no order and may be a traitor
     commander: verified(62_435, betrayed(4, ROUND, 0).replace_script(0, Script::silent()));
+    /// liveness of `lieutenant`: every loyal general decides
+    eventually: verified(21_512, eventually_terminating(betrayed(4, ROUND, 3)));
     /// one of three generals is a traitor: expects that the other two obey different orders
     three: violated(515, "agreement", 10, betrayed(3, ROUND, 0));
     /// a round is no longer than the maximum delay: expects that a loyal general's report arrives too late

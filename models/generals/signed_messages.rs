@@ -1,6 +1,6 @@
 //! The systems of [`synod::generals::signed_messages`].
 
-use super::{Campaign, ROUND, held, system};
+use super::{Campaign, ROUND, eventually_terminating, held, system};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
@@ -30,6 +30,8 @@ systems! {
     three: verified(45_037, betrayed(3, 1, Faults::at_most(1), &[0, 1, 2]));
     /// four generals; the commander and a lieutenant may be traitors
     two_traitors: verified(116_397, betrayed(4, 2, Faults::at_most(2).among([0, 3]), &[1]));
+    /// liveness of `lieutenant`: every loyal general decides
+    eventually: verified(376, eventually_terminating(betrayed(3, 1, Faults::at_most(1).among([2]), &[1, 2])));
     /// as `two_traitors`, with only enough rounds for one: expects that a single general receives an order at the last
     /// moment
     too_few_rounds: violated(64_806, "agreement", 15, betrayed(4, 1, Faults::at_most(2).among([0, 3]), &[1]));

@@ -28,6 +28,8 @@ systems! {
     reliable: verified(5, validity(together(proposing(2, 3, 0))));
     /// three generals pass four messages around, for each of two proposals
     ring: verified(36, validity(together(broadcasting(proposing(3, 4, 0), 1, [2]))));
+    /// liveness of `reliable`: both generals eventually attack
+    eventually: verified(5, proposing(2, 3, 0).eventually("all generals attack eventually").history(all_attack));
     /// a message may be lost and a general may crash: no general attacks twice, or without a proposal
     faults: verified(23, proposing(2, 3, 1).crash_stop(1));
 }
@@ -46,9 +48,11 @@ type Generals = System<General<Payload>, Deliveries>;
 /// General 0 proposes a plan, and the network loses at most `losses` messages.
 fn proposing(generals: usize, messages: usize, losses: u8) -> Generals {
     let system = system(vec![General::new(generals, messages); generals]).network(Network::unordered().loss(losses));
-    broadcasting(system, 0, [1])
-        .sometimes("all generals attack")
-        .history(|seen| seen.delivered.iter().all(|plans| !plans.is_empty()))
+    broadcasting(system, 0, [1]).sometimes("all generals attack").history(all_attack)
+}
+
+fn all_attack(seen: &Deliveries) -> bool {
+    seen.delivered.iter().all(|plans| !plans.is_empty())
 }
 
 fn together(system: Generals) -> Generals {

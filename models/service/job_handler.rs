@@ -26,6 +26,8 @@ systems! {
     synchronous: verified(36, synchronous());
     /// three jobs, and a buffer for two
     asynchronous: verified(12, asynchronous());
+    /// five jobs, a buffer for two, and a restart: every job confirmed after the restart is eventually processed
+    restarts: verified(424, restarts());
     /// the asynchronous handler crashes: expects that a confirmed job is never processed
     lost_job: violated(14, PROCESSED, 2, asynchronous().crash_stop(1));
 }
@@ -59,6 +61,8 @@ struct Jobs {
     /// A job with a wrong result counts as job 0, which does not exist.
     processed: Vec<u64>,
     has_crashed: bool,
+    /// The jobs that were waiting at the last crash.
+    may_be_lost: Vec<u64>,
 }
 
 impl Jobs {
@@ -70,12 +74,17 @@ impl Jobs {
             Observation::Indication { indication: Indication::Processed(job, result), .. } => {
                 self.processed.push(if result == double(job) { job } else { 0 });
             }
-            _ => self.has_crashed = true,
+            Observation::Crash { .. } => (self.has_crashed, self.may_be_lost) = (true, self.waiting()),
+            _ => {}
         }
     }
 
     fn are_processed(&self) -> bool {
-        self.confirmed.iter().all(|job| self.processed.contains(job))
+        self.waiting().is_empty()
+    }
+
+    fn waiting(&self) -> Vec<u64> {
+        self.confirmed.iter().copied().filter(|job| !self.processed.contains(job)).collect()
     }
 }
 
@@ -100,6 +109,8 @@ fn system(handler: Handler, jobs: u64) -> System<Handler, Jobs> {
             let is_accepted = |job| (1..=jobs.submitted).contains(job) && !jobs.refused.contains(job);
             jobs.processed.is_sorted_by(|one, next| one < next) && jobs.processed.iter().all(is_accepted)
         })
+        .always("at most two jobs wait")
+        .processes(|processes| processes.states().all(|(_, buffer)| buffer.len() <= 2))
         .sometimes("every job is processed")
         .history(move |seen| seen.processed.len() as u64 == jobs)
 }
@@ -112,12 +123,17 @@ fn synchronous() -> System<Handler, Jobs> {
         .history(Jobs::are_processed)
 }
 
+fn restarts() -> System<Handler, Jobs> {
+    let is_settled = |jobs: &Jobs| jobs.waiting() == jobs.may_be_lost;
+    let system = system(buffering(), 5).network(Network::unordered().loss(Limit::Unlimited));
+    let system = system.crash_recovery(1).fair_recovery();
+    system.eventually_always("a job is lost only in a crash").history(is_settled)
+}
+
 fn asynchronous() -> System<Handler, Jobs> {
     system(buffering(), 3)
         .finally(PROCESSED)
         .history(Jobs::are_processed)
-        .always("at most two jobs wait")
-        .processes(|processes| processes.states().all(|(_, buffer)| buffer.len() <= 2))
         .sometimes("a job is refused")
         .history(|jobs| !jobs.refused.is_empty())
 }

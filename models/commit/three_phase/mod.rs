@@ -3,14 +3,18 @@
 pub mod spec;
 
 use super::Outcomes;
-use super::runs::{ANY, YES, faultless, repeating, terminating, voting};
+use super::runs::{
+    ANY, YES, eventually_terminating, faultless, independent, repeating, terminating, two_transactions, voting,
+};
 use crate::Algorithm;
 use stateright::actor::Id;
-use synod::commit::three_phase::{Message, ThreePhase};
+use synod::commit::three_phase::{Awaited, Message, Record, ThreePhase};
+use synod::commit::{Decision, Vote};
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::link::plain::PlainLinks;
+use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
-use synod::system::{Faults, System};
+use synod::system::{Faults, Network, System, View};
 
 /// Returns the registry entry for three-phase commit.
 pub fn algorithm() -> Algorithm {
@@ -31,15 +35,23 @@ const PAIR: u64 = 4 + 1 + 5;
 
 systems! {
     /// a coordinator and one participant; the state count is derived by hand
-    pair: verified(PAIR, faultless(voting(group(2), 0, &[1], YES)));
+    pair: verified(PAIR, checked(faultless(voting(group(2), 0, &[1], YES))));
     /// three participants vote freely, without faults
-    faultless: verified(675, faultless(voting(group(3), 1, &[0, 1, 2], ANY)));
+    faultless: verified(675, checked(faultless(voting(group(3), 1, &[0, 1, 2], ANY))));
     /// repeated requests, and a transaction without participants
-    repeating: verified(59, repeating(group(2)));
+    repeating: verified(59, checked(repeating(group(2))));
     /// a coordinator and two participants; any two may crash
     stops: verified(6_200, stopping(voting(group(3), 0, &[1, 2], ANY), 3));
     /// a coordinator and three participants; the coordinator and its successor crash
     succession: verified(37_436, stopping(voting(group(4), 0, &[1, 2, 3], YES), 2));
+    /// the coordinator is a participant and is not the first process; any two processes may crash
+    itself: verified(2_381, stopping(voting(group(3), 1, &[0, 1, 2], YES), 3));
+    /// two coordinators use the same number, and only one of the two transactions gets a no
+    two_coordinators: verified(151, checked(independent(two_transactions(group(2), [0, 1], &[0, 1]), [0, 1])));
+    /// the coordinator of two transactions crashes: the participants decide both
+    two_open: verified(26_046, stopping(two_transactions(group(3), [0, 0], &[1, 2]), 1).network(Network::fifo()));
+    /// liveness: the coordinator may crash, and every live process eventually decides
+    eventually: verified(3_095, crashing(eventually_terminating(voting(group(3), 0, &[1, 2], ANY)), 1));
     /// coordinator and participant falsely suspect each other, as in a partition: expects that one commits and the
     /// other aborts
     partition: violated(
@@ -60,7 +72,38 @@ fn group(n: usize) -> Vec<Process> {
 
 /// Two of the first so many processes stop.
 fn stopping(system: System<Process, Outcomes>, mortal: usize) -> System<Process, Outcomes> {
-    terminating(system)
-        .crash_stop(Faults::at_most(2).among(0..mortal))
-        .obituaries(|stopped| Either::First(Obituary(stopped)))
+    crashing(terminating(system), mortal)
+}
+
+fn crashing(system: System<Process, Outcomes>, mortal: usize) -> System<Process, Outcomes> {
+    let system = checked(system).crash_stop(Faults::at_most(2).among(0..mortal));
+    system.obituaries(|stopped| Either::First(Obituary(stopped)))
+}
+
+/// Adds the invariants that hold with a perfect detector.
+fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
+    system
+        .always("only crashed processes are passed over")
+        .processes(|p| p.states().all(|(_, state)| state.layer.stopped.iter().all(|id| !p.get(id).is_up())))
+        .always("a yes is counted only if it was cast")
+        .everything(|view| {
+            records(view).all(|(_, record)| {
+                let counted = match record.awaited {
+                    _ if record.is_precommitted => record.participants,
+                    Some(Awaited::Votes(missing)) => record.participants.difference(missing),
+                    _ => ProcessSet::new(),
+                };
+                counted.iter().all(|id| view.history.votes.get(&(record.transaction, id)) == Some(&Vote::Yes))
+            })
+        })
+        .always("a commit finds every live participant precommitted")
+        .everything(|view| {
+            let is_committed = |record: &Record| view.history.on(record.transaction).contains(&Decision::Commit);
+            let mut own = records(view).filter(|(id, record)| record.participants.contains(*id));
+            own.all(|(_, record)| record.is_precommitted || !is_committed(record))
+        })
+}
+
+fn records(view: View<'_, Process, Outcomes>) -> impl Iterator<Item = (Id, &Record)> {
+    view.processes.states().flat_map(|(id, state)| state.layer.records.values().map(move |record| (id, record)))
 }

@@ -1,5 +1,6 @@
 //! The systems of [`synod::commit::two_phase`].
 
+mod concurrent;
 #[cfg(test)]
 mod cost;
 mod interchangeable;
@@ -23,7 +24,10 @@ pub fn algorithm() -> Algorithm {
         family: "commit",
         summary: "two-phase commit (2PC): all participants commit or all abort, across crashes and restarts",
         spec: "TwoPhase.tla",
-        systems: Systems::all().into_iter().chain(interchangeable::Systems::all()).collect(),
+        systems: [Systems::all(), concurrent::Systems::all(), interchangeable::Systems::all()]
+            .into_iter()
+            .flatten()
+            .collect(),
         mutants: Vec::new(),
         conformance: spec::suite,
     }
@@ -171,7 +175,16 @@ fn perfect_links() -> Network {
 
 /// Closes actors off and states what holds always, in whatever system.
 fn closed(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
-    properties::whoever_waits_has_a_timer(super::system(actors))
+    checked(super::system(actors))
+}
+
+fn checked(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    let system = properties::logs_agree(properties::whoever_waits_has_a_timer(system));
+    properties::counts_are_true(properties::what_is_believed_is_saved(system))
+}
+
+fn checked_scalable(system: System<Scalable, Outcomes>) -> System<Scalable, Outcomes> {
+    system.durable(|state, saved| *state.log() == saved.cloned().unwrap_or_default())
 }
 
 /// Process 0 is asked to commit a transaction of these participants, each of which votes as it likes, when it likes.
@@ -217,7 +230,7 @@ pub fn in_order(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 /// Crashes befall whom they like, time-outs come when they like, and the network does what it likes.
 fn contested(actors: Vec<TwoPhase>, participants: &[usize]) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(any_network()).crash_recovery(2);
-    let system = properties::logs_agree(one_transaction(system, participants));
+    let system = one_transaction(system, participants);
     properties::recoveries(properties::both_ends(system))
 }
 
@@ -235,7 +248,7 @@ fn four_processes(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 /// The coordinator is also a participant.
 pub fn itself(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let participants = Vec::from_iter(0..actors.len());
-    properties::what_is_believed_is_saved(contested(actors, &participants))
+    contested(actors, &participants)
 }
 
 /// Two transactions at the same time, of which each process coordinates one and takes part in the other, or takes part
@@ -247,7 +260,7 @@ fn two_coordinators(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
         .script(0, Script::choosing([vec![commit_of(0, [1, 2])], votes_on(other).to_vec()]))
         .script(1, Script::choosing([vec![commit_of(0, [0, 2])], votes_on(one).to_vec()]))
         .script(2, Script::choosing([vec![vote(one, Vote::Yes)], votes_on(other).to_vec()]));
-    properties::either_end(properties::both_ends(properties::logs_agree(system)))
+    properties::either_end(properties::both_ends(system))
 }
 
 /// Two concurrent transactions of one coordinator, without faults or timeouts.
@@ -270,7 +283,6 @@ pub fn two_in_sequence(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
         .crash_recovery(1)
         .script(0, Script::choosing([vec![commit_of(0, [1])], applied.clone(), vec![commit_of(1, [1])]]))
         .script(1, Script::choosing([votes_on(one).to_vec(), applied, late_votes]));
-    let system = properties::what_is_believed_is_saved(properties::logs_agree(system));
     properties::crashes(properties::either_end(properties::both_ends(system)))
 }
 
@@ -294,13 +306,13 @@ pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 }
 
 fn scalable_commit() -> System<Scalable, Outcomes> {
-    let system = super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable(); 3]);
+    let system = checked_scalable(super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable(); 3]));
     properties::both_ends(one_transaction(system.network(any_network()).crash_recovery(2), &[1, 2]))
 }
 
 /// A decision beyond the window has no timer, so it depends on the acknowledgement of the earlier one.
 fn window() -> System<Scalable, Outcomes> {
-    let system = super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().window(1); 2])
+    let system = checked_scalable(super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().window(1); 2]))
         .network(Network::unordered().fair_loss().copies(1))
         .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
         .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));
@@ -314,7 +326,7 @@ pub fn asked_again(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(any_network()).crash_recovery(1);
     let votes = Script::choosing([votes_on(first()), votes_on(first())]);
     let system = one_transaction(system, &participants).replace_script(0, twice).replace_script(1, votes);
-    properties::crashes(properties::both_ends(properties::logs_agree(system)))
+    properties::crashes(properties::both_ends(system))
 }
 
 /// The participant's application waits until it is asked, and nobody gives up waiting for it.
@@ -327,6 +339,7 @@ fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
                 Observation::Indication { process, indication: Indication::Prepare { transaction } }
                 if (*process, *transaction) == (Id::from(1), first()));
         })
+        .durable(|state, saved| state.log == saved.cloned().unwrap_or_default())
         .finally("an application is asked for its vote")
         .history(|asked| *asked)
         .sometimes("it is not asked yet")
@@ -339,7 +352,7 @@ pub fn no_vote(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
     let system = closed(actors).network(perfect_links());
     let script = Script::choosing([votes_on(first()).to_vec(), asks]);
     let system = one_transaction(system, &[1]).replace_script(0, script);
-    properties::both_ends(properties::everyone_decides(properties::logs_agree(system)))
+    properties::both_ends(properties::everyone_decides(system))
 }
 
 /// Applications report that they have applied a decision, whether or not there is one.

@@ -3,10 +3,10 @@
 use crate::commit::{Committing, Outcomes};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
-use synod::commit::two_phase::{Joined, Message, Round, State, Timer, TwoPhase};
+use synod::commit::two_phase::{Joined, Log, Message, Round, State, Timer, TwoPhase};
 use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
-use synod::system::{Messages, Process, Processes, System, View, processes};
+use synod::system::{Messages, Process, Processes, System, View};
 
 /// Whether the process has it in its log that it voted yes, and no decision.
 fn in_doubt(process: &Process<TwoPhase>) -> bool {
@@ -49,8 +49,7 @@ fn needed_timers(state: &State) -> BTreeSet<Timer> {
 
 /// Adds the invariant that all logged decisions on a transaction agree, across processes and roles.
 pub fn logs_agree(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    let some = processes(|p: Processes<'_, TwoPhase>| written(p).len() >= 2);
-    system.always("logs agree").given(some).processes(|p| {
+    system.always("logs agree").processes(|p| {
         let written = written(p);
         written.iter().all(|(one, decision)| written.iter().all(|(other, another)| one != other || decision == another))
     })
@@ -58,10 +57,28 @@ pub fn logs_agree(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcom
 
 /// Adds the invariant that each process's in-memory log equals its stable storage.
 pub fn what_is_believed_is_saved(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.always("what is believed is saved").processes(|p| {
-        p.iter().all(|(_, process)| match (process.state(), &process.storage) {
-            (Some(state), Some(log)) => state.log == *log,
-            _ => true,
+    system.durable(|state, saved| state.log == *saved.unwrap_or(&Log::default()))
+}
+
+/// Adds the invariant that each yes and each acknowledgement that a coordinator has counted is in its sender's log.
+pub fn counts_are_true(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.always("a coordinator counts only what is logged").processes(|p| {
+        let has_logged = |id: Id, transaction: &Transaction, is: fn(&Joined) -> bool| {
+            p.get(id).storage.as_ref().is_some_and(|log| {
+                let is_over = log.over.get(&transaction.coordinator).is_some_and(|it| it.contains(transaction.number));
+                log.joined.get(transaction).map_or(is_over, is)
+            })
+        };
+        p.states().all(|(_, state)| {
+            state.rounds.iter().all(|(transaction, round)| match round {
+                Round::Voting { votes } => votes
+                    .iter()
+                    .all(|(id, vote)| vote.is_none() || has_logged(*id, transaction, |it| *it == Joined::InDoubt)),
+                Round::Telling { waiting } => {
+                    let mut counted = state.log.begun[transaction].participants.difference(*waiting).iter();
+                    counted.all(|id| has_logged(id, transaction, |it| *it != Joined::InDoubt))
+                }
+            })
         })
     })
 }
@@ -213,8 +230,8 @@ pub fn everyone_decides<A: Committing>(system: System<A, Outcomes>) -> System<A,
 
 /// Adds termination as a liveness property: from some point on, each live process knows the decisions of its
 /// transactions.
-pub fn everyone_decides_eventually(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
-    system.eventually_always("everyone decides eventually").everything(|view: View<'_, TwoPhase, Outcomes>| {
+pub fn everyone_decides_eventually<A: Committing>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.eventually_always("everyone decides eventually").everything(|view: View<'_, A, Outcomes>| {
         let up: ProcessSet = view.processes.states().map(|(id, _)| id).collect();
         view.history.is_decided_at(up)
     })

@@ -24,7 +24,7 @@
 //! all records in memory. On nodes, use [`PaxosCommit::scalable`].
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with crashes, recoveries, losses and
-//! timeouts at any moment; conformance of the indications to `tla/commit/Commit.tla`; and mutation testing.
+//! timeouts at any moment; conformance of its steps to `tla/commit/PaxosCommit.tla`; and mutation testing.
 //! `docs/runs/paxos_commit.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("non-blocking atomic commit"))]

@@ -31,6 +31,13 @@ pub struct Log {
     over: BTreeMap<Id, u64>,
 }
 
+impl From<&Log> for super::Log {
+    fn from(log: &Log) -> Self {
+        let records = log.records.iter().map(|(transaction, record)| (*transaction, *record)).collect();
+        super::Log { records, over: log.over.clone() }
+    }
+}
+
 /// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
@@ -55,8 +62,7 @@ impl Layer for Scalable {
 
     fn on_start(&self, _me: Id, stored: Option<&Log>, out: &mut Outputs<Self>) -> State {
         let saved = stored.cloned().unwrap_or_default();
-        let records = saved.records.iter().map(|(transaction, record)| (*transaction, *record)).collect();
-        let process = self.0.resume(super::Log { records, over: saved.over.clone() }, out);
+        let process = self.0.resume((&saved).into(), out);
         State { process, saved, parked: BTreeSet::new() }
     }
 
@@ -94,6 +100,11 @@ impl Layer for Scalable {
 }
 
 impl State {
+    /// Returns the state that the plain layer would have.
+    pub fn process(&self) -> &super::State {
+        &self.process
+    }
+
     fn save(&mut self, changed: Changed, out: &mut Outputs<Scalable>) {
         let Some(changed) = changed else { return };
         let log = &self.process.log;

@@ -184,6 +184,11 @@ impl Scalable {
 }
 
 impl State {
+    /// Returns the durable part of the state.
+    pub fn log(&self) -> &Log {
+        &self.log
+    }
+
     fn awaited(&self, transaction: Transaction) -> ProcessSet {
         self.rounds.get(&transaction).map(|round| round.awaited(transaction)).unwrap_or_default()
     }

@@ -1,0 +1,61 @@
+//! The invariants of every system of Paxos Commit.
+
+use crate::commit::{Committing, Outcomes};
+use stateright::actor::Id;
+use synod::commit::paxos_commit::{Log, Record, State};
+use synod::commit::{Transaction, Vote, Voter};
+use synod::system::{Process, System};
+
+/// Reads the layer of a process, whatever its variant and the modules below it.
+pub struct Lens<A: Committing> {
+    pub state: fn(&A::State) -> &State,
+    pub saved: fn(&A::Storage) -> Log,
+    pub has_timer: fn(&Process<A>, Transaction) -> bool,
+}
+
+/// Adds the invariants about the state of the layer.
+pub fn checked<A: Committing>(system: System<A, Outcomes>, lens: Lens<A>) -> System<A, Outcomes> {
+    let Lens { state, saved, has_timer } = lens;
+    system
+        .durable(move |now, stored| state(now).log == stored.map(saved).unwrap_or_default())
+        .always("an undecided transaction has a timer")
+        .processes(move |processes| {
+            processes.states().all(|(id, now)| {
+                let mut undecided = state(now).log.records.iter().filter(|(_, record)| is_open(record));
+                undecided.all(|(transaction, _)| has_timer(processes.get(id), *transaction))
+            })
+        })
+        .always("a learned yes is the participant's own vote")
+        .everything(move |view| {
+            let mut votes = view.processes.states().flat_map(|(_, now)| &state(now).votes);
+            votes.all(|(seat, vote)| *vote == Vote::No || view.history.votes.get(seat) == Some(vote))
+        })
+        .always("a transaction is discarded only after everyone has decided")
+        .everything(move |view| {
+            view.processes.states().all(|(_, now)| {
+                let (log, outcomes) = (&state(now).log, view.history);
+                let mut over = outcomes.asked.keys().filter(|transaction| is_over(log, **transaction));
+                let has_decided = |transaction: Transaction, id: Id| outcomes.decided.contains_key(&(transaction, id));
+                over.all(|&transaction| outcomes.concerned(transaction).iter().all(|id| has_decided(transaction, id)))
+                    && log.records.iter().all(|(&it, record)| record.applied_by.iter().all(|id| has_decided(it, id)))
+            })
+        })
+        .always("a discarded transaction has no votes")
+        .processes(move |processes| {
+            let mut states = processes.states().map(|(_, now)| state(now));
+            states.all(|state| state.votes.keys().all(|(transaction, _)| !is_over(&state.log, *transaction)))
+        })
+}
+
+/// Returns whether a record awaits a decision. A record may also hold only a report that precedes the commit request.
+pub fn is_open(record: &Record) -> bool {
+    match record.voter {
+        Voter::Decided(_) => false,
+        Voter::Unasked => record.participants.is_some(),
+        Voter::Early(_) | Voter::Asked | Voter::Voted => true,
+    }
+}
+
+fn is_over(log: &Log, transaction: Transaction) -> bool {
+    log.over.get(&transaction.coordinator) >= Some(&transaction.number)
+}

@@ -1,0 +1,33 @@
+//! Small systems of two-phase commit with two transactions, in which progress is required.
+
+use super::{INTERVAL, PATIENCE, checked, checked_scalable, group, properties};
+use crate::commit::runs::{independent, two_transactions};
+use crate::commit::{Committing, Outcomes};
+use crate::live::over_fair_links;
+use synod::commit::two_phase::TwoPhase;
+use synod::commit::two_phase::scalable::Scalable;
+use synod::system::System;
+
+systems! {
+    /// two coordinators use the same number, and only one of the two transactions gets a no
+    crossed: verified(213, checked(crossed(group(2))));
+    /// as `crossed`, with the scalable state
+    crossed_scalable: verified(213, checked_scalable(crossed(scalable())));
+    /// two transactions of one coordinator, and a restart at any time: every process eventually decides both
+    restarts: verified(125_715, properties::everyone_acknowledges(checked(restarts(group(2)))));
+    /// as `restarts`, with the scalable state and a retransmission window of one decision
+    restarts_scalable: verified(122_773, checked_scalable(restarts(scalable())));
+}
+
+fn scalable() -> Vec<Scalable> {
+    vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().window(1); 2]
+}
+
+fn crossed<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
+    independent(two_transactions(actors, [0, 1], &[0, 1]), [0, 1]).firings(0)
+}
+
+fn restarts<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {
+    let system = two_transactions(actors, [0, 0], &[1]);
+    properties::everyone_decides_eventually(over_fair_links(system).crash_recovery(1).fair_recovery())
+}
