@@ -3,8 +3,13 @@
 
 #[path = "sources/coverage.rs"]
 mod coverage;
+#[path = "sources/depth.rs"]
+mod depth;
 #[path = "sources/faults.rs"]
 mod faults;
+#[allow(dead_code)]
+#[path = "../mutants/head.rs"]
+mod head;
 #[path = "sources/names.rs"]
 mod names;
 #[path = "../mutants/patches.rs"]
@@ -40,6 +45,12 @@ fn first_file(algorithm: &Algorithm) -> PathBuf {
     let family = Path::new("src").join(algorithm.family);
     let folder = family.join(algorithm.name).join("mod.rs");
     if project().join(&folder).exists() { folder } else { family.join(format!("{}.rs", algorithm.name)) }
+}
+
+/// The files of the algorithm's source.
+fn sources(algorithm: &Algorithm) -> Vec<PathBuf> {
+    let first = first_file(algorithm);
+    if first.ends_with("mod.rs") { files_below(first.parent().expect("a folder")) } else { vec![first] }
 }
 
 /// A comment `// Without this: mutants NAME, NAME.`
@@ -146,10 +157,7 @@ fn guards_name_the_mutants_that_alter_them() {
     for algorithm in algorithms() {
         let diffs = files_below(&Path::new("models/mutants").join(algorithm.name));
         let changes: Vec<_> = diffs.iter().flat_map(|diff| Change::all(diff)).collect();
-        let first = first_file(&algorithm);
-        let sources =
-            if first.ends_with("mod.rs") { files_below(first.parent().expect("a folder")) } else { vec![first] };
-        for file in sources {
+        for file in sources(&algorithm) {
             let source = read(&file);
             let lines: Vec<_> = source.lines().collect();
             let (remarks, unreadable) = remarks(&lines);

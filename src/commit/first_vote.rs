@@ -175,3 +175,21 @@ impl State {
 fn broadcast(message: Message, out: &mut Outputs<FirstVote>) {
     out.request(Either::Second(Broadcast(message)));
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::broadcast::sequencer::Sequencer;
+    use crate::by_hand::Process;
+    use crate::detector::oracle::{Obituary, Oracle};
+    use crate::stack::{Both, Stack};
+
+    #[test]
+    fn an_early_vote_is_withdrawn_only_if_the_coordinator_is_suspected() {
+        let mut process = Process::new(Stack::new(FirstVote, Both::new(Oracle::new(), Sequencer::new(3))), 0, 3);
+        let transaction = Transaction { coordinator: Id::from(1), number: 1 };
+        process.request(Request::Vote { transaction, vote: Vote::Yes });
+        let told = [2, 1].map(|id| process.receive(id, Either::First(Obituary(Id::from(id)))).indications);
+        assert_eq!(told, [vec![], vec![Indication::Decided { transaction, decision: Decision::Abort }]]);
+    }
+}

@@ -179,4 +179,19 @@ mod tests {
             assert!(loyal.iter().all(|order| *order == loyal[0]), "seed {seed}: {obeyed:?}, traitors {traitors:?}");
         }
     }
+
+    #[test]
+    fn only_the_first_report_of_a_path_counts_and_only_in_its_round() {
+        use crate::{by_hand::Process, step::Input};
+
+        let general = || Process::new(OralMessages::<u8>::new(4, 1, Duration::ZERO).unwrap(), 3, 4);
+        let report = |path: &[usize], order| Report { path: path.iter().copied().map(Id::from).collect(), order };
+        let mut timely = general();
+        assert_eq!([1, 2].map(|order| timely.receive(0, report(&[], order)).sent.len()), [2, 0]);
+        timely.receive(2, report(&[0, 1], 3));
+        assert_eq!(timely.state.unwrap().heard, [(vec![commander()], 1)].into());
+        let mut late = general();
+        (0..2).for_each(|_| drop(late.step(Input::Timeout(EndOfRound))));
+        assert_eq!(late.receive(0, report(&[], 1)).sent, []);
+    }
 }

@@ -133,3 +133,37 @@ impl<V: Data + Default, K: Signatures<V>> Actor for SignedMessages<V, K> {
         "Signed messages".to_string()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Process;
+    use crate::signature::Ideal;
+    use crate::step::Input;
+
+    /// The last of four generals, of which one may be a traitor.
+    fn lieutenant() -> Process<SignedMessages<u8, Ideal>> {
+        Process::new(SignedMessages::new(4, 1, Duration::ZERO, Ideal(Id::from(3))), 3, 4)
+    }
+
+    fn chain(order: u8, signers: &[usize]) -> Chain<u8, (Id, u8)> {
+        let signatures = signers.iter().map(|id| Id::from(*id)).map(|id| (id, Ideal(id).sign(&order)));
+        Chain { order, signatures: signatures.collect() }
+    }
+
+    #[test]
+    fn at_most_two_orders_are_relayed() {
+        let mut general = lieutenant();
+        assert_eq!([1, 2, 3].map(|order| general.receive(0, chain(order, &[0])).sent.len()), [2, 2, 0]);
+    }
+
+    #[test]
+    fn one_traitor_takes_two_rounds_and_two_signatures() {
+        let mut general = lieutenant();
+        assert_eq!(general.receive(1, chain(7, &[0, 1])).sent, []);
+        assert_eq!(
+            [(); 3].map(|()| general.step(Input::Timeout(EndOfRound)).indications),
+            [vec![], vec![], vec![Obey(7)]]
+        );
+    }
+}

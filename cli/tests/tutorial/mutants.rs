@@ -126,16 +126,27 @@ fn a_path_dependency_is_mutated_and_no_file_changes() {
     assert!(ran.code == Some(1) && expected.iter().all(|part| ran.output.contains(part)), "{ran:#?}");
     assert_eq!(snapshot(), before);
 
-    project.write("tools/verify/harmless.txt", &format!("{survivor}\r\n    A timer that has fired is not set.\r\n"));
+    let counted = ["next <= 3", "true"]
+        .map(|with| format!("counter/actor.rs: Counter::on_timeout: replace next < 3 with {with}"));
+    let open = counted.map(|name| format!("{name}\r\n    Open: an invariant that bounds the count.\r\n")).concat();
+    project
+        .write("tools/verify/harmless.txt", &format!("{survivor}\r\n    A timer that has fired is not set.\r\n{open}"));
     let shards = ["1/2", "2/2"].map(|shard| project.run(&format!("run -- mutants --generated --json --shard {shard}")));
     assert!(shards.iter().all(|ran| ran.code == Some(0)), "{shards:#?}");
     fs::write(project.root.join("all.json"), shards.map(|ran| ran.output).concat()).expect("a file");
     let joined = project.run("run -- join all.json");
     assert_eq!((joined.code, joined.output.lines().count()), (Some(0), 9), "{joined:#?}");
 
-    // The list's entry is for another file, so it is not stale. The property in this file is not mutated.
+    // The list's entries are for another file, so they are not stale. The property in this file is not mutated.
     let ran = project.run("run -- mutants --generated tools/verify/src/main.rs");
     assert_eq!((ran.code, ran.output.as_str()), (Some(0), "counter: 1 mutant: 1 tested\n"), "{ran:#?}");
+
+    // Without the test, the mutant survives, unless its earlier result is reused.
+    project.write("tools/verify/src/main.rs", &MAIN.replace("#[test]", "#[allow(dead_code)]"));
+    for (flag, code, outcome) in [("--iterate", 0, "1 tested\n"), ("", 1, "1 missed\n")] {
+        let ran = project.run(format!("run -- mutants --generated tools/verify/src/main.rs {flag}").trim_end());
+        assert!(ran.code == Some(code) && ran.output.ends_with(outcome), "{ran:#?}");
+    }
 
     for (arguments, cause) in
         [("src/none.rs", "unknown algorithm, file or module"), ("main.rs --max-states 2", "no system")]

@@ -4,7 +4,7 @@ use crate::commit::{Committing, Outcomes};
 use stateright::actor::Id;
 use synod::commit::paxos_commit::{Log, Record, State};
 use synod::commit::{Transaction, Vote, Voter};
-use synod::system::{Process, System};
+use synod::system::{Process, Processes, System};
 
 /// Reads the layer of a process, whatever its variant and the modules below it.
 pub struct Lens<A: Committing> {
@@ -20,10 +20,20 @@ pub fn checked<A: Committing>(system: System<A, Outcomes>, lens: Lens<A>) -> Sys
         .durable(move |now, stored| state(now).log == stored.map(saved).unwrap_or_default())
         .always("an undecided transaction has a timer")
         .processes(move |processes| {
-            processes.states().all(|(id, now)| {
-                let mut undecided = state(now).log.records.iter().filter(|(_, record)| is_open(record));
-                undecided.all(|(transaction, _)| has_timer(processes.get(id), *transaction))
+            records(processes, state).all(|(id, it, record)| !is_open(record) || has_timer(processes.get(id), it))
+        })
+        .always("a decision waits for the application, without a timer")
+        .everything(move |view| {
+            let mut waiting = records(view.processes, state).filter(|(.., record)| !record.is_applied);
+            waiting.all(|(id, it, record)| {
+                !matches!(record.voter, Voter::Decided(_))
+                    || view.history.told.contains(&(it, id)) && !has_timer(view.processes.get(id), it)
             })
+        })
+        .always("only participants are asked to vote")
+        .processes(move |processes| {
+            let mut asked = records(processes, state).filter(|(.., record)| record.voter == Voter::Asked);
+            asked.all(|(id, _, record)| record.participants.is_some_and(|participants| participants.contains(id)))
         })
         .always("a learned yes is the participant's own vote")
         .everything(move |view| {
@@ -45,6 +55,14 @@ pub fn checked<A: Committing>(system: System<A, Outcomes>, lens: Lens<A>) -> Sys
             let mut states = processes.states().map(|(_, now)| state(now));
             states.all(|state| state.votes.keys().all(|(transaction, _)| !is_over(&state.log, *transaction)))
         })
+}
+
+fn records<A: Committing>(
+    processes: Processes<'_, A>,
+    state: fn(&A::State) -> &State,
+) -> impl Iterator<Item = (Id, Transaction, &Record)> {
+    let of_process = move |(id, now)| state(now).log.records.iter().map(move |(it, record)| (id, *it, record));
+    processes.states().flat_map(of_process)
 }
 
 /// Returns whether a record awaits a decision. A record may also hold only a report that precedes the commit request.

@@ -85,6 +85,13 @@ fn checked(system: System<Process, Outcomes>) -> System<Process, Outcomes> {
     system
         .always("only crashed processes are passed over")
         .processes(|p| p.states().all(|(_, state)| state.layer.stopped.iter().all(|id| !p.get(id).is_up())))
+        .always("a participant follows no leader that it knows to have crashed")
+        .processes(|p| {
+            p.states().all(|(id, state)| {
+                let mut own = state.layer.records.values().filter(|record| record.participants.contains(id));
+                own.all(|record| !state.layer.stopped.contains(record.leader))
+            })
+        })
         .always("a yes is counted only if it was cast")
         .everything(|view| {
             records(view).all(|(_, record)| {

@@ -180,7 +180,8 @@ fn closed(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
 
 fn checked(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     let system = properties::logs_agree(properties::whoever_waits_has_a_timer(system));
-    properties::counts_are_true(properties::what_is_believed_is_saved(system))
+    let system = properties::decisions_are_reported(properties::counts_are_true(system));
+    properties::what_is_believed_is_saved(system)
 }
 
 fn checked_scalable(system: System<Scalable, Outcomes>) -> System<Scalable, Outcomes> {

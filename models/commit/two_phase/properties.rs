@@ -83,6 +83,16 @@ pub fn counts_are_true(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, O
     })
 }
 
+/// Adds the invariant that a running process has reported each decision in its log since it last started.
+pub fn decisions_are_reported(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
+    system.always("a logged decision is reported until it is applied").everything(|view| {
+        view.processes.states().all(|(id, state)| {
+            let mut decided = state.log.joined.iter().filter(|(_, joined)| **joined != Joined::InDoubt);
+            decided.all(|(transaction, _)| view.history.told.contains(&(*transaction, id)))
+        })
+    })
+}
+
 /// Adds the invariant that a process has a timer for each event that it waits for, and no other timer. The timer may
 /// have used up its firings.
 pub fn whoever_waits_has_a_timer(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {

@@ -5,7 +5,7 @@ use super::*;
 use crate::by_hand::Cluster;
 use crate::event::Module;
 use crate::size;
-use crate::step::Input;
+use crate::step::{Change, Input};
 
 const ABSENT: usize = 3;
 
@@ -100,6 +100,25 @@ fn a_parked_decision_that_is_acknowledged_is_not_retransmitted() {
 }
 
 #[test]
+fn votes_have_the_timeout_and_retransmissions_the_interval() {
+    let (timeout, interval, transaction) = (Duration::from_secs(10), Duration::from_secs(3), named(1));
+    let mut cluster = Cluster::new(vec![TwoPhase::new(timeout, interval).scalable(); 2]);
+    let mut sets = |id: usize, input, timer, duration| {
+        let effects = cluster.processes[id].step(input);
+        assert!(effects.changes.contains(&Change::SetTimer(timer, duration..duration)), "{:?}", effects.changes);
+    };
+    let [votes, unvoted, doubt, acknowledgements] =
+        [Timer::Votes, Timer::Unvoted, Timer::Doubt, Timer::Acknowledgements].map(|timer| timer(transaction));
+    let participants = [Id::from(1)].into_iter().collect();
+    sets(0, Input::Request(Request::Commit { number: 1, participants }), votes, timeout);
+    sets(1, Input::Wire { from: Id::from(0), message: Message::Prepare { transaction } }, unvoted, timeout);
+    sets(1, Input::Request(Request::Vote { transaction, vote: Vote::Yes }), doubt, interval);
+    sets(1, Input::Timeout(doubt), doubt, interval);
+    sets(0, Input::Timeout(votes), acknowledgements, interval);
+    sets(0, Input::Timeout(acknowledgements), acknowledgements, interval);
+}
+
+#[test]
 #[should_panic = "window must be at least 1"]
 fn an_empty_window_is_refused() {
     scalable(0);
@@ -107,7 +126,7 @@ fn an_empty_window_is_refused() {
 
 #[test]
 fn a_scalable_process_has_the_same_effects_and_saves_the_same_log() {
-    use crate::{patch::Patch, random::Random, step::Change};
+    use crate::{patch::Patch, random::Random};
 
     fn digest(value: &impl std::hash::Hash) -> u64 {
         std::hash::BuildHasher::hash_one(&std::hash::BuildHasherDefault::<std::hash::DefaultHasher>::new(), value)

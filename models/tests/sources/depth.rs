@@ -1,0 +1,47 @@
+//! The checks that every algorithm must have. No system is searched.
+
+use super::head::Head;
+use super::{files_below, read, sources};
+use std::path::Path;
+use synod::system::Kind;
+use synod_models::{Algorithm, Case, Expectation, algorithms};
+
+fn verified(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
+    algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified)
+}
+
+/// Unlike `finally`, these kinds are violated by a livelock.
+fn sees_livelocks(kind: Kind) -> bool {
+    matches!(kind, Kind::Eventually | Kind::EventuallyAlways | Kind::LeadsTo | Kind::WithProbability(_))
+}
+
+/// The test `caught` checks that each mutant violates the property that its header names.
+#[test]
+fn every_algorithm_has_a_liveness_property_that_a_mutant_violates() {
+    let has_both = |algorithm: &Algorithm| {
+        files_below(&Path::new("models/mutants").join(algorithm.name)).iter().any(|diff| {
+            let text = read(diff);
+            let head = Head::read(&text).unwrap_or_else(|why| panic!("{}: {why}", diff.display()));
+            let system = verified(algorithm).find(|case| case.name == head.system && !case.slow);
+            let mut properties = system.into_iter().flat_map(|case| case.system.properties());
+            properties.any(|(name, kind)| name == head.property && sees_livelocks(kind))
+        })
+    };
+    let missing = Vec::from_iter(algorithms().iter().filter(|it| !has_both(it)).map(|it| it.name));
+    assert!(missing.is_empty(), "no mutant of these algorithms violates a liveness property: {missing:?}");
+}
+
+#[test]
+fn every_system_of_an_algorithm_that_saves_checks_its_durable_state() {
+    let (mut savers, mut missing) = (0, Vec::new());
+    for algorithm in algorithms() {
+        if sources(&algorithm).iter().any(|file| read(file).contains("out.save(")) {
+            savers += 1;
+            let checks = |case: &Case| case.system.properties().iter().any(|it| it.0 == "the durable state is saved");
+            let unchecked = verified(&algorithm).filter(|case| !checks(case));
+            missing.extend(unchecked.map(|case| format!("{}/{}", algorithm.name, case.name)));
+        }
+    }
+    assert!(savers > 0, "no algorithm saves");
+    assert!(missing.is_empty(), "these systems do not call `System::durable`: {missing:?}");
+}
