@@ -83,6 +83,7 @@ impl<P: Data> Actor for General<P> {
             Event::Wire(message) => message,
             Event::Indication(_) => return,
         };
+        // Without this: mutant last_message_not_sent.
         if number < self.messages {
             let next = Id::from((usize::from(id) + 1) % self.generals);
             out.wire(next, Message { number: number + 1, proposer, plan: plan.clone() });

@@ -99,6 +99,7 @@ impl<J: Data, O: Data> Actor for JobHandler<J, O> {
     }
 
     fn on_timeout(&self, id: Id, buffer: &mut Cow<Self::State>, (): &(), out: &mut Out<Self>) {
+        // Without this: mutant job_is_put_back.
         if let Some(Handle { number, job }) = buffer.to_mut().pop_front() {
             out.indicate(id, Indication::Processed(number, (self.process)(job)));
         }

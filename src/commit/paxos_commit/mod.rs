@@ -240,6 +240,7 @@ impl PaxosCommit {
                             None => out.indicate(Indication::Prepare { transaction }),
                         }
                     }
+                    // Without this: mutant report_not_repeated.
                     if record.is_applied {
                         send(transaction.coordinator, Message::Applied(transaction), out);
                     }
@@ -425,6 +426,16 @@ mod tests {
         cluster.request(0, Request::Applied { transaction: named(1) });
         let after = &cluster.processes[0].state.layer;
         assert!(after.log.is_over(named(1)) && after.log.records == before.log.records && after.votes == before.votes);
+    }
+
+    #[test]
+    fn a_restart_reports_a_decision_only_until_it_is_applied() {
+        let (mut process, transaction) = (Process::new(process(2), 1, 2), named(1));
+        process.request(Request::Vote { transaction, vote: Vote::Yes });
+        process.step(Input::Timeout(Part::Layer(transaction)));
+        assert_eq!(process.restart().indications, [Indication::Decided { transaction, decision: Decision::Abort }]);
+        process.request(Request::Applied { transaction });
+        assert_eq!(process.restart().indications, []);
     }
 
     #[test]
