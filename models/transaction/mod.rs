@@ -19,7 +19,7 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
     vec![locking::algorithm(), optimistic::algorithm(), commit_wait::algorithm(), spanner::algorithm()]
 }
 
-/// A transaction as the systems use it. Each key is the ID of its shard.
+/// A transaction as the systems use it. Key `k` is on shard `k % 2`.
 pub type Transaction = transaction::Transaction<usize, u8>;
 /// The request that submits a transaction.
 pub type Submit = transaction::Submit<usize, u8>;
@@ -97,9 +97,13 @@ impl Outcomes {
 /// Creates a system in which each process submits its transactions in sequence.
 pub fn submitting<A: Transacting>(actors: Vec<A>, scripts: Scripts) -> System<A> {
     (0..).zip(scripts).fold(System::new(actors), |system, (id, script)| {
-        let requests = (1..).zip(script).map(|(number, transaction)| Among::of(Submit { number, transaction }));
-        system.script(id, Script::in_turn(requests, |_, told| Among::<Ended>::get(told).is_some()))
+        system.script(id, Script::in_turn(requests(script), |_, told| Among::<Ended>::get(told).is_some()))
     })
+}
+
+/// Returns the requests that submit these transactions, numbered from 1.
+pub fn requests<R: Among<Submit>>(script: Vec<Transaction>) -> impl Iterator<Item = R> {
+    (1..).zip(script).map(|(number, transaction)| R::of(Submit { number, transaction }))
 }
 
 /// Like `submitting`, and adds strict serializability.

@@ -1,14 +1,14 @@
 //! The systems of [`synod::transaction::optimistic`].
 
-use super::runs::{below, disjoint, lost_update, placement, recovering, torn_read, write_skew};
+use super::locking::properties::{WithList, checked, live, with_list};
+use super::runs::{
+    disjoint, lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, write_skew,
+};
 use super::spec::held;
-use super::{Outcomes, Scripts};
-use super::{Transacting, progressing, serializable, terminating};
+use super::{Outcomes, Scripts, progressing, terminating};
 use crate::Algorithm;
 use crate::conformance::Suite;
-use synod::stack::Stack;
-use synod::system::System;
-use synod::transaction::locking::Sharded;
+use synod::system::{Network, System};
 use synod::transaction::optimistic::Optimistic;
 
 /// Returns the registry entry for optimistic concurrency control.
@@ -26,20 +26,28 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two transactions that do not conflict: both commit
-    disjoint: verified(100, progressing(serializable(group(Optimistic::new()), disjoint())));
+    disjoint: verified(100, progressing(checked(group(Optimistic::new()), disjoint())));
     /// each of two shards reads the other's key and writes its own
     write_skew: verified(208, patient(Optimistic::new(), write_skew()));
     /// both shards write a key if it is empty, and one then reads it; timestamp ordering
     lost_update: verified(152, patient(Optimistic::by_stamps(), lost_update()));
     /// one shard writes both keys and the other reads them, with loss, duplication and one restart
-    recovers: verified(2_655, recovering(serializable(group(Optimistic::new()), torn_read())));
+    recovers: verified(2_655, recovering(checked(group(Optimistic::new()), torn_read())));
+    /// two transactions read the same keys, and then a second one of each client: all commit
+    readers: verified(1_444, progressing(checked(group(Optimistic::new()), vec![vec![read(); 2]; 2])));
+    /// five transactions use two keys on each shard, remove one, and fail an expectation
+    two_keys: verified(2_123, live(patient(Optimistic::new(), two_keys())).network(Network::fifo()));
+    /// as `write_skew`: no transaction waits, so both end without a timeout
+    no_deadlock: verified(220, live(checked(group(Optimistic::new()), write_skew()).firings(0)));
+    /// three transactions on fair-loss links, with unlimited timeouts and retransmissions; a process restarts
+    retries: verified(12_480, live(retrying(checked(group(Optimistic::new()), remote_then_local()))));
     /// as `write_skew`: expects that the two transactions abort each other
     both_abort: violated(
         207, "one commits", 14,
         patient(Optimistic::new(), write_skew()).finally("one commits").history(|seen| seen.committed > 0),
     );
     /// as `disjoint`, with timestamp ordering: expects an abort without a conflict
-    needless: violated(40, "progress", 5, progressing(serializable(group(Optimistic::by_stamps()), disjoint())));
+    needless: violated(40, "progress", 5, progressing(checked(group(Optimistic::by_stamps()), disjoint())));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -50,10 +58,10 @@ pub fn suite() -> Suite {
     )
 }
 
-fn group(control: Optimistic) -> Vec<impl Transacting> {
-    vec![Stack::new(Sharded::<usize, u8, _>::new(placement(), control), below()); 2]
+fn group(control: Optimistic) -> Vec<WithList<Optimistic>> {
+    vec![with_list(control); 2]
 }
 
-fn patient(control: Optimistic, scripts: Scripts) -> System<impl Transacting, Outcomes> {
-    terminating(serializable(group(control), scripts)).firings(0)
+fn patient(control: Optimistic, scripts: Scripts) -> System<WithList<Optimistic>, Outcomes> {
+    terminating(checked(group(control), scripts)).firings(0)
 }

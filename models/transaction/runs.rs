@@ -9,14 +9,22 @@ use synod::stack::Both;
 use synod::system::{Limit, Network, System};
 use synod::transaction::Placement;
 
-/// Returns the placement of key 0 on process 0 and key 1 on process 1.
+/// The number of keys that a workload may use.
+pub const KEYS: usize = 4;
+
+/// Returns the placement of the even keys on process 0 and the odd keys on process 1.
 pub fn placement() -> Placement<usize> {
-    Placement::new(2, |key: &usize| (*key).into())
+    Placement::new(2, |key: &usize| (key % 2).into())
+}
+
+/// Returns a process of two-phase commit.
+pub fn commit() -> TwoPhase {
+    TwoPhase::new(Duration::from_secs(1), Duration::from_millis(100))
 }
 
 /// Returns the lower layers: links and two-phase commit.
 pub fn below<M: Data>() -> Both<PlainLinks<M>, TwoPhase> {
-    Both::new(PlainLinks::new(), TwoPhase::new(Duration::from_secs(1), Duration::from_millis(100)))
+    Both::new(PlainLinks::new(), commit())
 }
 
 /// Returns a transaction that writes one key.
@@ -47,6 +55,33 @@ pub fn lost_update() -> Scripts {
 /// Each process writes the other's key, so that nothing conflicts.
 pub fn disjoint() -> Scripts {
     vec![vec![write(1, 1)], vec![write(0, 2)]]
+}
+
+/// One process writes two keys of shard 1, removes one, and then fails an expectation. The other process conflicts with
+/// it on only one key, and then reads all keys.
+pub fn two_keys() -> Scripts {
+    let first = vec![
+        write(1, 1).write(3, Some(1)),
+        Transaction::default().expect(1, Some(1)).write(3, None),
+        write(1, 9).expect(1, Some(1)).expect(3, Some(9)),
+    ];
+    vec![first, vec![write(0, 2).write(2, Some(2)).read(3), read().read(2).read(3)]]
+}
+
+/// A process without keys fails an expectation on one shard and then writes to both, while a shard reads both.
+pub fn two_participants() -> Scripts {
+    let both = |value| write(0, value).write(1, Some(value));
+    vec![vec![read()], vec![], vec![both(1).expect(1, Some(9)), both(2)]]
+}
+
+/// One process writes the other's key and then its own. The other process writes its own key.
+pub fn remote_then_local() -> Scripts {
+    vec![vec![write(1, 1), write(0, 2)], vec![write(1, 3)]]
+}
+
+/// Adds fair-loss links, and one crash from which the process recovers. Timers fire any number of times.
+pub fn retrying<A: Module>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    system.network(Network::unordered().fair_loss().copies(1)).crash_recovery(1).fair_recovery()
 }
 
 /// Adds message loss, duplication and one crash with recovery, and disables timeouts.

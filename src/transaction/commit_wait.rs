@@ -7,7 +7,7 @@
 //!
 //! **Model**: crash-stop processes, and perfect links. [Readings](crate::time::clock) must contain the true time. The
 //! application must supply a new reading just before each transaction, and frequently otherwise, because responses wait
-//! for them. Nothing is saved.
+//! for them. The requests of a process must have distinct numbers. Nothing is saved.
 //!
 //! **Faults**: crash, reordering.
 //!
@@ -24,9 +24,10 @@
 //! **Bad input**: a reading that ends before it begins, or before an earlier one began, is
 //! [reported](Note::WrongClock). Until the next valid reading, the process aborts the transactions submitted to it.
 //!
-//! **Checked by** systems of two shards whose clocks differ, and three transactions; conformance of the indications to
-//! `tla/transaction/Transactions.tla`; the harness `proofs/versions.rs`; and mutation testing.
-//! `docs/runs/commit_wait.md` has counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two shards whose clocks differ, and up to four transactions; conformance of its steps to
+//! `tla/transaction/CommitWait.tla`, which refines `tla/transaction/Transactions.tla`; the harness
+//! `proofs/versions.rs`; and mutation testing. `docs/runs/commit_wait.md` has counterexamples for the properties that
+//! it does not guarantee.
 
 #![doc(alias("Spanner", "external consistency"))]
 
@@ -187,6 +188,7 @@ impl<K: Data, V: Data> CommitWait<K, V> {
         state.closed = state.closed.max(stamp);
         let version = |key: &K| state.keys.get(key)?.at(stamp);
         let mut shown = part.reads.keys().filter_map(version).map(|(since, _)| since).max();
+        // Without this: mutant reads_discarded_versions.
         let found = if stamp < horizon { Err(Abort::TimedOut) } else { part.find(|key| version(key)?.1.clone()) };
         for (key, value) in part.writes.into_iter().filter(|_| found.is_ok()) {
             let versions = state.keys.entry(key).or_default();

@@ -19,7 +19,7 @@
 //! keep shards from choosing different orders. Here the conflict check against undecided transactions already does
 //! that, so timestamps only add aborts.
 //!
-//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries and losses; conformance
+//! **Checked by** systems of two shards and up to five transactions, with crashes, recoveries and losses; conformance
 //! of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; and mutation testing.
 //! `docs/runs/optimistic.md` has counterexamples for the properties that it does not guarantee.
 

@@ -20,10 +20,10 @@
 //! **Deviations.** The source does not address deadlock. Here a shard grants all keys of a transaction at once, and
 //! shards are visited in ID order.
 //!
-//! **Checked by** systems of two shards and up to three transactions, with crashes, recoveries, losses and timeouts;
-//! conformance of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; random
-//! runs; and mutation testing. `docs/runs/locking.md` has counterexamples for the properties that it does not
-//! guarantee.
+//! **Checked by** systems of two shards and up to six transactions, with crashes, recoveries, losses and timeouts;
+//! conformance of its steps to `tla/transaction/Locking.tla`, which refines `tla/transaction/Transactions.tla`; the
+//! harness `proofs/transaction.rs`; random runs; and mutation testing. `docs/runs/locking.md` has counterexamples for
+//! the properties that it does not guarantee.
 
 #![doc(alias("2PL", "two-phase locking"))]
 

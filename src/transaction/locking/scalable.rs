@@ -38,6 +38,16 @@ impl<K: Ord + Clone, V: Clone, C> State<K, V, C> {
     pub fn shard(&self) -> &Shard<K, V> {
         &self.process.shard
     }
+
+    /// Returns the state that a process without a lock table would have. This copies all waiting parts.
+    pub fn without_table(&self) -> super::State<K, V, C>
+    where
+        C: Clone,
+    {
+        let waiting = self.table.waiting.iter().map(|(name, (arrival, part))| ((arrival, *name), part));
+        let waiting = BTreeMap::from_iter(waiting).into_iter().map(|((_, name), part)| (name, part.clone())).collect();
+        super::State { waiting, ..self.process.clone() }
+    }
 }
 
 impl<K: Data, V: Data, C: Control> Host<K, V> for Scalable<K, V, C> {}

@@ -158,6 +158,11 @@ pub struct State {
 }
 
 impl State {
+    /// Returns the durable part of the state.
+    pub fn outcomes(&self) -> &Outcomes {
+        &self.outcomes
+    }
+
     /// Returns `None` for a number that is free.
     fn status(&self, number: u64) -> Option<Status> {
         match self.outcomes.decisions.get(&number) {

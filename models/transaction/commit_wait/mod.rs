@@ -1,18 +1,21 @@
 //! The systems of [`synod::transaction::commit_wait`].
 
+mod readings;
+pub mod spec;
+
 use super::runs::{lost_update, placement, read, write};
-use super::spec::held;
-use super::{Ended, Outcomes, Scripts, Submit, serializable, submitting};
+use super::{Ended, Outcomes, Scripts, Submit, Transaction, serializable, submitting};
 use crate::Algorithm;
-use crate::conformance::Suite;
+use readings::Workload;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::consistency::Judge;
 use synod::event::Data;
 use synod::stack::{Either, Layer, Outputs, Stack};
-use synod::system::{Observation, System, Timing};
+use synod::system::{Observation, Processes, System, Timing};
 use synod::time::clock::{Clock, Reading};
-use synod::transaction::commit_wait::{CommitWait, Note};
+use synod::transaction::Abort;
+use synod::transaction::commit_wait::{CommitWait, Note, State};
 
 /// Returns the registry entry for commit wait.
 pub fn algorithm() -> Algorithm {
@@ -20,10 +23,10 @@ pub fn algorithm() -> Algorithm {
         name: "commit_wait",
         family: "transaction",
         summary: "commit wait: transactions take timestamps from bounded-error clocks and wait out the error",
-        spec: "Transactions.tla",
+        spec: "CommitWait.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
-        conformance: suite,
+        conformance: spec::suite,
     }
 }
 
@@ -41,14 +44,14 @@ systems! {
     stops: verified(
         21_197, ticking(serializable(group(0), vec![vec![read()], vec![write(0, 1), write(1, 2)]])).crash_stop(1),
     );
+    /// one client has three open transactions on two keys of a shard, and removes a key; another reads both shards
+    two_keys: verified(2_998, two_keys());
+    /// a key is overwritten, versions are kept briefly, and a shard's reading goes back; a read may be late
+    retention: verified(2_865, retention());
+    /// a transaction is refused if its reading ends before it begins, or if it writes and spans shards
+    refusals: verified(48, refusals());
     /// a clock lags by more than its error bound: expects that a read misses a completed write
     wrong_clock: violated(2_119, "strict serializability", 15, timed(2, vec![vec![write(0, 1)], vec![read()]]));
-}
-
-/// Returns the checks of conformance to the TLA+ specification.
-pub fn suite() -> Suite {
-    let explored = vec![vec![write(1, 1).expect(1, None), write(1, 2).expect(1, None)], vec![read()]];
-    Suite::of(held(group(0), explored, ticking).taking(101), held(group(0), lost_update(), ticking))
 }
 
 type Request = Either<Submit, Reading>;
@@ -99,7 +102,62 @@ fn group(behind: u32) -> Vec<Process> {
 }
 
 fn ticking<H: Data>(system: System<Process, H>) -> System<Process, H> {
-    system.timing(Timing::Ticks { unit: TICK })
+    invariants(system).timing(Timing::Ticks { unit: TICK })
+}
+
+fn states(processes: Processes<'_, Process>) -> impl Iterator<Item = &State<usize, u8>> {
+    processes.states().map(|(_, state)| &state.below.below)
+}
+
+/// Adds the invariants of every system.
+fn invariants<H: Data>(system: System<Process, H>) -> System<Process, H> {
+    system
+        .always("a later write gets a larger timestamp than every version")
+        .processes(|processes| {
+            states(processes).all(|state| state.keys.values().all(|all| all.at(Duration::MAX) == all.at(state.closed)))
+        })
+        .always("a reply is held only until its timestamp has passed")
+        .processes(|processes| {
+            states(processes).all(|state| state.held.iter().all(|(stamp, ..)| *stamp >= Some(state.earliest)))
+        })
+}
+
+/// Returns a system in which transactions abort for exactly these reasons. The last readings are past all timestamps.
+fn scripted(workload: Workload, reasons: &'static [Abort]) -> System<Process, Outcomes> {
+    let system = invariants(serializable(workload.processes(), Vec::new()));
+    workload
+        .drive(system)
+        .always("a transaction aborts only for an expected reason")
+        .history(move |outcomes| outcomes.aborts.iter().all(|abort| reasons.contains(abort)))
+        .sometimes("each expected reason occurs")
+        .history(move |outcomes| outcomes.aborts.len() == reasons.len())
+        .finally("every transaction ends, and nothing is left over")
+        .everything(|view| {
+            view.history.judge.is_idle() && states(view.processes).all(|it| it.open.is_empty() && it.held.is_empty())
+        })
+}
+
+fn two_keys() -> System<Process, Outcomes> {
+    let removal = Transaction::default().expect(0, Some(1)).write(2, None);
+    let writer = vec![(Some(2), write(0, 1).write(2, Some(1))), (Some(4), removal), (Some(9), read().read(2))];
+    let coordinators = vec![writer, vec![(Some(2), Transaction::default().read(0).read(2))]];
+    scripted(Workload { retention: 20, shards: [&[3, 20], &[]], coordinators }, &[Abort::Unexpected])
+}
+
+fn retention() -> System<Process, Outcomes> {
+    let coordinators = vec![vec![(Some(1), write(0, 1)), (Some(3), write(0, 2))], vec![(Some(2), read())]];
+    scripted(Workload { retention: 2, shards: [&[2, 5, 1, 9], &[]], coordinators }, &[Abort::TimedOut])
+        .sometimes("an overwritten version is discarded")
+        .everything(|view| {
+            let mut versions = states(view.processes).flat_map(|state| state.keys.values());
+            view.history.committed >= 2 && view.history.judge.is_idle() && versions.any(|all| all.count() == 1)
+        })
+}
+
+fn refusals() -> System<Process, Outcomes> {
+    let script = vec![(Some(1), Transaction::default()), (Some(1), write(0, 2).read(1)), (None, read())];
+    let coordinators = vec![script, vec![(Some(2), write(0, 1))]];
+    scripted(Workload { retention: 9, shards: [&[3], &[]], coordinators }, &[Abort::SeveralShards, Abort::NoTime])
 }
 
 fn timed(behind: u32, scripts: Scripts) -> System<Process, Outcomes> {
@@ -113,14 +171,17 @@ fn timed(behind: u32, scripts: Scripts) -> System<Process, Outcomes> {
 
 /// The history has, for each process, the stamp that it has to exceed, and its own.
 fn stamps() -> System<Process, [(Option<Duration>, Option<Duration>); 2]> {
-    ticking(submitting(group(0), vec![vec![write(0, 1)], vec![write(1, 2)]]))
-        .observing([(None, None); 2], |stamps, seen| match *seen {
+    let system = submitting(group(0), vec![vec![write(0, 1)], vec![write(1, 2)]]).observing(
+        [(None, None); 2],
+        |stamps, seen| match *seen {
             Observation::Request { process, .. } => stamps[usize::from(process)].0 = stamps[1 - usize::from(process)].1,
             Observation::Indication { process, indication: Either::Second(Note::Stamped(_, stamp)) } => {
                 stamps[usize::from(process)].1 = Some(stamp)
             }
             _ => {}
-        })
+        },
+    );
+    ticking(system)
         .always("stamps keep real time")
         .history(|stamps| stamps.iter().all(|(before, own)| own.is_none() || before < own))
         .sometimes("one commits after the other")

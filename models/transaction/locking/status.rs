@@ -1,0 +1,124 @@
+//! The systems in which a client asks for the status of its transactions.
+
+use super::properties::{Links, Sharding, WithTable, invariants};
+use crate::transaction::runs::{commit, placement};
+use crate::transaction::{Submit, Transaction};
+use stateright::actor::Id;
+use std::collections::BTreeSet;
+use synod::link::plain::PlainLinks;
+use synod::system::{Limit, Network, Observation, Script, System};
+use synod::transaction::locking::Locking::{self, AtOnce};
+use synod::transaction::locking::status::{Indication, Request, Status, WithStatus};
+use synod::transaction::locking::{Shard, Sharded, State};
+
+type Reporting = WithStatus<usize, u8, Locking, Links>;
+
+impl Sharding for Reporting {
+    type Control = Locking;
+
+    fn layer(state: &Self::State) -> State<usize, u8, Locking> {
+        WithTable::layer(&state.below)
+    }
+
+    fn saved(storage: &Self::Storage) -> Option<&Shard<usize, u8>> {
+        WithTable::saved(storage.below.as_deref()?)
+    }
+
+    fn has_no_other_state(id: Id, state: &Self::State) -> bool {
+        WithTable::has_no_other_state(id, &state.below)
+    }
+
+    fn is_saved(state: &Self::State, storage: Option<&Self::Storage>) -> bool {
+        let outcomes = storage.and_then(|saved| saved.layer.as_deref());
+        *state.layer.outcomes() == outcomes.cloned().unwrap_or_default()
+            && WithTable::is_saved(&state.below, storage.and_then(|saved| saved.below.as_deref()))
+    }
+}
+
+/// What the client has heard of its transactions.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+pub struct Heard {
+    statuses: BTreeSet<(u64, Status)>,
+    /// The transactions that were answered with `Ended`.
+    ended: BTreeSet<u64>,
+    /// Whether a transaction was reported as pending, or has ended, after its outcome was known.
+    is_revived: bool,
+}
+
+impl Heard {
+    fn has(&self, number: u64, status: Status) -> bool {
+        self.statuses.contains(&(number, status))
+    }
+
+    fn knows(&self, number: u64) -> bool {
+        self.statuses.iter().any(|(known, _)| *known == number)
+    }
+
+    fn has_only_by_asking(&self, status: Status) -> bool {
+        [1, 2].into_iter().any(|number| self.has(number, status) && !self.ended.contains(&number))
+    }
+
+    /// Returns whether a shard holds what the client has heard. A committed part may still wait for the decision.
+    fn agrees_with(&self, shard: &Shard<usize, u8>) -> bool {
+        self.statuses.iter().all(|&(number, status)| {
+            let is_written = shard.values.values().any(|value| u64::from(*value) == number);
+            let mut prepared = shard.prepared.values().flat_map(|part| part.writes.values().flatten());
+            match status {
+                Status::Committed => is_written || prepared.any(|value| u64::from(*value) == number),
+                Status::Aborted => !is_written,
+                _ => true,
+            }
+        })
+    }
+}
+
+/// The coordinator retains one outcome.
+pub fn forgetting() -> System<Reporting, Heard> {
+    asking(AtOnce, 1).sometimes("an outcome is forgotten").history(|heard| heard.has(1, Status::Forgotten))
+}
+
+/// Each transaction writes its number to a key of its own on each shard.
+pub fn asking(control: Locking, retention: usize) -> System<Reporting, Heard> {
+    let submit = |number: u8| {
+        let key = 2 * usize::from(number);
+        let transaction = Transaction::default().write(key, Some(number)).write(key + 1, Some(number));
+        Request::Submit(Submit { number: number.into(), transaction })
+    };
+    let ask = |number| Request::Status { number };
+    let shards = Sharded::new(placement(), control);
+    let system = System::new(vec![shards.with_status(PlainLinks::new(), commit(), retention); 2])
+        .script(0, Script::at_any_time([submit(1), submit(2), ask(2), ask(1), submit(1)]))
+        .network(Network::fifo().loss(Limit::Unlimited))
+        .crash_recovery(1)
+        .firings(0)
+        .observing(Heard::default(), |heard, seen| match seen {
+            Observation::Indication { indication: Indication::Ended(ended), .. } => {
+                heard.is_revived |= heard.knows(ended.number);
+                heard.ended.insert(ended.number);
+                heard
+                    .statuses
+                    .insert((ended.number, if ended.outcome.is_ok() { Status::Committed } else { Status::Aborted }));
+            }
+            Observation::Indication {
+                indication: Indication::Status { number, status } | Indication::Refused { number, status },
+                ..
+            } => match status {
+                Status::Pending => heard.is_revived |= heard.knows(*number),
+                _ => _ = heard.statuses.insert((*number, *status)),
+            },
+            _ => {}
+        });
+    invariants(system)
+        .always("a transaction that has ended does not run again")
+        .history(|heard| !heard.is_revived)
+        .always("the latest outcomes are retained")
+        .history(move |heard| !heard.has(2, Status::Forgotten) && (retention < 2 || !heard.has(1, Status::Forgotten)))
+        .always("the status is true")
+        .everything(|view| {
+            view.processes.states().all(|(_, state)| view.history.agrees_with(state.below.layer.shard()))
+        })
+        .sometimes("a commit is learned by asking")
+        .history(|heard| heard.has_only_by_asking(Status::Committed))
+        .sometimes("an abort is learned by asking")
+        .history(|heard| heard.has_only_by_asking(Status::Aborted))
+}
