@@ -5,12 +5,14 @@
 //! the history records whether one true time can lie within all readings.
 
 pub mod environment;
+mod invariants;
 pub mod properties;
 pub mod spec;
 
 use super::Transaction;
 use crate::Algorithm;
 use environment::{Application, IdealLog, Kind, Run, ServerClock, time};
+use invariants::invariants;
 use properties::{Database, History, Properties, observe, shards};
 use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
@@ -134,6 +136,7 @@ systems! {
             .crash_stop(Faults::at_most(1).among([2]))
             .script(0, readings(&[30]))
             .script(1, readings(&[30]))
+            .strict()
             .terminating(),
     );
     /// versions and outcomes are discarded while a read in the past and duplicates are in flight
@@ -164,6 +167,57 @@ systems! {
             })
             .terminating(),
     );
+    /// one shard has two keys: one client writes both, and two others read before they write one each
+    two_keys: verified(
+        3_149,
+        calm(1, &[&[update(&[], &[0, 1], &[4])], &[update(&[0, 1], &[0], &[2])], &[update(&[1], &[1], &[2])]])
+            .strict()
+            .progressing(true),
+    );
+    /// a snapshot reads two keys of one shard, and a commit on two shards writes only the second of them
+    two_key_snapshot: verified(
+        6_598,
+        calm(2, &[&[update(&[], &[0], &[2]), update(&[], &[1, 2], &[4])], &[snapshot(&[0, 1, 2], &[6])], &[snapshot(&[2], &[2])]])
+            .strict_with_right_clocks()
+            .progressing(false),
+    );
+    /// a commit on three shards, and a snapshot of the two that do not coordinate it
+    three_shards: verified(
+        871,
+        calm(3, &[&[update(&[], &[0, 1, 2], &[2])], &[snapshot(&[1, 2], &[6])]])
+            .strict_with_right_clocks()
+            .progressing(false),
+    );
+    /// a client writes and then reads on fair-loss links, and the shard restarts twice: both transactions complete
+    resumes: verified(
+        2_221,
+        single(1, &[&[update(&[0], &[0], &[2]), snapshot(&[0], &[6, LEASE + 6])]], PERIOD)
+            .network(Network::unordered().fair_loss().copies(1))
+            .crash_recovery(Faults::at_most(2).among([0]))
+            .fair_recovery()
+            .strict_with_right_clocks()
+            .progressing(false)
+            .terminating(),
+    );
+    /// a shard restarts during a commit on two shards, on fair-loss links: the commit completes
+    commit_resumes: verified(
+        4_233,
+        single(2, &[&[update(&[], &[0, 1], &[2])]], PERIOD)
+            .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
+            .crash_recovery(Faults::at_most(1).among([0, 1]))
+            .fair_recovery()
+            .strict()
+            .progressing(false)
+            .terminating(),
+    );
+    /// as `rival_leaders`, and the first leader may take its lease back
+    lease_returns: verified(
+        36_570,
+        replicated(1, &[0, 1], &[&[update(&[], &[0], &[2])], &[snapshot(&[0], &[LEASE + 6])]])
+            .script(0, readings(&[10]))
+            .script(1, readings(&[12]))
+            .strict_with_right_clocks(),
+    );
     /// a reading ends before the true time: expects that a read-only transaction misses a completed write
     wrong_clock: violated(
         19, "strict serializability", 6, calm(1, &[&[update(&[], &[0], &[4])], &[snapshot(&[0], &[2])]]).strict(),
@@ -173,7 +227,7 @@ systems! {
         1_037,
         "every transaction reads a consistent state",
         11,
-        calm(2, &[&[update(&[], &[0, 1], &[2])], &[update(&[0, 1], &[], &[2])]])
+        calm(2, &[&[update(&[], &[0, 1], &[2])], &[update(&[0, 1], &[], &[2])]]).strict()
             .always("every transaction reads a consistent state")
             .history(|history| {
                 let mut reads = history.entries.values().flat_map(|entry| &entry.ended).map(|ended| &ended.reads);
@@ -247,7 +301,8 @@ fn database(
         Role::First(Stack::new(clock, server.expect("the ID is that of a server")))
     });
     let clients = scripts.iter().map(|_| Role::Second(Stack::new(Application, Client::new(config.clone()))));
-    let mut system = System::new(servers.chain(clients)).observing(History::default(), observe).ordered();
+    let system = System::new(servers.chain(clients)).observing(History::default(), observe).ordered();
+    let mut system = invariants(system, shards, replicas);
     for (client, script) in scripts.iter().enumerate() {
         let positions = (client as u64..).step_by(scripts.len()).zip(*script).map(|(number, step)| runs(number, *step));
         system = system.script(config.servers() + client, Script::choosing(positions).waiting_for(|_, _| true));

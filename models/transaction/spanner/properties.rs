@@ -39,6 +39,11 @@ impl Entry {
         self.timestamp().filter(|_| self.run.kind == Kind::ReadWrite)
     }
 
+    /// Returns `true` if the client was told that the transaction has had no effect.
+    pub fn is_aborted(&self) -> bool {
+        self.error().is_some_and(|error| error != Error::Unknown)
+    }
+
     fn error(&self) -> Option<Error> {
         self.ended.as_ref()?.outcome.err()
     }
@@ -125,9 +130,9 @@ pub fn shards<'a>(processes: Processes<'a, Node>) -> impl Iterator<Item = &'a sh
 pub trait Properties {
     /// Strict serializability, whatever the clocks show. It holds without read-only transactions.
     fn strict(self) -> Self;
-    /// Strict serializability in the runs with right clocks, and exact snapshots in all.
+    /// Strict serializability in the runs with right clocks.
     fn strict_with_right_clocks(self) -> Self;
-    /// Atomic commit, and external consistency in the runs with right clocks.
+    /// Atomic commit, exact snapshots, and external consistency in the runs with right clocks.
     fn ordered(self) -> Self;
     /// Every transaction of a live client ends, and then no process keeps a lock or a pending message.
     fn terminating(self) -> Self;
@@ -144,8 +149,6 @@ impl Properties for Database {
         self.always("strict serializability")
             .given(system::history(History::has_right_clocks))
             .history(|history| history.judge.is_satisfied())
-            .always("a snapshot has exactly the commits up to its timestamp")
-            .history(History::has_exact_snapshots)
             .sometimes("a snapshot shows a write")
             .history(|history| {
                 let snapshots = history.entries.values().filter(|entry| entry.run.kind != Kind::ReadWrite);
@@ -166,6 +169,8 @@ impl Properties for Database {
                 let mut outcomes = shards(processes).flat_map(shard::State::outcomes);
                 outcomes.all(|(name, outcome)| *known.entry(name).or_insert(outcome.ok()) == outcome.ok())
             })
+            .always("a snapshot has exactly the commits up to its timestamp")
+            .history(History::has_exact_snapshots)
             .sometimes("a transaction commits")
             .history(|history| history.entries.values().any(|entry| entry.commit().is_some()))
     }

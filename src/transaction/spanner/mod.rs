@@ -38,7 +38,7 @@
 //! are replicated, so they survive a change of leader. A lease is a range of timestamps: a new leader starts at once,
 //! above the former lease, and commit wait outlasts that lease. The groups run Raft.
 //!
-//! **Checked by** systems of one and two shards on an ideal log, with crashes, recoveries, losses, duplicates and rival
+//! **Checked by** systems of up to three shards on an ideal log, with crashes, recoveries, losses, duplicates and rival
 //! leaders; simulation of the whole on Raft; conformance to `tla/transaction/Spanner.tla`; the harness
 //! `proofs/spanner.rs`; and mutation testing. `docs/runs/spanner.md` has counterexamples for the properties that it
 //! does not guarantee.

@@ -65,6 +65,11 @@ impl<K, S> State<K, S> {
     pub fn log(&self) -> &S {
         &self.log
     }
+
+    /// Returns the number of times that the server has started.
+    pub fn incarnation(&self) -> u64 {
+        self.holder.incarnation
+    }
 }
 
 impl<K, V> Server<K, V, Group<Shard<K, V>>>

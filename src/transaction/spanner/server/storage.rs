@@ -16,6 +16,11 @@ impl<S> Storage<S> {
     pub fn log(&self) -> Option<&S> {
         self.log.as_ref()
     }
+
+    /// Returns the number of times that the server has started.
+    pub fn incarnation(&self) -> u64 {
+        self.incarnation
+    }
 }
 
 impl<S: Patch> Patch for Storage<S> {
