@@ -27,6 +27,8 @@ pub struct Host {
     pub hidden_lag: u32,
     /// The longest pause, in ticks, between getting the lease and acting on it. If 0, the application does not act.
     pub pause: u32,
+    /// The tick from which each reading ends before it begins.
+    pub broken: u32,
 }
 
 /// The state of a [`Host`].
@@ -57,6 +59,9 @@ impl Host {
         if ticks < self.horizon {
             reading.latest = (shown + 1 + self.lead + missed) * TICK;
             out.set_timer(None, TICK..TICK);
+        }
+        if ticks >= self.broken {
+            reading = Reading { earliest: 100 * TICK, latest: Duration::ZERO };
         }
         out.save(ticks);
         out.request(reading.into());

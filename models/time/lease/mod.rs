@@ -45,6 +45,12 @@ systems! {
     grantor_restarts: verified(4_955, restarting(0, alternating(system(4, 8, [LATE, wants(0..3)]))));
     /// the holder restarts
     holder_restarts: verified(17_367, restarting(1, alternating(system(3, 6, [LATE, EAGER]))));
+    /// two processes wait while the grantor holds the lease: the one that has waited longer gets it
+    two_waiters: verified(863, in_order(system(4, 10, [wants(0..3), EAGER, LATE])));
+    /// the grantor's readings become invalid while the other process holds the lease
+    broken_grantor: verified(161, served(1, holding(system(5, 6, [Host { broken: 3, ..LATE }, EAGER]))));
+    /// the holder's readings become invalid, and the grantor's own application takes over
+    broken_holder: verified(381, served(0, alternating(system(5, 12, [LATE, Host { broken: 4, ..wants(0..9) }]))));
     /// the holder's clock is further behind than it says: expects two holders
     wrong_clock: violated(91, EXCLUSION, 16, system(3, 6, [LATE, Host { hidden_lag: 3, ..EAGER }]));
     /// a holder pauses before it acts: expects that it acts after its successor, so the resource needs a fence
@@ -104,7 +110,8 @@ impl History {
 
 /// Returns an application that asks for the lease during these ticks.
 const fn wants(ticks: Range<u32>) -> Host {
-    Host { horizon: 0, acquire: ticks.start, release: ticks.end, lag: 0, lead: 0, hidden_lag: 0, pause: 0 }
+    let (acquire, release) = (ticks.start, ticks.end);
+    Host { horizon: 0, acquire, release, lag: 0, lead: 0, hidden_lag: 0, pause: 0, broken: u32::MAX }
 }
 
 fn lagging(host: Host) -> Host {
@@ -122,13 +129,56 @@ fn pausing(host: Host) -> Host {
 /// Returns a system with the safety properties. `term` and `horizon` are in ticks.
 fn system(term: u32, horizon: u32, hosts: impl IntoIterator<Item = Host>) -> Lease {
     let process = |host| Stack::new(Host { horizon, ..host }, Leases::new(Id::from(0), term * TICK));
-    System::new(hosts.into_iter().map(process))
+    let hosts = Vec::from_iter(hosts);
+    System::new(hosts.iter().copied().map(process))
         .timing(Timing::Ticks { unit: TICK })
         .observing(History::default(), |history: &mut History, seen| history.observe(seen))
         .always(EXCLUSION)
         .history(|history| history.holding.len() <= 1)
         .always("tokens increase from holder to holder")
         .history(|history| !history.is_token_stale)
+        .durable(|state, saved| state.below.granted == saved.and_then(|saved| saved.below.as_deref().copied()))
+        .always("the grantor's last grant covers every grant that was received")
+        .processes(|processes| {
+            let saved = processes.get(Id::from(0)).storage.as_ref().and_then(|saved| saved.below.as_deref());
+            processes.states().all(|(id, state)| {
+                state.below.received.is_none_or(|received| {
+                    saved.is_none_or(|(holder, last)| {
+                        received.lease <= last.lease
+                            && (received.token < last.token || (id, received.token) == (*holder, last.token))
+                    })
+                })
+            })
+        })
+        .always("a lease ends at most a term after its grant")
+        .everything(move |view| {
+            let mut grants = view.processes.states().filter_map(|(_, state)| state.below.granted);
+            grants.all(|(_, grant)| grant.lease.expires() <= (now(&view) + term) * TICK)
+        })
+        .always("a process waits once, and only at the grantor")
+        .processes(|processes| {
+            processes.states().all(|(id, state)| {
+                let waiting = &state.below.waiting;
+                waiting.len() == if id == Id::from(0) { BTreeSet::from_iter(waiting).len() } else { 0 }
+            })
+        })
+        .always("a process holds the lease only while it wants it")
+        .processes(move |processes| {
+            processes.states().all(|(id, state)| {
+                let Host { acquire, release, .. } = hosts[usize::from(id)];
+                state.below.held.is_none() || (acquire..release).contains(&state.layer.ticks)
+            })
+        })
+}
+
+fn holding(system: Lease) -> Lease {
+    system.sometimes("a process holds the lease").history(|history| !history.holding.is_empty())
+}
+
+fn in_order(system: Lease) -> Lease {
+    served(1, alternating(system))
+        .always("the process that has waited longest gets the lease")
+        .history(|history| !history.have_held.contains(&Id::from(2)))
 }
 
 fn alternating(system: Lease) -> Lease {
@@ -140,8 +190,7 @@ fn served(process: usize, system: Lease) -> Lease {
 }
 
 fn uninterrupted(system: Lease) -> Lease {
-    let system = system.sometimes("a process holds the lease").history(|history| !history.holding.is_empty());
-    system.always("the holder keeps the lease and its token while its clock runs").everything(|view| {
+    holding(system).always("the holder keeps the lease and its token while its clock runs").everything(|view| {
         let is_running = view.processes.get(Id::from(1)).timers.iter().next().is_some();
         view.history
             .last

@@ -7,7 +7,8 @@ use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, System, Timing, View};
-use synod::time::ntp::{Client, Message, Origin, Server, Time, client};
+use synod::time::clock::Reading;
+use synod::time::ntp::{Client, Message, Origin, STEP, Server, Time, client};
 
 pub mod clocks;
 pub mod spec;
@@ -45,7 +46,11 @@ systems! {
     /// the server starts with a wrong time and stratum 0
     stratum_zero: verified(3_494, live(Setup { ready: 3, ..Setup::repeating(&[40]) }.system()));
     /// the client restarts, and its clock begins again; an earlier response may still arrive
-    client_restarts: verified(943, restarting(Setup::new(&[-40]).system()));
+    client_restarts: verified(943, restarting(1, Setup::new(&[-40]).system()));
+    /// as `client_restarts`, with two restarts
+    two_restarts: verified(6_557, restarting(2, Setup { horizon: 5, ..Setup::new(&[-40]) }.system()));
+    /// two servers, so a majority is both of them
+    two_servers: verified(942, live(Setup::new(&[40, -40]).system()));
     /// two of three servers are a second ahead: expects an interval without the true time
     wrong_majority: violated(542, CONTAINED, 8, Setup { horizon: 2, ..Setup::new(&[0, 1_000, 1_000]) }.system());
     /// the client's clock drifts more than configured: expects an interval without the true time
@@ -101,6 +106,7 @@ impl<'a> Setup<'a> {
 
     /// Returns the system, with the safety properties.
     pub fn system(self) -> Ntp {
+        let servers = self.offsets.len();
         self.bare()
             .always(CONTAINED)
             .everything(|view| {
@@ -108,6 +114,20 @@ impl<'a> Setup<'a> {
             })
             .always("the clock runs backward only in a step")
             .processes(|processes| processes.states().all(|(_, state)| !state.layer.ran_backward))
+            .durable(|state, saved| match (&state.below, saved.and_then(|saved| saved.below.as_deref())) {
+                (Either::First(client), saved) => saved == Some(&Either::First(client.incarnation)),
+                (Either::Second(()), _) => true,
+            })
+            .always("each start of the client has a new incarnation")
+            .everything(|view| client(&view).is_none_or(|(_, it)| it.incarnation == u64::from(view.spent.crashes)))
+            .always("an interval rests on samples from a majority")
+            .everything(move |view| {
+                client(&view).is_none_or(|(host, client)| host.time.is_none() || 2 * client.samples.len() > servers)
+            })
+            .always("the clock is less than a step away from the interval")
+            .everything(|view| time(&view).is_none_or(|time| time.reading.overlaps(Reading::around(time.clock, STEP))))
+            .always("the client is one stratum below its servers")
+            .everything(|view| time(&view).is_none_or(|time| time.stratum == 2))
             .sometimes("the client reports an interval")
             .everything(|view| time(&view).is_some())
     }
@@ -171,12 +191,12 @@ fn lossy() -> Network {
     Network::unordered().loss(1).duplication(1)
 }
 
-fn restarting(system: Ntp) -> Ntp {
+fn restarting(restarts: u8, system: Ntp) -> Ntp {
     system
         .network(Network::unordered().loss(Limit::Unlimited))
-        .crash_recovery(Faults::at_most(1).among([0]))
+        .crash_recovery(Faults::at_most(restarts).among([0]))
         .explore_while("no clock has reached the horizon")
         .everything(|view| view.processes.states().all(|(id, _)| elapsed(&view, id.into()).is_some()))
         .sometimes("the client reports an interval after its restart")
-        .everything(|view| client(&view).is_some_and(|(host, client)| host.time.is_some() && client.incarnation > 0))
+        .everything(move |view| view.spent.crashes == restarts && time(&view).is_some())
 }

@@ -16,7 +16,7 @@ use tla_eval::{State, Value};
 pub fn suite() -> Suite {
     const UNSEEN: &str = "readings of a server that has no query";
     let three = Setup { horizon: 1, ..Setup::new(&[40, -40, 150]) }.system();
-    let restart = restarting(Setup { rate: 80, ..Setup::new(&[-40]) }.system());
+    let restart = restarting(1, Setup { rate: 80, ..Setup::new(&[-40]) }.system());
     let offsets = [40, -40, 0, 150, 1_000];
     let five = conformance("MCNtp", Setup { rate: 120, ..Setup::new(&offsets) }.system())
         .constant("N", number(5))

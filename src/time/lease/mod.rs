@@ -139,6 +139,7 @@ impl Actor for Leases {
                 hold(id, state, None, out);
             }
             Event::Request(Request::Time(now)) => {
+                // Without this: mutant trusts_an_invalid_reading.
                 let now = if now.earliest <= now.latest { now } else { Reading::UNKNOWN };
                 if now != Reading::UNKNOWN {
                     self.grant(state, now, out);
