@@ -1,11 +1,11 @@
 //! The systems of [`synod::transaction::optimistic`].
 
-use super::locking::properties::{WithList, checked, live, with_list};
+use super::locking::properties::{WithList, checked, ending, live, with_list};
 use super::runs::{
     disjoint, lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, write_skew,
 };
 use super::spec::held;
-use super::{Outcomes, Scripts, progressing, terminating};
+use super::{Outcomes, Scripts, progressing};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::system::{Network, System};
@@ -63,5 +63,5 @@ fn group(control: Optimistic) -> Vec<WithList<Optimistic>> {
 }
 
 fn patient(control: Optimistic, scripts: Scripts) -> System<WithList<Optimistic>, Outcomes> {
-    terminating(checked(group(control), scripts)).firings(0)
+    ending(checked(group(control), scripts)).firings(0)
 }

@@ -268,6 +268,14 @@ mod tests {
     }
 
     #[test]
+    fn a_reading_may_end_before_a_timestamp_from_another_clock() {
+        let (mut cluster, read) = (shards(), Transaction::default().read(0));
+        submit(&mut cluster, 1, reading(1, 9), read.clone());
+        let stamped = Either::Second(Note::Stamped(1, Duration::from_secs(2)));
+        assert_eq!(submit(&mut cluster, 0, reading(1, 2), read), [stamped, ended(Ok([(0, None)].into()))]);
+    }
+
+    #[test]
     fn a_clock_that_goes_back_is_named_and_stamps_nothing() {
         let (mut cluster, empty) = (shards(), Transaction::default);
         assert_eq!(

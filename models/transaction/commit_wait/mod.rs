@@ -46,6 +46,10 @@ systems! {
     );
     /// one client has three open transactions on two keys of a shard, and removes a key; another reads both shards
     two_keys: verified(2_998, two_keys());
+    /// two clients write a key if it is empty, and the smaller timestamp may arrive last; a third reads the key
+    late_write: verified(399, late_write());
+    /// a snapshot reads an old and a new version on one shard, and a later snapshot may have a smaller timestamp
+    two_versions: verified(1_255, two_versions());
     /// a key is overwritten, versions are kept briefly, and a shard's reading goes back; a read may be late
     retention: verified(2_865, retention());
     /// a transaction is refused if its reading ends before it begins, or if it writes and spans shards
@@ -144,13 +148,25 @@ fn two_keys() -> System<Process, Outcomes> {
     scripted(Workload { retention: 20, shards: [&[3, 20], &[]], coordinators }, &[Abort::Unexpected])
 }
 
+fn late_write() -> System<Process, Outcomes> {
+    let write = |latest, value| vec![(Some(latest), write(0, value).expect(0, None))];
+    let coordinators = vec![write(4, 1), write(2, 2), vec![(Some(9), Transaction::default().read(0))]];
+    scripted(Workload { retention: 20, shards: [&[6, 20], &[]], coordinators }, &[Abort::Unexpected])
+}
+
+fn two_versions() -> System<Process, Outcomes> {
+    let read = |latest| (Some(latest), Transaction::default().read(0).read(2));
+    let coordinators = vec![vec![(Some(1), write(0, 1)), (Some(4), write(2, 2))], vec![read(5), read(3)]];
+    scripted(Workload { retention: 20, shards: [&[2, 20], &[]], coordinators }, &[])
+}
+
 fn retention() -> System<Process, Outcomes> {
     let coordinators = vec![vec![(Some(1), write(0, 1)), (Some(3), write(0, 2))], vec![(Some(2), read())]];
     scripted(Workload { retention: 2, shards: [&[2, 5, 1, 9], &[]], coordinators }, &[Abort::TimedOut])
         .sometimes("an overwritten version is discarded")
         .everything(|view| {
             let mut versions = states(view.processes).flat_map(|state| state.keys.values());
-            view.history.committed >= 2 && view.history.judge.is_idle() && versions.any(|all| all.count() == 1)
+            view.history.committed == 3 && versions.any(|all| all.count() == 1)
         })
 }
 

@@ -6,9 +6,9 @@ mod status;
 
 use super::runs::{lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, two_participants};
 use super::runs::{write, write_skew};
-use super::{Outcomes, Transacting, Transaction, progressing, requests, terminating};
+use super::{Outcomes, Transacting, Transaction, progressing, requests};
 use crate::Algorithm;
-use properties::{Sharding, WithList, WithTable, checked, live, with_list, with_table};
+use properties::{Sharding, WithList, WithTable, checked, ending, live, with_list, with_table};
 use status::{asking, forgetting};
 use synod::system::{Network, Script, System};
 use synod::transaction::Abort;
@@ -45,9 +45,11 @@ systems! {
     /// a process without keys coordinates two transactions on both shards, and a shard coordinates a third
     two_participants: verified(5_350, live(progressing(checked(vec![with_list(InOrder); 3], two_participants()))));
     /// one client has six open transactions: two share a read lock, and the others queue behind them
-    queue: verified(219, queueing(group(InOrder)));
+    queue: verified(623, queueing(group(InOrder)));
     /// as `queue`, with a lock table
-    queue_scalable: verified(219, queueing(scalable(InOrder)));
+    queue_scalable: verified(695, queueing(scalable(InOrder)));
+    /// with a lock table, the parts of two coordinators queue behind a reader in either order
+    two_coordinators: verified(231, two_coordinators());
     /// a writer and a reader queue behind a reader, and any of them may time out
     waiter_aborts: verified(2_848, timing_out(group(InOrder)));
     /// as `waiter_aborts`, with a lock table
@@ -55,12 +57,14 @@ systems! {
     /// three transactions on fair-loss links, with unlimited timeouts and retransmissions; a process restarts
     retries: verified(15_488, live(retrying(checked(group(InOrder), remote_then_local()))));
     /// a client submits two transactions, queries their status and resubmits one; a process restarts
-    status: verified(12_320, asking(InOrder, 2));
+    status: verified(12_320, asking(InOrder, 2, None));
     /// as `status`, but all shards are locked in parallel, and the coordinator retains one outcome
     status_forgotten: verified(12_975, forgetting());
+    /// as `status`, but the second transaction fails an expectation
+    status_aborted: verified(10_398, asking(InOrder, 2, Some(9)));
     /// all shards are locked in parallel, and any process may time out, which breaks a deadlock
     impatient: verified(
-        122_290, terminating(checked(group(AtOnce), write_skew())).network(Network::fifo()).firings(1),
+        122_290, ending(checked(group(AtOnce), write_skew())).network(Network::fifo()).firings(1),
     );
     /// all shards are locked in parallel, without timeouts: expects a deadlock
     deadlock: violated(71, "termination", 8, progressing(checked(group(AtOnce), write_skew())));
@@ -83,7 +87,7 @@ fn concurrent<A: Sharding + Transacting>(actors: Vec<A>, script: Vec<Transaction
 fn queueing<A: Sharding + Transacting>(actors: Vec<A>) -> System<A, Outcomes> {
     let readers = [read().expect(0, None), read().expect(0, None).expect(2, None)];
     let later = Transaction::default().expect(2, Some(1));
-    let queued = [write(2, 1), later.clone().read(0), later.clone(), later.write(0, Some(2)).write(2, None)];
+    let queued = [write(2, 1).read(1), later.clone().read(0), later.clone(), later.write(0, Some(2)).write(2, None)];
     live(progressing(concurrent(actors, readers.into_iter().chain(queued).collect())))
         .always("locks are granted in the order of their requests")
         .history(|outcomes| outcomes.aborts.is_empty())
@@ -94,8 +98,17 @@ fn queueing<A: Sharding + Transacting>(actors: Vec<A>) -> System<A, Outcomes> {
         })
 }
 
+fn two_coordinators() -> System<WithTable, Outcomes> {
+    let system = concurrent(scalable(InOrder), vec![read(), write(0, 1)]);
+    live(progressing(system.script(1, Script::at_any_time(requests(vec![write(0, 2)])))))
+        .sometimes("a part waits behind one with a larger name")
+        .processes(|processes| {
+            processes.states().any(|(_, state)| !WithTable::layer(state).waiting.is_sorted_by_key(|(name, _)| *name))
+        })
+}
+
 fn timing_out<A: Sharding + Transacting>(actors: Vec<A>) -> System<A, Outcomes> {
-    terminating(concurrent(actors, vec![read(), write(0, 1), Transaction::default().read(0)]))
+    ending(concurrent(actors, vec![read(), write(0, 1), Transaction::default().read(0)]))
         .firings(1)
         .always("only a timeout aborts a transaction")
         .history(|outcomes| outcomes.aborts.iter().all(|abort| *abort == Abort::TimedOut))

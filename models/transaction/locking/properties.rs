@@ -1,7 +1,7 @@
 //! The properties of shards. They hold with any concurrency control, with or without a lock table.
 
 use crate::transaction::runs::{KEYS, below, commit, placement};
-use crate::transaction::{Outcomes, Scripts, Transacting, Transaction, serializable};
+use crate::transaction::{Outcomes, Scripts, Transacting, Transaction, serializable, terminating};
 use stateright::actor::{Actor, Id, Out};
 use synod::commit::two_phase::{self, TwoPhase};
 use synod::consistency::{Call, Judge};
@@ -147,6 +147,11 @@ pub fn checked<A: Sharding + Transacting>(actors: Vec<A>, scripts: Scripts) -> S
             }
         },
     )
+}
+
+/// Adds that in a quiescent state all transactions have ended, and no lock or queue entry remains.
+pub fn ending<A: Sharding>(system: System<A, Outcomes>) -> System<A, Outcomes> {
+    terminating(system).finally("nothing is left over").processes(are_idle)
 }
 
 /// Adds that in every fair run all transactions end, and then no lock or queue entry remains.

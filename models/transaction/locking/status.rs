@@ -74,14 +74,19 @@ impl Heard {
 
 /// The coordinator retains one outcome.
 pub fn forgetting() -> System<Reporting, Heard> {
-    asking(AtOnce, 1).sometimes("an outcome is forgotten").history(|heard| heard.has(1, Status::Forgotten))
+    asking(AtOnce, 1, None).sometimes("an outcome is forgotten").history(|heard| heard.has(1, Status::Forgotten))
 }
 
-/// Each transaction writes its number to a key of its own on each shard.
-pub fn asking(control: Locking, retention: usize) -> System<Reporting, Heard> {
+/// Each transaction writes its number to a key of its own on each shard. The second one expects its key on shard 1
+/// to have the value `expected`, if there is one.
+pub fn asking(control: Locking, retention: usize, expected: Option<u8>) -> System<Reporting, Heard> {
     let submit = |number: u8| {
         let key = 2 * usize::from(number);
         let transaction = Transaction::default().write(key, Some(number)).write(key + 1, Some(number));
+        let transaction = match expected {
+            Some(_) if number == 2 => transaction.expect(key + 1, expected),
+            _ => transaction,
+        };
         Request::Submit(Submit { number: number.into(), transaction })
     };
     let ask = |number| Request::Status { number };
@@ -117,6 +122,8 @@ pub fn asking(control: Locking, retention: usize) -> System<Reporting, Heard> {
         .everything(|view| {
             view.processes.states().all(|(_, state)| view.history.agrees_with(state.below.layer.shard()))
         })
+        .sometimes("both transactions end")
+        .history(|heard| heard.ended.len() == 2)
         .sometimes("a commit is learned by asking")
         .history(|heard| heard.has_only_by_asking(Status::Committed))
         .sometimes("an abort is learned by asking")

@@ -84,6 +84,12 @@ fn a_renewal_never_shortens_a_lease() {
 }
 
 #[test]
+fn a_lease_is_invalid_from_the_instant_at_which_it_expires() {
+    let (lease, exact) = (Lease::until(60 * SECOND), Reading::around(60 * SECOND, Duration::ZERO));
+    assert!(lease.has_expired(exact) && !lease.is_valid(exact));
+}
+
+#[test]
 fn a_fence_rejects_only_older_tokens() {
     let mut fence = Fence::default();
     assert_eq!([1, 1, 3, 2, 3].map(|token| fence.admit(token)), [true, true, true, false, true]);

@@ -139,31 +139,38 @@ fn a_lock_table_grants_the_same_locks_in_the_same_order() {
     compare_with_a_lock_table(Locking::AtOnce);
 }
 
-#[test]
-fn a_part_that_waits_without_a_conflict_is_judged_again_after_a_decision() {
-    /// Lets the first transaction wait once.
-    #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-    struct Hesitant(bool);
+/// Answers so many requests for keys with a wait.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Hesitant(u8);
 
-    impl Control for Hesitant {
-        const NAME: &str = "Hesitant";
+impl Control for Hesitant {
+    const NAME: &str = "Hesitant";
 
-        fn visits_in_order(&self) -> bool {
-            true
-        }
-
-        fn admit(&mut self, _name: Name, _conflicts: bool) -> Admission {
-            if std::mem::take(&mut self.0) { Admission::Wait } else { Admission::Grant }
-        }
+    fn visits_in_order(&self) -> bool {
+        true
     }
 
-    let layer = Sharded::<usize, u64, _>::new(Placement::new(1, |_| 0.into()), Hesitant(true)).scalable();
-    let mut cluster = Cluster::new(vec![Stack::new(
-        layer,
-        Both::new(PlainLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO)),
-    )]);
-    (0..2).for_each(|key| {
-        cluster.request(0, Submit { number: key as u64, transaction: Transaction::default().read(key) })
-    });
-    assert_eq!(Vec::from_iter(cluster.told[0].iter().map(|ended| ended.number)), [1, 0]);
+    fn admit(&mut self, _name: Name, _conflicts: bool) -> Admission {
+        let admission = if self.0 > 0 { Admission::Wait } else { Admission::Grant };
+        self.0 = self.0.saturating_sub(1);
+        admission
+    }
+}
+
+#[test]
+fn a_part_that_waits_without_a_conflict_is_judged_again_after_a_decision() {
+    // The first transaction waits. The second one commits, or else waits too until the first one times out.
+    for (waits, expected) in [(1, [(2, true), (1, true)]), (2, [(1, false), (2, true)])] {
+        let layer = Sharded::<u64, u64, _>::new(Placement::new(1, |_| 0.into()), Hesitant(waits)).scalable();
+        let below = Both::new(PlainLinks::new(), TwoPhase::new(Duration::ZERO, Duration::ZERO));
+        let mut cluster = Cluster::new(vec![Stack::new(layer, below)]);
+        for number in 1..=2 {
+            cluster.request(0, Submit { number, transaction: Transaction::default().read(number) });
+        }
+        if waits == 2 {
+            cluster.timeout(0, Part::Below(Either::Second(Timer::Votes(Name { coordinator: 0.into(), number: 1 }))));
+        }
+        let ended = cluster.told[0].iter().map(|ended| (ended.number, ended.outcome.is_ok()));
+        assert_eq!(Vec::from_iter(ended), expected);
+    }
 }
