@@ -218,6 +218,22 @@ systems! {
             .script(1, readings(&[12]))
             .strict_with_right_clocks(),
     );
+    /// a snapshot has the same timestamp as a commit on two shards
+    equal_timestamps: verified(
+        214,
+        calm(2, &[&[update(&[], &[0, 1], &[4])], &[snapshot(&[0, 1], &[4])]])
+            .strict_with_right_clocks()
+            .progressing(false),
+    );
+    /// the horizon passes the first of two writes: a read between them, and a later one, still find their versions
+    retained: verified(
+        0,
+        single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[20]), past(10, 0), snapshot(&[0], &[60])]], None)
+            .firings(0)
+            .script(0, readings(&[RETENTION + 8]))
+            .strict_with_right_clocks()
+            .terminating(),
+    );
     /// a reading ends before the true time: expects that a read-only transaction misses a completed write
     wrong_clock: violated(
         19, "strict serializability", 6, calm(1, &[&[update(&[], &[0], &[4])], &[snapshot(&[0], &[2])]]).strict(),

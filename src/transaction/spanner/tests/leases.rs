@@ -1,6 +1,7 @@
 //! A server on a log whose progress the test controls.
 
 use super::super::server::Leading;
+use super::super::shard::{Body, Holder};
 use super::super::{Message, Name, Part};
 use super::*;
 use crate::by_hand::Process;
@@ -80,6 +81,18 @@ fn a_leader_that_misses_outputs_takes_a_new_lease() {
     assert_eq!(server.step(Step::Random(true)).indications, [Leading { is_leader: true }]);
     assert_eq!(read(&mut server, 1, 1_500), 1);
     assert_eq!(server.step(Step::Timeout(())).indications, [Leading { is_leader: false }]);
+}
+
+#[test]
+fn a_delayed_renewal_does_not_take_the_lease_back() {
+    let (shard, mut state) = (Shard::<u32, String>::new(config(), 0), shard::State::default());
+    let [old, new] = [0, 1].map(|server| Holder { server: Id::from(server), incarnation: 1, epoch: 0 });
+    for (holder, former, now) in [(old, None, 0), (new, Some(old), 10), (old, Some(old), 20)] {
+        let body = Body::Tick(reading(now, now), former);
+        shard.apply(&mut state, Input { holder, promised: Duration::ZERO, body });
+    }
+    // The new holder's timestamps begin after the old lease.
+    assert_eq!((state.holder, state.closed, state.lease.expires()), (Some(new), ms(1_000), ms(1_010)));
 }
 
 #[test]

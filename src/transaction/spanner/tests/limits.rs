@@ -10,11 +10,15 @@ fn impossible_settings_are_refused() {
         assert_eq!(new(shards, replicas).unwrap_err(), ConfigError::Layout { shards, replicas });
     }
     let config = || new(1, 64).unwrap();
-    assert!(config().clocks(ms(40), ms(10)).is_ok() && config().expiry(ms(5), ms(5)).is_ok());
+    assert!(config().expiry(ms(5), ms(5)).is_ok() && new(usize::MAX / 2, 2).is_ok());
+    let set = config().clocks(ms(40), ms(10)).unwrap().expiry(ms(5), ms(6)).unwrap();
+    assert_eq!([set.lease(), set.max_clock_error(), set.lifetime, set.retention], [40, 10, 5, 6].map(ms));
     let error = config().clocks(ms(39), ms(10)).unwrap_err().to_string();
     assert_eq!(error, "lease (39ms) must be positive and at least 4 times max_clock_error (10ms)");
     assert!(config().clocks(ms(0), ms(0)).is_err() && config().timeouts(ms(0), None).is_err());
-    assert!(config().expiry(ms(0), ms(5)).is_err() && config().expiry(ms(6), ms(5)).is_err());
+    for (lifetime, retention) in [(ms(0), ms(5)), (ms(6), ms(5))] {
+        assert_eq!(config().expiry(lifetime, retention).unwrap_err(), ConfigError::Expiry { lifetime, retention });
+    }
     assert_eq!(Server::<(), (), _>::new(config(), 64).err(), Some(ConfigError::Role { id: 64, servers: 64 }));
 }
 
@@ -123,6 +127,38 @@ fn the_locks_of_an_idle_transaction_expire() {
     database.tick(60_011);
     assert_eq!(database.call(Request::Read(2, X)), failed(2, Error::Expired));
     assert!(database.is_idle());
+}
+
+#[test]
+fn the_first_attempt_of_a_retry_affects_only_its_priority() {
+    let mut database = Database::new();
+    let retry = |number, at| Request::Begin { number, now: reading(at, at), first_begun: Some(ms(1)) };
+    database.call(retry(1, 100_000));
+    assert_eq!(database.call(Request::Read(1, X)), [], "its clock is far ahead");
+    database.tick(99_999);
+    database.0.timeout(CLIENT, Either::Second(1));
+    assert_eq!(database.settle(), [Indication::Value(1, None)]);
+    database.tick(99_999);
+    database.call(retry(2, 100_000));
+    for number in [1, 2] {
+        database.call(Request::Commit(number));
+    }
+    let committed = [1, 2].map(|number| Indication::Committed(number, ms(100_000)));
+    assert_eq!(database.call(Request::Time(reading(100_001, 100_001))), committed);
+    database.tick(100_001);
+    assert_eq!(database.shard(0).outcomes().count(), 1);
+}
+
+#[test]
+fn a_coordinator_that_aborts_frees_the_shards_that_have_voted() {
+    let mut database = Database::new();
+    database.begin(1, reading(10, 10), &[(X, "x"), (Y, "y")]);
+    database.submit(Request::Commit(1));
+    database.0.settle_but(|from, to| (from, to) == (CLIENT, 1));
+    assert!(!database.shard(0).is_idle());
+    database.0.request(1, Either::First(reading(10_011, 10_011)));
+    database.0.settle_but(|_, to| to == CLIENT);
+    assert!(database.shard(0).is_idle());
 }
 
 #[test]

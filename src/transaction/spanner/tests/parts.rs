@@ -8,7 +8,7 @@ use crate::consensus::raft;
 use crate::event::Module;
 use crate::patch::Patch;
 use crate::replication::group::{self, Group};
-use crate::step::{Effects, Input as Step};
+use crate::step::{Change, Effects, Input as Step};
 use crate::transaction::Values;
 
 type Alone = Client<String, u8, ()>;
@@ -43,6 +43,24 @@ fn a_client_asks_the_leader_that_it_knows_until_a_timeout() {
     assert_eq!(receivers(client.request(read_only(3, "k"))), [1]);
     assert_eq!(receivers(client.step(Step::Timeout(3))), [0, 1, 2]);
     assert_eq!(client.step(Step::Timeout(3)).indications, [Indication::Failed(3, Error::Unavailable)]);
+}
+
+#[test]
+fn the_retransmission_timer_runs_while_an_operation_is_pending() {
+    let mut client = client();
+    assert_eq!(client.request(read_only(1, "k")).changes, [Change::SetTimer(1, ms(100)..ms(100))]);
+    assert_eq!(client.receive(0, response(1, 5, true)).changes, [Change::CancelTimer(1)]);
+}
+
+#[test]
+fn only_the_first_response_of_a_shard_to_a_snapshot_counts() {
+    let mut client: Process<Alone> = Process::new(Client::new(Config::new(2, 2, String::len).unwrap()), 4, 5);
+    let keys = ["", "k"].map(String::from).into();
+    client.request(Request::ReadOnly { number: 1, now: reading(5, 5), keys, at: None, replica: None });
+    client.receive(0, response(1, 5, true));
+    let result = Err(Error::TooOld { oldest: ms(6) });
+    client.receive(1, Either::First(Message::Snapshot { number: 1, timestamp: ms(5), result, is_leader: false }));
+    assert_eq!(client.receive(2, response(1, 5, true)).indications, [Indication::Snapshot(1, ms(5), Values::new())]);
 }
 
 #[test]
