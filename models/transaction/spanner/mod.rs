@@ -227,8 +227,8 @@ systems! {
     );
     /// the horizon passes the first of two writes: a read between them, and a later one, still find their versions
     retained: verified(
-        0,
-        single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[20]), past(10, 0), snapshot(&[0], &[60])]], None)
+        71,
+        single(1, &[&[update(&[], &[0], &[2]), update(&[], &[0], &[12]), past(10, 0), snapshot(&[0], &[60])]], None)
             .firings(0)
             .script(0, readings(&[RETENTION + 8]))
             .strict_with_right_clocks()

@@ -102,11 +102,3 @@ fn an_abort_ends_a_waiting_read_but_not_a_commit() {
     assert_eq!(database.call(Request::Abort(1)), [Indication::Committed(2, ms(20))]);
     assert!(database.is_idle());
 }
-
-#[test]
-fn a_commit_on_one_shard_takes_one_round_trip() {
-    let mut database = Database::new();
-    database.begin(1, reading(5, 5), &[(X, "x")]);
-    database.submit(Request::Commit(1));
-    assert_eq!(database.0.settle(), 2);
-}

@@ -168,3 +168,14 @@ fn a_blocked_read_is_served_when_its_writer_ends_even_if_the_output_is_missed() 
         assert!(matches!(sent[..], [(_, Either::First(Message::Snapshot { number: 2, .. }))]), "{sent:?}");
     }
 }
+
+#[test]
+fn a_commit_on_one_shard_takes_one_entry() {
+    let mut server = leader();
+    let part = Part { writes: [(X, None)].into(), coordinator: 0, participants: 1 };
+    server.receive(CLIENT, Either::First(Message::Prepare(name(1), part)));
+    let sent = server.step(Step::Random(true)).sent;
+    assert!(matches!(sent[..], [(_, Either::First(Message::Decision(_, Ok(_))))]), "{sent:?}");
+    let (shard, inputs, _) = server.state.log();
+    assert!(shard.is_idle() && inputs.is_empty());
+}
