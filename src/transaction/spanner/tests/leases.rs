@@ -1,6 +1,7 @@
 //! A server on a log whose progress the test controls.
 
 use super::super::server::Leading;
+use super::super::shard::{Body, Holder};
 use super::super::{Message, Name, Part};
 use super::*;
 use crate::by_hand::Process;
@@ -83,6 +84,18 @@ fn a_leader_that_misses_outputs_takes_a_new_lease() {
 }
 
 #[test]
+fn a_delayed_renewal_does_not_take_the_lease_back() {
+    let (shard, mut state) = (Shard::<u32, String>::new(config(), 0), shard::State::default());
+    let [old, new] = [0, 1].map(|server| Holder { server: Id::from(server), incarnation: 1, epoch: 0 });
+    for (holder, former, now) in [(old, None, 0), (new, Some(old), 10), (old, Some(old), 20)] {
+        let body = Body::Tick(reading(now, now), former);
+        shard.apply(&mut state, Input { holder, promised: Duration::ZERO, body });
+    }
+    // The new holder's timestamps begin after the old lease.
+    assert_eq!((state.holder, state.closed, state.lease.expires()), (Some(new), ms(1_000), ms(1_010)));
+}
+
+#[test]
 fn the_number_of_waiting_reads_is_bounded() {
     let mut server = leader();
     server.request(reading(0, 0));
@@ -154,4 +167,15 @@ fn a_blocked_read_is_served_when_its_writer_ends_even_if_the_output_is_missed() 
         let sent = server.step(Step::Random(is_output_reported)).sent;
         assert!(matches!(sent[..], [(_, Either::First(Message::Snapshot { number: 2, .. }))]), "{sent:?}");
     }
+}
+
+#[test]
+fn a_commit_on_one_shard_takes_one_entry() {
+    let mut server = leader();
+    let part = Part { writes: [(X, None)].into(), coordinator: 0, participants: 1 };
+    server.receive(CLIENT, Either::First(Message::Prepare(name(1), part)));
+    let sent = server.step(Step::Random(true)).sent;
+    assert!(matches!(sent[..], [(_, Either::First(Message::Decision(_, Ok(_))))]), "{sent:?}");
+    let (shard, inputs, _) = server.state.log();
+    assert!(shard.is_idle() && inputs.is_empty());
 }
