@@ -1,10 +1,11 @@
 //! The systems of [`synod::mutex::central`].
 
-use super::{Visits, entry, entry_eventually, runs, spec, system};
+use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::link::perfect::PerfectLinks;
-use synod::mutex::central::Central;
+use synod::mutex::Place;
+use synod::mutex::central::{Central, State};
 use synod::stack::linked;
 use synod::system::{Faults, Network, System};
 
@@ -23,21 +24,29 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes, including the server, enter the critical section once each
-    three_enter: verified(113, runs::visits(entry(system(group(3))), [1, 1, 1]));
+    three_enter: verified(113, runs::visits(entry(checked(3, 0)), [1, 1, 1]));
     /// two processes enter the critical section twice: a request may overtake the preceding release
-    again: verified(141, runs::visits(entry(system(group(3))), [0, 2, 2]));
+    again: verified(141, runs::visits(entry(checked(3, 0)), [0, 2, 2]));
     /// liveness of `again`: every waiting process eventually enters the critical section
-    eventually: verified(113, runs::visits(entry_eventually(system(group(3))), [1, 1, 1]));
+    eventually: verified(113, runs::visits(entry_eventually(checked(3, 0)), [1, 1, 1]));
     /// over perfect links, with one lost message and one duplicate
     linked: verified(7_833, over_lossy_links());
     /// invalid requests do no harm
-    nonsense: verified(46, runs::nonsense(system(group(2))));
+    nonsense: verified(46, runs::nonsense(checked(2, 0)));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(525, runs::visits(system(group(3)), [1, 1, 1]).crash_stop(3));
+    stops: verified(525, runs::visits(checked(3, 0), [1, 1, 1]).crash_stop(3));
     /// a process crashes in the critical section: expects that no other process enters
     holder_stops: violated(50, "entry", 5, stopping(1, 1));
     /// the server crashes: expects that no process enters the critical section afterward
     server_stops: violated(7, "entry", 2, stopping(0, 0));
+    /// the last process is the server; it and one client enter twice, and the other client once
+    other_server: verified(415, runs::visits(entry_eventually(checked(3, 2)), [2, 1, 2]));
+    /// the server requests the lock before a client does, perhaps while a third process holds it: it enters first
+    in_order: verified(61, runs::not_overtaken(runs::visits(checked(3, 0), [1, 1, 1]), 0, 1, 1));
+    /// a client that never requests the lock crashes: the others still enter
+    idle_stops: verified(
+        142, runs::visits(entry_eventually(checked(3, 0)), [2, 2, 0]).crash_stop(Faults::at_most(1).among([2])),
+    );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -49,12 +58,28 @@ fn group(n: usize) -> Vec<Central> {
     vec![Central::new(); n]
 }
 
+fn checked(n: usize, server: usize) -> System<Central, Visits> {
+    let system = tracked(system(vec![Central::new().server(server.into()); n]), |state| state.visitor);
+    served(cleaned_up(system, |state| state.queue.is_empty()), server, |state| state)
+}
+
+/// Adds the invariant of the server's queue.
+fn served<A: Excluding>(system: System<A, Visits>, server: usize, of: fn(&A::State) -> &State) -> System<A, Visits> {
+    system.always("the holder is first in the server's queue").processes(move |all| {
+        let mut holders = all.states().filter(|(_, state)| of(state).visitor.place == Place::Inside);
+        let Some(server) = all.get(server.into()).state() else { return true };
+        holders.all(|(id, _)| of(server).queue.front() == Some(&id))
+    })
+}
+
 /// One process enters, and perhaps another; this one may stop.
 fn stopping(process: usize, others: usize) -> System<Central, Visits> {
-    runs::visits(entry(system(group(3))), [0, 1, others]).crash_stop(Faults::at_most(1).among([process]))
+    runs::visits(entry(checked(3, 0)), [0, 1, others]).crash_stop(Faults::at_most(1).among([process]))
 }
 
 fn over_lossy_links() -> System<synod::stack::Linked<Central>, Visits> {
     let group = vec![linked(Central::new(), PerfectLinks::new()); 2];
-    runs::visits(entry(system(group)), [1, 1]).network(Network::unordered().loss(1).duplication(1).copies(1))
+    let system = cleaned_up(tracked(system(group), |state| state.layer.visitor), |state| state.layer.queue.is_empty());
+    runs::visits(entry(served(system, 0, |state| &state.layer)), [1, 1])
+        .network(Network::unordered().loss(1).duplication(1).copies(1))
 }

@@ -1,16 +1,17 @@
 //! The systems of [`synod::mutex::evicting_queue`].
 
-use super::{Excluding, Visits, entry, runs, script, spec, system, visiting};
+use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, script, spec, system, tracked, visiting};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::broadcast::sequencer::Sequencer;
 use synod::detector::oracle::{Obituary, Oracle};
+use synod::event::Data;
 use synod::mutex::evicting_queue::{EvictingQueue, Message};
 use synod::mutex::{Indication, Place, Request};
 use synod::rename::Rename;
 use synod::stack::{Both, Either, Stack};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Observation, ObservationOf, Script, System};
+use synod::system::{Faults, Network, Observation, ObservationOf, Script, System};
 
 /// Returns the registry entry for fault-tolerant mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -42,12 +43,24 @@ systems! {
     /// a live process that stays in the critical section is suspected, and is notified of its eviction
     evicted: verified(EVICTED, stays(told(erring())));
     /// a live process is suspected: expects two processes in the critical section
-    suspected: violated(174, "mutual exclusion", 5, visiting(visiting(told(erring()), 0, 1), 1, 1));
+    suspected: violated(174, "mutual exclusion", 5, both_visit());
     /// a live process is suspected, and storage accepts every write: expects that the evicted process overwrites its
     /// successor's write
     overwritten: violated(174, "nobody writes after the next one", 5, writing(false));
     /// as `overwritten`, but storage rejects fencing tokens lower than one it has seen
     fenced: verified(986, writing(true).sometimes("a write is refused").history(|file| file.has_refused));
+    /// a process that enters twice crashes, perhaps with two requests in the queue: the other eventually enters
+    eventually: verified(
+        1_996, runs::visits(entry_eventually(told(group(2))), [2, 2]).crash_stop(Faults::at_most(1).among([1])),
+    );
+    /// two processes crash, perhaps while both are in the queue: the third eventually enters
+    two_stop: verified(
+        27_149,
+        runs::visits(entry_eventually(told(group(3)).network(Network::fifo())), [1, 1, 1])
+            .crash_stop(Faults::at_most(2).among([1, 2])),
+    );
+    /// a live process is suspected at any point of two visits: every request is granted or evicted
+    evicted_again: verified(300, evicted_again());
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -71,18 +84,43 @@ fn erring() -> Vec<Process> {
 }
 
 fn told(group: Vec<Process>) -> System<Process, Visits> {
-    system(group).obituaries(|stopped| Either::First(Obituary(stopped)))
+    let system = tracked(system(group), |state| state.layer.line.visitor);
+    consistent(cleaned_up(system, |state| state.layer.line.queue.is_empty() && state.layer.ended.is_none()))
+}
+
+/// Notifies the detectors of crashes, and adds the invariants that need no history.
+fn consistent<H: Data>(system: System<Process, H>) -> System<Process, H> {
+    system
+        .obituaries(|stopped| Either::First(Obituary(stopped)))
+        .always("equal deliveries give equal queues")
+        .processes(|all| {
+            let queues = || all.states().map(|(_, state)| &state.layer.line);
+            queues().all(|one| queues().all(|other| one.delivered != other.delivered || one.queue == other.queue))
+        })
+        .always("the suspicions are those of the detector")
+        .processes(|all| all.states().all(|(_, state)| state.layer.suspected == state.below.first))
+}
+
+/// An eviction answers a request to enter, and makes the following request to leave invalid.
+fn evicted_again() -> System<Process, Visits> {
+    entry_eventually(told(erring()))
+        .script(1, Script::at_any_time([Request::Enter, Request::Leave, Request::Enter]))
+        .sometimes("the process enters after an eviction")
+        .processes(|all| {
+            let mut visitors = all.states().map(|(_, state)| &state.layer.line);
+            visitors.any(|line| line.visitor.place == Place::Inside && line.visitor.ignored == 1 && line.delivered == 3)
+        })
+}
+
+/// An evicted process may be asked to leave, which it ignores.
+fn both_visit() -> System<Process, Visits> {
+    visiting(visiting(told(erring()).without_property("a release is acknowledged at once"), 0, 1), 1, 1)
 }
 
 /// Process 1 enters, and does not leave.
 fn stays(system: System<Process, Visits>) -> System<Process, Visits> {
     system
         .script(1, Script::at_any_time([Request::Enter]))
-        .finally("everyone knows whether it is inside")
-        .everything(|view| {
-            let mut states = view.processes.states();
-            states.all(|(id, state)| state.layer.line.visitor.place == view.history.places[usize::from(id)])
-        })
         .sometimes("it has been inside, and is not any more")
         .history(|visits| visits.number.is_some() && visits.places[1] == Place::Outside)
 }
@@ -125,10 +163,9 @@ impl File {
 /// Process 0 suspects process 1 wrongly, and both write.
 fn writing(compares: bool) -> System<Process, File> {
     let file = File { compares, writers: vec![0; 2], largest: 0, has_refused: false, is_out_of_order: false };
-    let system = System::new(erring()).obituaries(|stopped| Either::First(Obituary(stopped)));
+    let system = System::new(erring());
     let system = (0..2).fold(system, |system, process| system.script(process, script(1)));
-    system
-        .observing(file, |file: &mut File, seen| file.observe::<Process>(seen))
+    consistent(system.observing(file, |file: &mut File, seen| file.observe::<Process>(seen)))
         .always("nobody writes after the next one")
         .history(|file| !file.is_out_of_order)
 }

@@ -1,7 +1,7 @@
 //! Models of mutual exclusion: its properties, and the history that all mutual exclusion algorithms share.
 
 use synod::event::Module;
-use synod::mutex::{Indication, Place, Request};
+use synod::mutex::{Indication, Place, Request, Visitor};
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, Script, System, history};
@@ -107,6 +107,28 @@ pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Vi
         .always("nobody is let in unasked")
         .given(some_inside())
         .history(|visits| !visits.is_unasked)
+}
+
+/// Adds the invariants that tie a process to its application. `visitor` returns the process's record of it.
+pub fn tracked<A: Excluding>(system: System<A, Visits>, visitor: fn(&A::State) -> Visitor) -> System<A, Visits> {
+    system
+        .always("the recorded status is the indicated one")
+        .everything(move |view| {
+            view.processes.states().all(|(id, state)| visitor(state).place == view.history.places[usize::from(id)])
+        })
+        .always("a release is acknowledged at once")
+        .everything(|view| {
+            let mut unanswered = view.processes.iter().filter(|(_, it)| it.is_up() && it.waiting.is_some());
+            unanswered.all(|(id, _)| view.history.places[usize::from(id)] == Place::Waiting)
+        })
+}
+
+/// Adds the property that every process is idle in a final state without crashes, holders or waiters.
+pub fn cleaned_up<A: Excluding>(system: System<A, Visits>, is_idle: fn(&A::State) -> bool) -> System<A, Visits> {
+    system.finally("no request is left over").everything(move |view| {
+        let is_over = view.history.stopped.is_empty() && view.history.count(Place::Outside) == view.processes.count();
+        !is_over || view.processes.states().all(|(_, state)| is_idle(state))
+    })
 }
 
 /// Adds the property that in every final state, each request to enter has been granted. For systems in which every

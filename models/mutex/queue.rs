@@ -1,13 +1,13 @@
 //! The systems of [`synod::mutex::queue`].
 
-use super::{entry, entry_eventually, runs, spec, system};
+use super::{Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::broadcast::sequencer::Sequencer;
 use synod::mutex::Request;
 use synod::mutex::queue::Queue;
 use synod::stack::Stack;
-use synod::system::{Faults, Network};
+use synod::system::{Faults, Network, System};
 
 /// Returns the registry entry for mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -24,20 +24,26 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes enter the critical section once each
-    three_enter: verified(2_361, runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 1]));
+    three_enter: verified(2_361, runs::visits(entry(checked(3).network(Network::fifo())), [1, 1, 1]));
     /// links reorder messages: a request may arrive before the preceding release
-    again: verified(1_657, runs::visits(entry(system(group(2))), [2, 2]));
+    again: verified(1_657, runs::visits(entry(checked(2)), [2, 2]));
     /// liveness of `again`: every waiting process eventually enters the critical section
-    eventually: verified(1_657, runs::visits(entry_eventually(system(group(2))), [2, 2]));
+    eventually: verified(1_657, runs::visits(entry_eventually(checked(2)), [2, 2]));
     /// invalid requests do no harm
-    nonsense: verified(166, runs::nonsense(system(group(2))));
+    nonsense: verified(166, runs::nonsense(checked(2)));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(3_713, runs::visits(system(group(2)), [2, 2]).crash_stop(2));
+    stops: verified(3_713, runs::visits(checked(2), [2, 2]).crash_stop(2));
     /// a process crashes in the critical section: expects that no other process enters
     holder_stops: violated(
         135, "entry", 6,
-        runs::visits(entry(system(group(3)).network(Network::fifo())), [1, 1, 0])
+        runs::visits(entry(checked(3).network(Network::fifo())), [1, 1, 0])
             .crash_stop(Faults::at_most(1).among([1])),
+    );
+    /// a process that neither orders messages nor requests the lock crashes: the others still enter
+    idle_stops: verified(
+        844,
+        runs::visits(entry_eventually(checked(3).network(Network::fifo())), [1, 2, 0])
+            .crash_stop(Faults::at_most(1).among([2])),
     );
 }
 
@@ -46,6 +52,18 @@ pub fn suite() -> Suite {
     spec::suite(group, Network::unordered(), 45, "the broadcast, and who waits")
 }
 
-fn group(n: usize) -> Vec<Stack<Queue, Sequencer<Request>>> {
+type Process = Stack<Queue, Sequencer<Request>>;
+
+fn group(n: usize) -> Vec<Process> {
     vec![Stack::new(Queue, Sequencer::new(n)); n]
+}
+
+fn checked(n: usize) -> System<Process, Visits> {
+    let system = tracked(system(group(n)), |state| state.layer.visitor);
+    cleaned_up(system, |state| state.layer.queue.is_empty()).always("equal deliveries give equal queues").processes(
+        |all| {
+            let queues = || all.states().map(|(_, state)| &state.layer);
+            queues().all(|one| queues().all(|other| one.delivered != other.delivered || one.queue == other.queue))
+        },
+    )
 }

@@ -35,6 +35,24 @@ fn visits_of<A: Excluding>(system: System<A, Visits>, times: Vec<usize>) -> Syst
         })
 }
 
+/// Explores only the runs in which `waiter` requests the lock before `rival` makes its request number `request`, and
+/// adds the invariant that the rival's next entry follows the waiter's only visit.
+pub fn not_overtaken<A: Excluding>(
+    system: System<A, Visits>,
+    waiter: usize,
+    rival: usize,
+    request: u16,
+) -> System<A, Visits> {
+    system
+        .explore_while("the waiter requests the lock first")
+        .processes(move |all| all.get(waiter.into()).asked > 0 || all.get(rival.into()).asked < request)
+        .always("a waiting process is not overtaken")
+        .everything(move |view| {
+            let asked = |process: usize| view.processes.get(process.into()).asked;
+            view.history.places[rival] != Place::Inside || asked(rival) < request || asked(waiter) != 1
+        })
+}
+
 /// The first process makes invalid requests: to leave while outside, to enter while waiting or inside, and to leave
 /// while waiting. The second process enters once.
 pub fn nonsense<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {

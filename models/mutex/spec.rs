@@ -4,8 +4,8 @@ use super::{Excluding, Visits, system, visiting};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
 use synod::mutex::Place;
-use synod::system::{Network, System};
-use tla_eval::State;
+use synod::system::{Network, Processes, System};
+use tla_eval::{State, Value};
 
 /// Returns a suite that checks two processes exhaustively and samples three, on `network`. Each process enters twice,
 /// and all may crash.
@@ -19,11 +19,14 @@ pub fn suite<A: Excluding>(group: fn(usize) -> Vec<A>, network: Network, steps: 
 
 /// Like `suite`, but `system` builds the system for a given number of processes.
 pub fn suite_of<A: Excluding>(system: impl Fn(usize) -> System<A, Visits>, steps: u64, besides: &'static str) -> Suite {
-    let visited = |processes: usize| {
-        let system = system(processes).crash_stop(processes as u8);
-        conformance((0..processes).fold(system, |system, process| visiting(system, process, 2)))
-    };
-    Suite::in_full_view(visited(2).taking(steps).besides(besides), visited(3))
+    let exhaustive = conformance(visited(system(2), 2)).taking(steps).besides(besides);
+    Suite::in_full_view(exhaustive, conformance(visited(system(3), 2)))
+}
+
+/// Makes every process of `system` enter `times` times, and lets all crash.
+pub fn visited<A: Excluding>(system: System<A, Visits>, times: usize) -> System<A, Visits> {
+    let processes = system.process_count();
+    (0..processes).fold(system.crash_stop(processes as u8), |system, process| visiting(system, process, times))
 }
 
 /// Creates a conformance check for `system`.
@@ -33,13 +36,24 @@ pub fn conformance<A: Excluding>(system: System<A, Visits>) -> Conformance {
 }
 
 fn state(visits: &Visits) -> State {
-    let name = |place: &Place| match place {
+    variables([("place", places(visits)), ("crashed", crashed(visits))])
+}
+
+/// Returns the variable `place`: the status of each application, according to its indications.
+pub fn places(visits: &Visits) -> Value {
+    by_process(visits.places.iter().map(|place| match place {
         Place::Outside => string("outside"),
         Place::Waiting => string("waiting"),
         Place::Inside => string("inside"),
-    };
-    variables([
-        ("place", by_process(visits.places.iter().map(name))),
-        ("crashed", set(visits.stopped.iter().map(process))),
-    ])
+    }))
+}
+
+/// Returns the variable `crashed`.
+pub fn crashed(visits: &Visits) -> Value {
+    set(visits.stopped.iter().map(process))
+}
+
+/// Returns the variable `requests`: the number of times that each live process has requested the lock.
+pub fn requests<A: Excluding>(processes: Processes<'_, A>) -> Value {
+    by_process(processes.iter().map(|(_, it)| number(if it.is_up() { it.asked.div_ceil(2) } else { 0 })))
 }

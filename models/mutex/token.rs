@@ -1,11 +1,12 @@
 //! The systems of [`synod::mutex::token`].
 
-use super::{entry_eventually, runs, spec, system};
+use super::{Visits, entry_eventually, runs, spec, system, tracked, visiting};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use synod::mutex::Place;
 use synod::mutex::token::Token;
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Network};
+use synod::system::{Faults, Network, System};
 
 /// Returns the registry entry for token ring mutual exclusion.
 pub fn algorithm() -> Algorithm {
@@ -29,22 +30,32 @@ const THREE_ENTER: u64 = 3 * 27 + 3 * 2 * 9 + 3 * 9;
 
 systems! {
     /// three processes enter the critical section once each; the state count is derived by hand
-    three_enter: verified(THREE_ENTER, runs::visits(system(group(3)), [1, 1, 1]));
+    three_enter: verified(THREE_ENTER, runs::visits(checked(&[0, 1, 2]), [1, 1, 1]));
     /// liveness of `three_enter`: every waiting process eventually enters, although the token never stops circulating
-    eventually: verified(THREE_ENTER, runs::visits(entry_eventually(system(group(3))), [1, 1, 1]));
+    eventually: verified(THREE_ENTER, runs::visits(entry_eventually(checked(&[0, 1, 2])), [1, 1, 1]));
     /// two processes enter the critical section twice each
-    again: verified(150, runs::visits(entry_eventually(system(group(3))), [0, 2, 2]));
+    again: verified(150, runs::visits(entry_eventually(checked(&[0, 1, 2])), [0, 2, 2]));
     /// invalid requests do no harm
-    nonsense: verified(96, runs::nonsense(system(group(2))));
+    nonsense: verified(96, runs::nonsense(checked(&[0, 1])));
     /// any process may crash: mutual exclusion still holds
-    stops: verified(517, runs::visits(system(group(3)), [1, 1, 1]).crash_stop(3));
+    stops: verified(517, runs::visits(checked(&[0, 1, 2]), [1, 1, 1]).crash_stop(3));
     /// the token holder crashes: expects that no other process enters the critical section
     token_lost: violated(
         33, "entry eventually", 2,
-        runs::visits(entry_eventually(system(group(3))), [0, 1, 0]).crash_stop(Faults::at_most(1).among([0])),
+        runs::visits(entry_eventually(checked(&[0, 1, 2])), [0, 1, 0]).crash_stop(Faults::at_most(1).among([0])),
     );
     /// two tokens, as when a delayed token is regenerated: expects two processes in the critical section
     two_tokens: violated(30, "mutual exclusion", 2, runs::visits(system(of_two_minds()), [1, 1, 0]));
+    /// the ring is not in ID order, and its first member is not process 0
+    other_ring: verified(450, runs::visits(entry_eventually(checked(&[2, 1, 0])), [2, 1, 2]));
+    /// a process waits while the holder leaves and requests the lock again: the waiting process enters first
+    in_order: verified(58, runs::not_overtaken(runs::visits(checked(&[0, 1, 2]), [2, 1, 0]), 1, 0, 2));
+    /// a single process passes the token to itself
+    alone: verified(
+        5,
+        visiting(entry_eventually(checked(&[0])), 0, 2)
+            .sometimes("it enters twice").history(|visits| visits.number == Some(1)),
+    );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -54,6 +65,27 @@ pub fn suite() -> Suite {
 
 fn group(n: usize) -> Vec<Token> {
     vec![Token::new(n); n]
+}
+
+fn checked(ring: &[usize]) -> System<Token, Visits> {
+    let ring = Vec::from_iter(ring.iter().copied().map(Id::from));
+    tracked(system(vec![Token::in_ring(ring.clone()); ring.len()]), |state| state.visitor)
+        .always("there is one token, unless a crash has destroyed it")
+        .everything(|view| {
+            let held = view.processes.states().filter(|(_, state)| state.token.is_some()).count();
+            let tokens = held + view.messages.count();
+            tokens == 1 || tokens == 0 && !view.history.stopped.is_empty()
+        })
+        .always("the holder has the token, and a waiting process does not")
+        .processes(|all| {
+            let mut active = all.states().filter(|(_, state)| state.visitor.place != Place::Outside);
+            active.all(|(_, state)| state.token.is_some() == (state.visitor.place == Place::Inside))
+        })
+        .always("the token follows the ring")
+        .messages(move |messages| {
+            let links = || ring.iter().zip(ring.iter().cycle().skip(1));
+            messages.iter().all(|pass| links().any(|link| link == (&pass.from, &pass.to)))
+        })
 }
 
 /// Three processes, of which the second takes itself for the first of the ring.

@@ -22,9 +22,9 @@
 //!
 //! **Bad input**: invalid requests are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/lamport.md` has counterexamples for the properties that it
-//! does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of every step to
+//! `tla/mutex/LamportMutex.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
+//! `docs/runs/lamport.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("Lamport mutual exclusion"))]
 

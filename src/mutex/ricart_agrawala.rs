@@ -21,9 +21,9 @@
 //!
 //! **Bad input**: invalid requests are ignored and counted.
 //!
-//! **Checked by** systems of two and three processes, with crashes; conformance of the indications to
-//! `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/ricart_agrawala.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! **Checked by** systems of two and three processes, with crashes; conformance of every step to
+//! `tla/mutex/RicartAgrawala.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
+//! `docs/runs/ricart_agrawala.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("Ricart-Agrawala"))]
 

@@ -1,0 +1,80 @@
+//! The systems of [`synod::mutex::lamport`].
+
+use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
+use crate::Algorithm;
+use synod::mutex::Place;
+use synod::mutex::lamport::{Lamport, State};
+use synod::system::{Faults, Network, System};
+
+mod spec;
+
+/// Returns the registry entry for Lamport's mutual exclusion.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "lamport",
+        family: "mutex",
+        summary: "Lamport's mutual exclusion: the earliest request enters once all processes acknowledge it",
+        spec: "LamportMutex.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// a single process enters and leaves the critical section
+    alone: verified(3, runs::alone(checked(1)));
+    /// two processes enter the critical section twice each
+    again: resizable(276, runs::sizes(2, 2), |[n, visits]| {
+        runs::all_visit(entry(checked(n)), visits)
+    });
+    /// liveness of `again`: every waiting process eventually enters the critical section
+    eventually: verified(276, runs::visits(entry_eventually(checked(2)), [2, 2]));
+    /// invalid requests do no harm
+    nonsense: verified(148, runs::nonsense(checked(2)));
+    /// any process may crash: mutual exclusion still holds
+    stops: verified(636, runs::visits(checked(2), [2, 2]).crash_stop(2));
+    /// three processes each enter the critical section
+    three_enter: resizable(7_477, runs::sizes(3, 1), |[n, visits]| {
+        runs::all_visit(entry(checked(n)), visits)
+    });
+    /// links reorder messages: expects that an acknowledgment overtakes an earlier request, and two processes enter
+    any_links: violated(55, "mutual exclusion", 6, runs::visits(system(group(2)), [1, 1]));
+    /// a process crashes outside the critical section: expects that no other process enters
+    one_stops: violated(
+        19, "entry", 4,
+        runs::visits(entry(checked(3)), [1, 0, 0])
+            .crash_stop(Faults::at_most(1).among([2])),
+    );
+    /// two of three processes enter, one of them twice: the third receives requests out of timestamp order
+    three_again: verified(764, runs::visits(entry_eventually(checked(3)), [1, 2, 0]));
+}
+
+fn group(n: usize) -> Vec<Lamport> {
+    vec![Lamport::new(n); n]
+}
+
+/// Returns a system on FIFO links.
+fn checked(n: usize) -> System<Lamport, Visits> {
+    let system = tracked(system(group(n)).network(Network::fifo()), |state| state.visitor);
+    cleaned_up(system, |state| state.requests.is_empty())
+        .always("a queue has its process's request while that is open")
+        .processes(|all| {
+            all.states().all(|(id, state)| {
+                let own = state.requests.iter().filter(|request| request.process == id).count();
+                own == usize::from(state.visitor.place != Place::Outside)
+            })
+        })
+        .always("queues agree on a request that is not in flight")
+        .everything(|view| {
+            view.processes.states().all(|(from, sender)| {
+                let known =
+                    |state: &State| Vec::from_iter(state.requests.iter().copied().filter(|it| it.process == from));
+                view.processes.states().all(|(to, receiver)| {
+                    known(sender) == known(receiver) || view.messages.iter().any(|it| (it.from, it.to) == (from, to))
+                })
+            })
+        })
+        .always("a clock is not behind a queued request")
+        .processes(|all| all.states().all(|(_, state)| state.requests.iter().all(|it| it.time <= state.clock)))
+}

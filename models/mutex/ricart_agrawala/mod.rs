@@ -1,0 +1,74 @@
+//! The systems of [`synod::mutex::ricart_agrawala`].
+
+use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
+use crate::Algorithm;
+use synod::mutex::Place;
+use synod::mutex::ricart_agrawala::{Message, RicartAgrawala};
+use synod::system::{Faults, System};
+
+mod spec;
+
+/// Returns the registry entry for Ricart-Agrawala mutual exclusion.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "ricart_agrawala",
+        family: "mutex",
+        summary: "Ricart-Agrawala mutual exclusion: a process enters with the permission of all others",
+        spec: "RicartAgrawala.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// a single process enters and leaves the critical section
+    alone: verified(3, runs::alone(checked(1)));
+    /// three processes enter the critical section once each
+    three_enter: resizable(2_879, runs::sizes(3, 1), |[n, visits]| {
+        runs::all_visit(entry(checked(n)), visits)
+    });
+    /// two processes enter the critical section twice each
+    again: resizable(191, runs::sizes(2, 2), |[n, visits]| {
+        runs::all_visit(entry(checked(n)), visits)
+    });
+    /// liveness of `again`: every waiting process eventually enters the critical section
+    eventually: verified(191, runs::visits(entry_eventually(checked(2)), [2, 2]));
+    /// invalid requests do no harm
+    nonsense: verified(110, runs::nonsense(checked(2)));
+    /// any process may crash: mutual exclusion still holds
+    stops: verified(424, runs::visits(checked(2), [2, 2]).crash_stop(2));
+    /// a process crashes outside the critical section: expects that no other process enters
+    one_stops: violated(
+        19, "entry", 4, runs::visits(entry(checked(3)), [1, 0, 0]).crash_stop(Faults::at_most(1).among([2])),
+    );
+    /// three processes, one of which enters twice: requests arrive out of timestamp order
+    three_again: verified(6_953, runs::visits(entry_eventually(checked(3)), [1, 2, 1]));
+}
+
+fn group(n: usize) -> Vec<RicartAgrawala> {
+    vec![RicartAgrawala::new(n); n]
+}
+
+fn checked(n: usize) -> System<RicartAgrawala, Visits> {
+    cleaned_up(tracked(system(group(n)), |state| state.visitor), |state| state.waiting.is_empty())
+        .always("a clock is not behind a request that its process has seen")
+        .everything(|view| {
+            let is_in_flight = |from, to| {
+                view.messages.iter().any(|it| (it.from, it.to) == (from, to) && it.message != Message::Agree)
+            };
+            view.processes.states().all(|(from, sender)| {
+                view.processes.states().all(|(to, receiver)| receiver.clock >= sender.asked || is_in_flight(from, to))
+            })
+        })
+        .always("only an earlier request defers a reply")
+        .processes(|all| {
+            all.states().all(|(id, state)| {
+                all.states().filter(|(other, _)| state.waiting.contains(other)).all(|(other, deferred)| {
+                    (state.asked, id) < (deferred.asked, other)
+                        && state.visitor.place != Place::Outside
+                        && deferred.visitor.place == Place::Waiting
+                })
+            })
+        })
+}
