@@ -89,6 +89,16 @@ pub fn system<A: Detecting>(actors: impl IntoIterator<Item = A>) -> System<A, Su
         .history(|suspicions| !suspicions.is_told_twice)
 }
 
+/// Adds the invariant that each process has indicated exactly the suspicions that `suspected` finds in its state.
+pub fn tracked<A: Detecting>(
+    system: System<A, Suspicions>,
+    suspected: fn(&A::State) -> ProcessSet,
+) -> System<A, Suspicions> {
+    system.always("the recorded suspicions are the indicated ones").everything(move |view| {
+        view.processes.states().all(|(id, state)| suspected(state) == view.history.suspected[usize::from(id)])
+    })
+}
+
 /// Adds strong accuracy: only crashed processes are suspected.
 pub fn accurate<A: Detecting>(system: System<A, Suspicions>) -> System<A, Suspicions> {
     system.always("accuracy").given(history(Suspicions::some)).history(Suspicions::are_accurate)

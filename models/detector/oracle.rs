@@ -1,11 +1,10 @@
 //! The systems of [`synod::detector::oracle`].
 
-use super::{Detecting, Suspicions, accurate, accurate_in_the_end, spec, system};
+use super::{Suspicions, accurate, accurate_in_the_end, spec, system, tracked};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use crate::conformance::value::number;
 use synod::detector::oracle::{Obituary, Oracle};
-use synod::event::Module;
 use synod::stateright::actor::Id;
 use synod::system::{System, Timing};
 
@@ -31,6 +30,13 @@ systems! {
     );
     /// one process falsely suspects another: expects that a live process is suspected
     mistaken: violated(3, "accuracy", 1, accurate(told(erring())));
+    /// one process falsely suspects two others, and any two may crash
+    two_mistakes: verified(
+        85,
+        accurate_in_the_end(told(vec![Oracle::erring([1, 2].map(Id::from)), Oracle::new(), Oracle::new()]))
+            .crash_stop(2)
+            .sometimes("two mistakes at once").history(|it| it.stopped.is_empty() && it.suspected[0].len() == 2),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -39,8 +45,8 @@ pub fn suite() -> Suite {
     Suite::in_full_view(conformance(2).taking(8), conformance(3).constant("N", number(3)))
 }
 
-fn told<A: Detecting + Module<Wire = Obituary>>(actors: Vec<A>) -> System<A, Suspicions> {
-    system(actors).timing(Timing::Asynchronous).obituaries(Obituary)
+fn told(actors: Vec<Oracle>) -> System<Oracle, Suspicions> {
+    tracked(system(actors), |suspected| *suspected).timing(Timing::Asynchronous).obituaries(Obituary)
 }
 
 /// Process 0 suspects process 1 wrongly.

@@ -1,10 +1,10 @@
 //! The systems of [`synod::detector::ping`].
 
-use super::{DELAY, accurate, spec, system};
+use super::{DELAY, Suspicions, accurate, spec, system, tracked};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::detector::ping::Ping;
-use synod::system::Timing;
+use synod::system::{System, Timing};
 
 /// Returns the registry entry for the perfect failure detector.
 pub fn algorithm() -> Algorithm {
@@ -21,20 +21,22 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes, both of which may crash
-    two: verified(85, accurate(system(group(2)).crash_stop(2)));
+    two: verified(85, accurate(checked(2).crash_stop(2)));
     /// three processes, one of which may crash
-    three: verified(9_891, accurate(system(group(3)).crash_stop(1)));
+    three: verified(9_891, accurate(checked(3).crash_stop(1)));
     /// a message exceeds the delay bound, so a round trip takes a whole round: expects that a live process is suspected
     slow: violated(
-        82, "accuracy", 5, accurate(system(group(2)).timing(Timing::Ticks { unit: DELAY * 3 / 2 }).crash_stop(1)),
+        82, "accuracy", 5, accurate(checked(2).timing(Timing::Ticks { unit: DELAY * 3 / 2 }).crash_stop(1)),
     );
+    /// three processes, two of which may crash in the same round or in different ones
+    two_stop: verified(10_377, accurate(checked(3).crash_stop(2)));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    spec::suite(true, system(group(2)), system(group(3)), 8)
+    spec::suite(checked(2), checked(3), 8)
 }
 
-fn group(n: usize) -> Vec<Ping> {
-    vec![Ping::new(n, DELAY); n]
+fn checked(n: usize) -> System<Ping, Suspicions> {
+    tracked(system(vec![Ping::new(n, DELAY); n]), |state| state.suspected)
 }

@@ -8,16 +8,11 @@ use tla_eval::State;
 
 /// Returns a conformance suite that explores the system `two` exhaustively and samples the system `three`. Every
 /// process may crash. `two` must take `steps` steps of the specification, which are all of its steps.
-pub fn suite<A: Detecting>(
-    perfect: bool,
-    two: System<A, Suspicions>,
-    three: System<A, Suspicions>,
-    steps: u64,
-) -> Suite {
+pub fn suite<A: Detecting>(two: System<A, Suspicions>, three: System<A, Suspicions>, steps: u64) -> Suite {
     let besides = "questions, answers, and the passing of time";
     Suite::in_full_view(
-        conformance(perfect, two.crash_stop(2)).taking(steps).besides(besides),
-        conformance(perfect, three.crash_stop(3)).constant("N", number(3)),
+        conformance(true, two.crash_stop(2)).taking(steps).besides(besides),
+        conformance(true, three.crash_stop(3)).constant("N", number(3)),
     )
 }
 

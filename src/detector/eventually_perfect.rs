@@ -18,9 +18,10 @@
 //!
 //! **Bad input**: the constructor panics if the first round has zero length or exceeds the maximum.
 //!
-//! **Checked by** systems of two processes, with time in ticks and initially unbounded message delays; conformance of
-//! the indications to `tla/detector/Detector.tla`; and mutation testing. `docs/runs/eventually_perfect.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two and three processes, with time in ticks and initially unbounded message delays;
+//! conformance of every step to `tla/detector/EventuallyPerfect.tla`, which refines `tla/detector/Detector.tla`; and
+//! mutation testing. `docs/runs/eventually_perfect.md` has counterexamples for the properties that it does not
+//! guarantee.
 
 #![doc(alias("eventually perfect failure detector", "diamond P", "increasing timeout"))]
 
@@ -111,7 +112,7 @@ impl Actor for EventuallyPerfect {
 
     fn on_timeout(&self, id: Id, state: &mut Cow<State>, _timer: &(), out: &mut Out<Self>) {
         let state = state.to_mut();
-        // Without this: mutant never_waits_longer.
+        // Without this: mutants never_waits_longer, waits_for_all_suspects.
         if !state.answered.intersection(state.suspected).is_empty() {
             state.round = self.longest.min(state.round + self.first);
         }
@@ -140,5 +141,26 @@ impl EventuallyPerfect {
             out.wire(process, Message::Ask);
         }
         out.set_timer((), state.round..state.round);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Process;
+    use crate::step::Input;
+
+    #[test]
+    fn only_a_false_suspicion_lengthens_the_round_by_the_first_length_up_to_the_limit() {
+        let actor = EventuallyPerfect::new(2, Duration::from_secs(2), Duration::from_secs(7));
+        let mut detector = Process::new(actor, 0, 2);
+        let rounds = [true, false, false, true, true, false, true, false, true].map(|is_answered| {
+            if is_answered {
+                detector.receive(1, Message::Answer);
+            }
+            detector.step(Input::Timeout(()));
+            detector.state.round.as_secs()
+        });
+        assert_eq!(rounds, [2, 2, 2, 4, 4, 4, 6, 6, 7]);
     }
 }

@@ -140,3 +140,19 @@ impl Ping {
         out.set_timer((), round..round);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Process;
+    use crate::step::Input;
+
+    #[test]
+    fn a_suspected_process_is_not_pinged_again() {
+        let mut detector = Process::new(Ping::new(3, Duration::from_secs(1)), 0, 3);
+        detector.receive(1, Message::Answer);
+        let round = detector.step(Input::Timeout(()));
+        assert_eq!(round.indications, [Indication::Suspect(Id::from(2))]);
+        assert_eq!(round.sent, [(Id::from(1), Message::Ask)]);
+    }
+}

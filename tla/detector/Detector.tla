@@ -4,7 +4,7 @@
    Source: Cachin, Guerraoui, Rodrigues, Introduction to Reliable and Secure Distributed Programming, section 2.6.
 
    Model: crash-stop. A perfect detector is never wrong. Any other may be wrong for a time that no state reveals, so
-   eventual accuracy is checked as a property of the algorithms instead.
+   EventuallyPerfect.tla specifies when that protocol suspects a process.
 
    There is an action for each observable event: a process changes its suspicions of one or more others, or crashes. *)
 

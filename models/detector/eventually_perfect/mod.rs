@@ -1,0 +1,79 @@
+//! The systems of [`synod::detector::eventually_perfect`].
+
+use super::{DELAY, Suspicions, accurate_in_the_end, system, tracked};
+use crate::Algorithm;
+use crate::live::over_fair_links;
+use synod::detector::eventually_perfect::EventuallyPerfect;
+use synod::system::{Faults, Limit, Network, System, Timing, history};
+
+mod spec;
+
+/// Returns the registry entry for the eventually perfect failure detector.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "eventually_perfect",
+        family: "detector",
+        summary: "eventually perfect failure detector: retracts false suspicions and increases its timeout",
+        spec: "EventuallyPerfect.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// two processes; one may crash, and the initial timeout is too short
+    two: verified(
+        10_672,
+        accurate_in_the_end(checked(group(2, 3), 3).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()),
+    );
+    /// as `two`, under partial synchrony: delays are unbounded until some point in time
+    partially: verified(37_900, accurate_in_the_end(partially_synchronous().crash_stop(1)));
+    /// a process may restart and any message may be lost: a process that stays down is suspected
+    restarts: verified(
+        55_220, checked(group(2, 2), 2).network(Network::unordered().loss(Limit::Unlimited)).crash_recovery(1),
+    );
+    /// the timeout cannot grow beyond one round trip: expects that false suspicions never end
+    impatient: violated(3_721, "accuracy in the end", 14, accurate_in_the_end(checked(group(2, 1), 1)));
+    /// one process monitors two others, one of which may crash while the other is falsely suspected
+    two_peers: verified(
+        57_783,
+        accurate_in_the_end(two_peers().crash_stop(Faults::at_most(1).among([0])))
+            .sometimes("a crashed and a live process are suspected")
+            .history(|it| !it.stopped.is_empty() && it.suspected[2].len() == 2),
+    );
+    /// messages are lost and a process restarts: a suspicion of a live process is eventually withdrawn
+    recovers: verified(3_600, recovers());
+}
+
+/// Messages take any time up to some moment. Of the equal questions of all rounds so far, one is in flight.
+fn partially_synchronous() -> System<EventuallyPerfect, Suspicions> {
+    checked(group(2, 3), 3).timing(Timing::PartialTicks { unit: DELAY }).network(Network::unordered().copies(1))
+}
+
+/// The first round lasts one delay, and the longest so many.
+fn group(n: usize, longest: u32) -> Vec<EventuallyPerfect> {
+    vec![EventuallyPerfect::new(n, DELAY, longest * DELAY); n]
+}
+
+fn recovers() -> System<EventuallyPerfect, Suspicions> {
+    let is_mistaken = |it: &Suspicions| it.stopped.is_empty() && !it.suspected[0].is_empty();
+    over_fair_links(checked(group(2, 1), 1))
+        .crash_recovery(Faults::at_most(1).among([1]))
+        .leads_to("a false suspicion is withdrawn", history(is_mistaken), history(move |it| !is_mistaken(it)))
+        .sometimes("a process is suspected after its restart")
+        .everything(move |view| view.spent.crashes == 1 && is_mistaken(view.history))
+}
+
+/// Process 2 monitors both others. To keep the system small, process 1 monitors only process 0, which monitors none.
+fn two_peers() -> System<EventuallyPerfect, Suspicions> {
+    let peer = EventuallyPerfect::new(1, 3 * DELAY, 3 * DELAY);
+    checked(vec![peer.clone(), peer, EventuallyPerfect::new(3, DELAY, 3 * DELAY)], 3)
+}
+
+/// Returns a system of detectors whose rounds must not last more than `longest` delays.
+fn checked(group: Vec<EventuallyPerfect>, longest: u32) -> System<EventuallyPerfect, Suspicions> {
+    tracked(system(group), |state| state.suspected)
+        .always("the round length stays within its limits")
+        .processes(move |all| all.states().all(|(_, state)| (DELAY..=longest * DELAY).contains(&state.round)))
+}
