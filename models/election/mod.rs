@@ -90,10 +90,22 @@ pub fn succeeded<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
         .history(|reigns| reigns.leaders.iter().flatten().any(|leader| reigns.stopped.contains(*leader)))
 }
 
-/// Adds the invariants that need a perfect failure detector: a leader is replaced only after it crashes, and there is
-/// at most one leader at a time.
+/// Adds the invariant that each process has indicated the leader that `leader` finds in its state.
+pub fn tracked<A: Electing>(system: System<A, Reigns>, leader: fn(&A::State) -> Option<Id>) -> System<A, Reigns> {
+    system.always("the recorded leader is the indicated one").everything(move |view| {
+        view.processes.states().all(|(id, state)| leader(state) == view.history.leaders[usize::from(id)])
+    })
+}
+
+/// Adds the invariants that need a perfect failure detector: a leader is replaced only after it crashes, there is at
+/// most one leader at a time, and all processes above a leader have crashed.
 pub fn orderly<A: Electing>(system: System<A, Reigns>) -> System<A, Reigns> {
     one_at_a_time(system.always("succession").history(|reigns| !reigns.is_usurped))
+        .always("no live process outranks a leader")
+        .history(|reigns| {
+            let live = ProcessSet::all(reigns.leaders.len()).difference(reigns.stopped);
+            reigns.leaders.iter().flatten().all(|leader| live.iter().all(|process| process <= *leader))
+        })
 }
 
 /// Adds the invariant that at most one process considers itself the leader.

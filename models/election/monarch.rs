@@ -1,14 +1,18 @@
 //! The systems of [`synod::election::monarch`].
 
-use super::{in_ticks, one_at_a_time, orderly, spec, succeeded, system};
+use super::{Reigns, in_ticks, one_at_a_time, orderly, spec, succeeded, system, tracked};
 use crate::Algorithm;
 use crate::conformance::Suite;
-use crate::detector::DELAY;
+use crate::detector::{DELAY, Detecting};
 use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::detector::ping::Ping;
 use synod::election::monarch::Monarch;
+use synod::event::processes;
+use synod::quorum::ProcessSet;
 use synod::stack::Stack;
+use synod::stateright::actor::Id;
+use synod::system::System;
 
 /// Returns the registry entry for monarchical leader election.
 pub fn algorithm() -> Algorithm {
@@ -25,29 +29,63 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two processes over a perfect failure detector; both may crash
-    two: verified(85, succeeded(orderly(in_ticks(perfect(2)).crash_stop(2))));
+    two: verified(85, succeeded(orderly(perfect(2).crash_stop(2))));
     /// four processes with crash notifications from the model; any three may crash
-    four: verified(161, succeeded(orderly(system(told(4)).obituaries(Obituary).crash_stop(3))));
+    four: verified(161, succeeded(orderly(told(vec![Oracle::new(); 4]).crash_stop(3))));
     /// two processes over an eventually perfect failure detector
-    erring: verified(11_030, succeeded(in_ticks(erring(2)).crash_stop(1)));
+    erring: verified(11_030, succeeded(erring(2).crash_stop(1)));
     /// two processes over an eventually perfect failure detector: expects two leaders, because one falsely suspects the
     /// other
-    two_reign: violated(58, "one leader at a time", 2, one_at_a_time(in_ticks(erring(2)).crash_stop(1)));
+    two_reign: violated(58, "one leader at a time", 2, one_at_a_time(erring(2).crash_stop(1)));
+    /// three processes with overlapping false suspicions; any two may crash
+    mistaken: verified(201, succeeded(mistaken().crash_stop(2)));
+    /// liveness of `four`, without the invariants that would report a wrong leader sooner
+    eventually: verified(
+        161, succeeded(system(vec![Stack::new(Monarch::new(4), Oracle::new()); 4]).obituaries(Obituary).crash_stop(3)),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    spec::suite("MCElectionTwo", in_ticks(perfect(2)), in_ticks(erring(3)), 6)
+    Suite::new()
+        .exhaustive(
+            spec::conformance("MCElectionTwo", perfect(2).crash_stop(2)).taking(6).besides("how crashes are detected"),
+        )
+        .exhaustive(
+            spec::conformance("MCElection", told(vec![Oracle::new(); 3]).crash_stop(3))
+                .taking(29)
+                .besides("notifications that change no leader"),
+        )
+        .sample(spec::conformance("MCElection", perfect(3).crash_stop(2)))
+        .sample(spec::conformance("MCElectionErring", erring(3).crash_stop(1)))
 }
 
-fn perfect(n: usize) -> Vec<Stack<Monarch, Ping>> {
-    vec![Stack::new(Monarch::new(n), Ping::new(n, DELAY)); n]
+type Monarchs<D> = System<Stack<Monarch, D>, Reigns>;
+
+fn perfect(n: usize) -> Monarchs<Ping> {
+    checked(in_ticks(vec![Stack::new(Monarch::new(n), Ping::new(n, DELAY)); n]), |detector| detector.suspected)
 }
 
-fn told(n: usize) -> Vec<Stack<Monarch, Oracle>> {
-    vec![Stack::new(Monarch::new(n), Oracle::new()); n]
+fn told(oracles: Vec<Oracle>) -> Monarchs<Oracle> {
+    let monarch = Monarch::new(oracles.len());
+    let group = oracles.into_iter().map(|oracle| Stack::new(monarch.clone(), oracle));
+    checked(system(group).obituaries(Obituary), |suspected| *suspected)
 }
 
-fn erring(n: usize) -> Vec<Stack<Monarch, EventuallyPerfect>> {
-    vec![Stack::new(Monarch::new(n), EventuallyPerfect::new(n, DELAY, 3 * DELAY)); n]
+/// Process 0 falsely suspects both others, and process 1 falsely suspects process 2.
+fn mistaken() -> Monarchs<Oracle> {
+    told(vec![Oracle::erring([1, 2].map(Id::from)), Oracle::erring([Id::from(2)]), Oracle::new()])
+}
+
+fn erring(n: usize) -> Monarchs<EventuallyPerfect> {
+    let process = Stack::new(Monarch::new(n), EventuallyPerfect::new(n, DELAY, 3 * DELAY));
+    checked(in_ticks(vec![process; n]), |detector| detector.suspected)
+}
+
+fn checked<D: Detecting>(system: Monarchs<D>, suspected: fn(&D::State) -> ProcessSet) -> Monarchs<D> {
+    tracked(system, |state| state.layer.leader).always("the highest unsuspected process leads").processes(move |all| {
+        all.states().all(|(_, state)| {
+            state.layer.leader == processes(all.count()).rfind(|process| !suspected(&state.below).contains(*process))
+        })
+    })
 }

@@ -20,9 +20,9 @@
 //!
 //! **Bad input**: a delay of zero panics.
 //!
-//! **Checked by** systems of two and three processes, in discrete time; conformance of the indications to
-//! `tla/election/Election.tla`; and mutation testing. `docs/runs/bully.md` has counterexamples for the properties that
-//! it does not guarantee.
+//! **Checked by** systems of two to four processes, in discrete time; conformance of every step to
+//! `tla/election/Bully.tla`, which refines `tla/election/Election.tla`; and mutation testing. `docs/runs/bully.md` has
+//! counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("bully algorithm"))]
 
@@ -200,5 +200,38 @@ impl Bully {
         state.role = role;
         let time = self.delay * delays;
         out.set_timer((), time..time);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Process;
+
+    fn start(id: usize) -> Process<Bully> {
+        Process::new(Bully::new(3, Duration::from_secs(1)), id, 3)
+    }
+
+    #[test]
+    fn the_highest_process_leads_at_once_and_answers_a_challenge_with_its_announcement() {
+        let mut highest = start(2);
+        assert_eq!(highest.state.leader, Some(Id::from(2)));
+        assert_eq!(highest.receive(0, Message::Election).sent, [(Id::from(0), Message::Leader)]);
+    }
+
+    #[test]
+    fn a_challenged_follower_challenges_the_higher_processes_once() {
+        let mut follower = start(1);
+        follower.receive(2, Message::Leader);
+        let (answer, challenge) = ((Id::from(0), Message::Answer), (Id::from(2), Message::Election));
+        assert_eq!(follower.receive(0, Message::Election).sent, [answer, challenge]);
+        assert_eq!(follower.receive(0, Message::Election).sent, [answer]);
+    }
+
+    #[test]
+    fn a_late_answer_does_not_delay_the_detection_of_a_crashed_leader() {
+        let mut follower = start(0);
+        follower.receive(2, Message::Leader);
+        assert!(follower.receive(1, Message::Answer).is_empty());
     }
 }

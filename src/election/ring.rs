@@ -17,8 +17,9 @@
 //! **Cost** of an election among n processes: 2n sequential messages. Nothing is persisted. [Monarchical
 //! election](super::monarch) needs only the detector, and sends no messages.
 //!
-//! **Checked by** systems of two to four processes; conformance of the indications to `tla/election/Election.tla`; and
-//! mutation testing. `docs/runs/ring.md` has counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two to four processes; conformance of every step to `tla/election/Ring.tla`, which refines
+//! `tla/election/Election.tla`; and mutation testing. `docs/runs/ring.md` has counterexamples for the properties that
+//! it does not guarantee.
 
 #![doc(alias("ring election"))]
 
@@ -138,6 +139,7 @@ impl Layer for Ring {
                 self.pass_on(me, state, Message::Election(up.union(only(me))), out);
             }
             Either::Second(Deliver { message: Message::Elected { leader, told }, .. }) => {
+                // Without this: mutant result_circulates_forever.
                 if !told.contains(me) {
                     self.elect(me, state, leader, told, out);
                 }
@@ -180,4 +182,24 @@ impl Ring {
 
 fn only(process: Id) -> ProcessSet {
     [process].into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+    use crate::detector::oracle::{Obituary, Oracle};
+    use crate::link::plain::PlainLinks;
+    use crate::stack::{Both, Stack};
+
+    #[test]
+    fn the_start_and_a_crash_each_cost_one_election_of_two_messages_per_process() {
+        let mut cluster = Cluster::new(vec![Stack::new(Ring::new(4), Both::new(Oracle::new(), PlainLinks::new())); 4]);
+        assert_eq!(cluster.settle(), 2 * 4);
+        for id in 0..3 {
+            cluster.act(id, |process| process.receive(3, Either::First(Obituary(Id::from(3)))));
+        }
+        assert_eq!(cluster.settle(), 2 * 3);
+        assert_eq!(cluster.told[..3], [[3, 2].map(|leader| Leads(Id::from(leader))); 3]);
+    }
 }

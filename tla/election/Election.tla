@@ -65,6 +65,12 @@ TypeOK ==
 
 OneLeaderAtATime == Cardinality(Leading) <= 1
 
+\* For the protocols that elect by rank: all processes above a named leader have crashed.
+HighestLeads == \A p \in Process : \A named \in leader[p] : named + 1 .. N-1 \subseteq crashed
+
+\* All live processes name the same live leader.
+Settled == \A p, q \in Process \ crashed : leader[p] = leader[q] /\ leader[p] \ crashed # {}
+
 \* Must be violated, or there would be nobody to replace.
 NobodyNamesTheDead == \A p \in Process : leader[p] \cap crashed = {}
 

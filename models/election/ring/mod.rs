@@ -1,0 +1,72 @@
+//! The systems of [`synod::election::ring`].
+
+use super::{Reigns, in_ticks, one_at_a_time, orderly, succeeded, system, tracked};
+use crate::Algorithm;
+use crate::detector::{DELAY, Detecting};
+use synod::detector::eventually_perfect::EventuallyPerfect;
+use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::ping::Ping;
+use synod::election::ring::{Message, Ring};
+use synod::link::plain::PlainLinks;
+use synod::quorum::ProcessSet;
+use synod::stack::{Both, Either, Stack};
+use synod::system::System;
+
+mod spec;
+
+/// Returns the registry entry for ring leader election.
+pub fn algorithm() -> Algorithm {
+    Algorithm {
+        name: "ring",
+        family: "election",
+        summary: "ring leader election: a message circulates, and the highest process that it visits leads",
+        spec: "Ring.tla",
+        systems: Systems::all(),
+        mutants: Vec::new(),
+        conformance: spec::suite,
+    }
+}
+
+systems! {
+    /// two processes, both of which may crash
+    two: verified(445, succeeded(orderly(perfect(2).crash_stop(2))));
+    /// three processes with crash notifications from the model; any two may crash
+    three: verified(641, succeeded(orderly(told(3).crash_stop(2))));
+    /// four processes, one of which may crash
+    four: verified(1_515, succeeded(orderly(told(4).crash_stop(1))));
+    /// two processes over an eventually perfect failure detector: expects two leaders, because one falsely suspects the
+    /// other
+    two_reign: violated(272, "one leader at a time", 3, one_at_a_time(erring(2).crash_stop(1)));
+    /// four processes, any two of which may crash: one election overtakes another, and two processes remain on the ring
+    two_stop: verified(27_629, succeeded(orderly(told(4).crash_stop(2))));
+}
+
+type Process<D> = Stack<Ring, Both<D, PlainLinks<Message>>>;
+type Rings<D> = System<Process<D>, Reigns>;
+
+fn group<D: Detecting + Clone>(n: usize, detector: D) -> Vec<Process<D>> {
+    vec![Stack::new(Ring::new(n), Both::new(detector, PlainLinks::new())); n]
+}
+
+fn perfect(n: usize) -> Rings<Ping> {
+    checked(in_ticks(group(n, Ping::new(n, DELAY))), |detector| detector.suspected)
+}
+
+fn told(n: usize) -> Rings<Oracle> {
+    checked(system(group(n, Oracle::new())).obituaries(|stopped| Either::First(Obituary(stopped))), |it| *it)
+}
+
+fn erring(n: usize) -> Rings<EventuallyPerfect> {
+    checked(in_ticks(group(n, EventuallyPerfect::new(n, DELAY, 3 * DELAY))), |detector| detector.suspected)
+}
+
+fn checked<D: Detecting>(system: Rings<D>, suspected: fn(&D::State) -> ProcessSet) -> Rings<D> {
+    tracked(system, |state| state.layer.leader)
+        .always("every suspected process is skipped")
+        .processes(move |all| all.states().all(|(_, it)| suspected(&it.below.first).is_subset(it.layer.stopped)))
+        .eventually_always("elections end")
+        .everything(|view| {
+            let mut on_the_ring = view.messages.iter().filter(|it| matches!(it.message, Either::Second(_)));
+            on_the_ring.all(|it| view.history.stopped.contains(it.from))
+        })
+}
