@@ -22,7 +22,7 @@
 
 #![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]
 
-use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_bounded_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;
 use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 
 /// A last-writer-wins map from keys `K` to values `V`. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct LastWriter<K: Ord + Clone, V: Clone>(pub(super) SharedMap<K, Write<V>>);
+pub struct LastWriter<K: Ord + Clone, V: Clone>(SharedMap<K, Write<V>>);
 
 /// The value of a key, or its tombstone.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -100,6 +100,19 @@ impl<K: Data, V: Data> Mergeable for LastWriter<K, V> {
 
     fn from_parts(parts: &[Self::Part]) -> Self {
         LastWriter(parts.iter().flatten().cloned().collect())
+    }
+}
+
+impl<K: Data, V: Data> MergeableMap for LastWriter<K, V> {
+    type Key = K;
+    type Entry = Write<V>;
+
+    fn entries(&self) -> &SharedMap<K, Write<V>> {
+        &self.0
+    }
+
+    fn from_entries(entries: SharedMap<K, Write<V>>) -> Self {
+        LastWriter(entries)
     }
 }
 

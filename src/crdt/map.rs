@@ -1,7 +1,5 @@
 //! Maps whose keys merge independently.
 
-use super::last_writer::{LastWriter, Write};
-use super::multi_value::{MultiValue, Siblings};
 use super::{Mergeable, Versioned};
 use crate::event::Data;
 use crate::shared_map::SharedMap;
@@ -44,31 +42,5 @@ impl<T: MergeableMap> Versioned<T> {
         keys.iter().for_each(|key| entries.set(key.clone(), merged.value.entries().get(key).cloned()));
         *self = Versioned { version: merged.version, value: T::from_entries(entries) };
         changes
-    }
-}
-
-impl<K: Data, V: Data> MergeableMap for LastWriter<K, V> {
-    type Key = K;
-    type Entry = Write<V>;
-
-    fn entries(&self) -> &SharedMap<K, Write<V>> {
-        &self.0
-    }
-
-    fn from_entries(entries: SharedMap<K, Write<V>>) -> Self {
-        LastWriter(entries)
-    }
-}
-
-impl<K: Data, V: Data> MergeableMap for MultiValue<K, V> {
-    type Key = K;
-    type Entry = Siblings<V>;
-
-    fn entries(&self) -> &SharedMap<K, Siblings<V>> {
-        &self.0
-    }
-
-    fn from_entries(entries: SharedMap<K, Siblings<V>>) -> Self {
-        MultiValue(entries)
     }
 }

@@ -20,7 +20,7 @@
 
 #![doc(alias("MV register", "multi-value register", "siblings"))]
 
-use crate::crdt::{Crdt, Dot, Mergeable, Put, Refusal, Versioned, in_bounded_parts};
+use crate::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned, in_bounded_parts};
 use crate::event::Data;
 use crate::patch::{MapChange, Patch};
 use crate::shared_map::SharedMap;
@@ -31,7 +31,7 @@ use std::collections::BTreeSet;
 
 /// A multi-value map from keys `K` to one or more values `V`. Cloning takes constant time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct MultiValue<K: Ord + Clone, V: Ord + Clone>(pub(super) SharedMap<K, Siblings<V>>);
+pub struct MultiValue<K: Ord + Clone, V: Ord + Clone>(SharedMap<K, Siblings<V>>);
 
 /// The concurrent values of a key, each with the ID of its write.
 pub type Siblings<V> = BTreeSet<(Dot, V)>;
@@ -106,6 +106,19 @@ impl<K: Data, V: Data> Mergeable for MultiValue<K, V> {
 
     fn from_parts(parts: &[Self::Part]) -> Self {
         MultiValue(parts.iter().flatten().cloned().collect())
+    }
+}
+
+impl<K: Data, V: Data> MergeableMap for MultiValue<K, V> {
+    type Key = K;
+    type Entry = Siblings<V>;
+
+    fn entries(&self) -> &SharedMap<K, Siblings<V>> {
+        &self.0
+    }
+
+    fn from_entries(entries: SharedMap<K, Siblings<V>>) -> Self {
+        MultiValue(entries)
     }
 }
 
