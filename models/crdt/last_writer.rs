@@ -1,12 +1,16 @@
 //! The systems of [`synod::crdt::last_writer`].
 
-use super::runs::{briefly, logged, lossy, putting, unordered, whole};
+use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::runs::{briefly, logged, lossy, putting, restarting, unordered, whole};
 use super::spec::{LOSSY, held};
-use super::{lossless, map};
+use super::{Copies, lossless, single_valued};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use crate::live::over_fair_links;
 use synod::crdt::last_writer::LastWriter;
-use synod::system::Network;
+use synod::crdt::merged::Merged;
+use synod::event::Module;
+use synod::system::{Network, System};
 
 /// Returns the registry entry for the last-writer-wins (LWW) map.
 pub fn algorithm() -> Algorithm {
@@ -21,32 +25,52 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`. The keys differ, so nothing depends on the order: each edit is not made, under way, or
+/// The states of `pair`. The keys differ, so the replicas do not depend on the order: each edit is not made, in flight,
+/// or delivered. The history also records if either edit was made after the other's delivery; it is then in flight or
 /// delivered.
-const PAIR: u64 = 3 * 3;
+const PAIR: u64 = 3 * 3 + 2 * 2;
 
 systems! {
     /// two processes write different keys; the state count is derived by hand
-    pair: verified(PAIR, lossless(map(unordered(2, empty()), putting(&["a", "B"]))));
+    pair: verified(PAIR, lossless(broadcasting(&["a", "B"])));
     /// three processes write one key, over an unordered broadcast
-    three_writers: verified(509, map(unordered(3, empty()), putting(&["a", "b", "c"])));
+    three_writers: verified(605, broadcasting(&["a", "b", "c"]));
     /// as `three_writers`, but one process also removes the key, and links are FIFO
-    removal: verified(2_857, map(unordered(3, empty()), putting(&["a-", "b", "c"])).network(Network::fifo()));
+    removal: verified(3_918, broadcasting(&["a-", "b", "c"]).network(Network::fifo()));
     /// two processes exchange full states, with loss and duplication
-    states: verified(285, lossy(map(whole(empty()), putting(&["a-", "b"]))));
+    states: verified(285, lossy(merging(&["a-", "b"])));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(7_664, briefly(map(logged(empty()), putting(&["a-", "b"]))));
+    recovers: verified(7_664, briefly(log_based(single_valued(logged(empty()), putting(&["a-", "b"])), letters)));
     /// expects that one of two concurrent writes is lost
-    lost_write: violated(13, "nothing is lost", 3, lossless(map(unordered(2, empty()), putting(&["a", "b"]))));
+    lost_write: violated(13, "nothing is lost", 3, lossless(broadcasting(&["a", "b"])));
+    /// two processes write both keys, one of them again after a removal, and exchange full states
+    two_keys: verified(20_521, lossy(merging(&["a-c", "Bb"])));
+    /// two processes exchange full states over lossy links, and one restarts: the replicas eventually converge
+    restarts: verified(5_562, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
+    /// as `restarts`, but no process crashes
+    eventually: verified(853, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let writing =
-        |words: &[&str]| held(LOSSY, map(unordered(words.len(), empty()), putting(words)).network(Network::fifo()));
-    Suite::in_full_view(writing(&["a-", "b"]).taking(46), writing(&["a-", "b-", "c"]))
+    let writing = |words: &[&str]| held(LOSSY, broadcasting(words).network(Network::fifo()));
+    Suite::in_full_view(writing(&["a-", "b"]).taking(46), writing(&["a-", "bB-", "c"]))
 }
 
-fn empty() -> LastWriter<bool, char> {
+type Map = LastWriter<bool, char>;
+
+fn empty() -> Map {
     LastWriter::default()
+}
+
+fn letters(map: &Map) -> Vec<char> {
+    [true, false].iter().filter_map(|key| map.get(key).copied()).collect()
+}
+
+fn broadcasting(words: &[&str]) -> System<impl Module + use<>, Copies> {
+    identical(single_valued(unordered(words.len(), empty()), putting(words)), |state| &state.layer.copy, letters)
+}
+
+fn merging(words: &[&str]) -> System<Merged<Map>, Copies> {
+    state_based(single_valued(whole(empty()), putting(words)), letters)
 }

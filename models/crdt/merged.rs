@@ -1,14 +1,15 @@
 //! The systems of [`synod::crdt::merged`].
 
-use super::runs::{lossy, putting, recovering};
+use super::replicas::{eventually_identical, identical, is_saved, mirrored};
+use super::runs::{lossy, putting, recovering, restarting};
 use super::spec::{LOSSLESS, LOSSY, held};
-use super::{Copies, lossless, map};
+use super::{Copies, lossless, map, single_valued};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use crate::live::over_fair_links;
 use std::time::Duration;
 use synod::crdt::last_writer::{LastWriter, Write};
-use synod::crdt::merged::{Merged, MerkleExchange};
+use synod::crdt::merged::{Merged, MerkleExchange, Probing};
 use synod::crdt::multi_value::{MultiValue, Siblings};
 use synod::crdt::{Crdt, Dot, Mergeable, MergeableMap, Put, Refusal, Versioned};
 use synod::shared_map::SharedMap;
@@ -31,15 +32,15 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes; one adds and removes a key, and another writes; states are lost and duplicated
-    three: verified(3_771, lossy(writing(Map::default(), &["a-", "b", ""])));
+    three: verified(3_771, lossy(writing(&["a-", "b", ""])));
     /// the workload of `three` on two processes, one of which restarts
-    recovers: verified(1_918, recovering(writing(Map::default(), &["a-", "b"])));
+    recovers: verified(1_918, recovering(writing(&["a-", "b"])));
     /// two processes write, and send their state only after a probe; one restarts
-    probes: verified(
-        103_340,
-        recovering(map(vec![Merged::new(2, Map::default(), Duration::from_millis(10))
-            .probing(); 2], putting(&["a", "b"]))),
-    );
+    probes: verified(103_340, recovering(probing(&["a", "b"])));
+    /// one process writes and probes; messages are lost, and either process restarts: the replicas converge
+    probes_converge: verified(3_113, eventually_identical(restarting(probing(&["a", ""])), |state| &state.copy));
+    /// three processes, of which one writes; states are lost, and one process restarts: the replicas converge
+    eventually: verified(608, eventually_identical(restarting(writing(&["a", "", ""])), |copy| copy));
     /// Merkle exchange: one process writes; messages are lost without limit, and the replicas converge
     merkle: verified(2_291, converges(over_fair_links(exchanging(0, &["a", ""]))));
     /// Merkle exchange: one process writes twice, so a second snapshot must replace the first; messages are timely
@@ -63,12 +64,12 @@ systems! {
     /// Merkle exchange: the maps have 17 further keys, so the comparison descends into the trees
     merkle_descends: verified(700, exchanging(17, &["a-", ""]).firings(2).network(Network::fifo()));
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
-    wall_clocks: violated(25, "own edits", 4, lossy(writing(Skewed::default(), &["a", "b"])));
+    wall_clocks: violated(25, "own edits", 4, lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let whole = |words| held(LOSSY, lossy(writing(Map::default(), words)));
+    let whole = |words| held(LOSSY, lossy(writing(words)));
     let mut suite = Suite::of(whole(&["a-", "b"]).taking(51), whole(&["a-", "b-", "c"]));
     suite.sampled.push(held(LOSSLESS, exchanging(0, &["a-", "b"]).firings(3).network(Network::fifo())));
     suite
@@ -77,8 +78,19 @@ pub fn suite() -> Suite {
 type Map = LastWriter<bool, char>;
 type Edit = Put<bool, char>;
 
-fn writing<T: Mergeable<Edit = Edit, Change = Edit>>(first: T, words: &[&str]) -> System<Merged<T>, Copies> {
-    map(vec![Merged::new(words.len(), first, Duration::from_millis(10)); words.len()], putting(words))
+fn writing(words: &[&str]) -> System<Merged<Map>, Copies> {
+    let actor = Merged::new(words.len(), Map::default(), INTERVAL);
+    identical(single_valued(vec![actor; words.len()], putting(words)), |copy| copy, letters).durable(is_saved)
+}
+
+fn probing(words: &[&str]) -> System<Probing<Map>, Copies> {
+    let actor = Merged::new(words.len(), Map::default(), INTERVAL).probing();
+    identical(single_valued(vec![actor; words.len()], putting(words)), |state| &state.copy, letters)
+        .durable(|state, saved| is_saved(&state.copy, saved))
+}
+
+fn letters(map: &Map) -> Vec<char> {
+    [true, false].iter().filter_map(|key| map.get(key).copied()).collect()
 }
 
 /// A map whose timestamps are seconds. The clock of each process is a minute ahead of the one before.
@@ -128,7 +140,9 @@ fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
     let actor = Merged::new(words.len(), first, INTERVAL).merkle().message_bytes(0);
     // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
-    lossless(map(vec![actor; words.len()], putting(words))).without_property("all have seen the same")
+    let system = lossless(map(vec![actor; words.len()], putting(words))).without_property("all have seen the same");
+    mirrored(system, |state| state.copy(), |map| [map.0.get(&1), map.0.get(&0)].concat())
+        .durable(|state, saved| is_saved(state.copy(), saved))
 }
 
 fn converges(system: Exchanging) -> Exchanging {

@@ -4,7 +4,7 @@
 //! uppercase letters and one for lowercase letters.
 
 use std::collections::BTreeSet;
-use synod::crdt::{Indication, Put, Request, Splice};
+use synod::crdt::{Dot, Indication, Put, Request, Splice};
 use synod::event::{Data, Module};
 use synod::system::{Observation, Script, System, history};
 use synod::time::vector::VectorClock;
@@ -12,6 +12,7 @@ use synod::time::vector::VectorClock;
 pub mod last_writer;
 pub mod merged;
 pub mod multi_value;
+pub mod replicas;
 pub mod runs;
 pub mod spec;
 pub mod text;
@@ -32,6 +33,11 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
 pub trait Effect: Data {
     /// Applies the effect to `letters`. Returns `false` if it is not valid for that list.
     fn on(&self, letters: &mut Vec<char>) -> bool;
+
+    /// Returns the key that an edit of a map writes.
+    fn key(&self) -> Option<bool> {
+        None
+    }
 }
 
 impl Effect for Splice {
@@ -53,6 +59,10 @@ impl Effect for Put<bool, char> {
     fn on(&self, letters: &mut Vec<char>) -> bool {
         (self.key, Vec::from_iter(self.value)).on(letters)
     }
+
+    fn key(&self) -> Option<bool> {
+        Some(self.key)
+    }
 }
 
 /// The history that the properties of CRDTs are checked against: each replica's edits and value.
@@ -62,6 +72,8 @@ pub struct Copies {
     editors: Vec<Editor>,
     /// The letters that have been neighbours in a copy, the left one first; where one order is claimed.
     neighbours: Option<BTreeSet<(char, char)>>,
+    /// Whether a key has one value, so that the editors record their writes.
+    has_one_value: bool,
     /// Whether an edit or a change has done something else than it says.
     is_garbled: bool,
 }
@@ -71,6 +83,8 @@ pub struct Copies {
 struct Editor {
     /// The letters that each of its edits has added, and removed.
     edits: Vec<(BTreeSet<char>, BTreeSet<char>)>,
+    /// The key of each edit, and the version on which it was made; if a key has one value.
+    writes: Vec<(bool, VectorClock)>,
     version: VectorClock,
     letters: Vec<char>,
     /// What the edit that is not answered yet is to make of the letters.
@@ -96,6 +110,10 @@ impl Copies {
                         [&editor.letters, &intended].map(|letters| BTreeSet::from_iter(letters.clone()));
                     // An edit that a crash has cut off may have had no effect.
                     editor.edits.truncate(editor.version.get(*process) as usize);
+                    editor.writes.truncate(editor.edits.len());
+                    editor
+                        .writes
+                        .extend(edit.key().filter(|_| self.has_one_value).map(|key| (key, editor.version.clone())));
                     editor.edits.push((&after - &before, &before - &after));
                     editor.intended = Some(intended);
                 }
@@ -141,6 +159,17 @@ impl Copies {
         added.filter(|letter| edits().all(|(_, removed)| !removed.contains(letter))).copied().collect()
     }
 
+    /// Whether a copy has the result of a write to `key` that no other write of its version has overwritten.
+    fn keeps_a_latest_write(&self, copy: &Editor, key: bool) -> bool {
+        let seen = self.editors.iter().zip(copy.version.iter()).flat_map(|(editor, (author, count))| {
+            (1..=count).map(move |number| Dot { author, number }).zip(editor.edits.iter().zip(&editor.writes))
+        });
+        let writes = Vec::from_iter(seen.filter(|(_, (_, (written, _)))| *written == key));
+        let is_latest = |dot: Dot| writes.iter().all(|(_, (_, (_, after)))| !dot.is_in(after));
+        let value = || copy.letters.iter().filter(|letter| letter.is_uppercase() == key);
+        writes.is_empty() || writes.iter().any(|(dot, ((added, _), _))| is_latest(*dot) && value().eq(added))
+    }
+
     fn keeps_own_edits(&self) -> bool {
         let mut editors = self.editors.iter().enumerate().filter(|(_, editor)| !editor.is_down);
         !self.is_garbled
@@ -174,7 +203,17 @@ pub fn map<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, char>>) -> Sy
 where
     A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
 {
-    converging(actors, None, edits)
+    converging(actors, None, false, edits)
+}
+
+/// Like [`map`], for a map with one value per key: a write may be lost only to a concurrent write to the same key.
+pub fn single_valued<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, char>>) -> System<A, Copies>
+where
+    A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
+{
+    converging(actors, None, true, edits).always("a latest write wins").history(|copies| {
+        copies.up().all(|editor| [false, true].into_iter().all(|key| copies.keeps_a_latest_write(editor, key)))
+    })
 }
 
 /// Builds a system of text replicas that start as `first`. Besides the properties common to all CRDTs, no insertion may
@@ -183,7 +222,7 @@ pub fn list<A, T>(actors: Vec<A>, first: &str, edits: Edits<Splice>) -> System<A
 where
     A: Module<Request = Request<Splice>, Indication = Indication<T, Splice>>,
 {
-    lossless(converging(actors, Some(first), edits)).always("one order").history(Copies::has_one_order)
+    lossless(converging(actors, Some(first), false, edits)).always("one order").history(Copies::has_one_order)
 }
 
 /// Adds the invariant that a replica contains every element that the edits it has seen added and did not remove.
@@ -193,14 +232,24 @@ pub fn lossless<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
     })
 }
 
-fn converging<A, E: Effect, T, C: Effect>(actors: Vec<A>, text: Option<&str>, edits: Edits<E>) -> System<A, Copies>
+fn converging<A, E: Effect, T, C: Effect>(
+    actors: Vec<A>,
+    text: Option<&str>,
+    has_one_value: bool,
+    edits: Edits<E>,
+) -> System<A, Copies>
 where
     A: Module<Request = Request<E>, Indication = Indication<T, C>>,
 {
     let (first, all) = (Vec::from_iter(text.unwrap_or_default().chars()), edits.iter().flatten().count() as u64);
     let editors = vec![Editor { letters: first.clone(), ..Editor::default() }; actors.len()];
-    let copies =
-        Copies { neighbours: text.map(|_| neighbours_in(&first).collect()), first, editors, is_garbled: false };
+    let copies = Copies {
+        neighbours: text.map(|_| neighbours_in(&first).collect()),
+        first,
+        editors,
+        has_one_value,
+        is_garbled: false,
+    };
     let place = |(number, edits): (u64, Vec<E>)| edits.into_iter().map(move |edit| Request::Edit { number, edit });
     (0..)
         .zip(edits)

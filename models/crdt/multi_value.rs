@@ -1,11 +1,16 @@
 //! The systems of [`synod::crdt::multi_value`].
 
-use super::runs::{briefly, causal, logged, putting, unordered};
+use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::runs::{briefly, causal, logged, lossy, putting, restarting, unordered, whole};
 use super::spec::{LOSSLESS, held};
-use super::{lossless, map};
+use super::{Copies, lossless, map};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use crate::live::over_fair_links;
+use synod::crdt::merged::Merged;
 use synod::crdt::multi_value::MultiValue;
+use synod::event::Module;
+use synod::system::System;
 
 /// Returns the registry entry for the multi-value register (MVR) map.
 pub fn algorithm() -> Algorithm {
@@ -22,19 +27,39 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes write one key and one removes it, in causal order
-    three_writers: verified(4_146, lossless(map(causal(3, empty()), putting(&["a-", "b", "c"]))));
+    three_writers: verified(4_146, broadcasting(&["a-", "b", "c"]));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(7_664, briefly(lossless(map(logged(empty()), putting(&["a-", "b"])))));
+    recovers: verified(7_664, briefly(log_based(lossless(map(logged(empty()), putting(&["a-", "b"]))), letters)));
     /// without causal order: expects that a value arrives after the write that replaced it, and survives
     any_order: violated(45, "nothing comes back", 5, map(unordered(3, empty()), putting(&["a", "b"])));
+    /// two processes write both keys, and one overwrites two concurrent values; they exchange full states
+    states: verified(13_271, lossy(merging(&["ac-", "Bb"])));
+    /// two processes exchange full states over lossy links, and one restarts: the replicas eventually converge
+    restarts: verified(3_498, eventually_identical(restarting(merging(&["a-", "B"])), |copy| copy));
+    /// as `restarts`, but no process crashes
+    eventually: verified(525, eventually_identical(over_fair_links(merging(&["a-", "B"])), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let writing = |words: &[&str]| held(LOSSLESS, map(causal(words.len(), empty()), putting(words)));
+    let writing = |words: &[&str]| held(LOSSLESS, broadcasting(words));
     Suite::of(writing(&["a-", "b"]).taking(50), writing(&["a-", "b-", "c"]))
 }
 
-fn empty() -> MultiValue<bool, char> {
+type Map = MultiValue<bool, char>;
+
+fn empty() -> Map {
     MultiValue::default()
+}
+
+fn letters(map: &Map) -> Vec<char> {
+    [map.get(&true), map.get(&false)].concat()
+}
+
+fn broadcasting(words: &[&str]) -> System<impl Module + use<>, Copies> {
+    identical(lossless(map(causal(words.len(), empty()), putting(words))), |state| &state.layer.copy, letters)
+}
+
+fn merging(words: &[&str]) -> System<Merged<Map>, Copies> {
+    state_based(lossless(map(whole(empty()), putting(words))), letters)
 }

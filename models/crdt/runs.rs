@@ -1,6 +1,8 @@
 //! Workloads shared by the systems of CRDTs.
 
+use super::replicas::OnLog;
 use super::{Copies, Edits};
+use crate::live::over_fair_links;
 use std::time::Duration;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::{Causal, Clocked};
@@ -25,7 +27,7 @@ pub fn causal<T: Crdt>(
 }
 
 /// Returns two replicas of `first` over a log that takes a snapshot after each update.
-pub fn logged<T: Mergeable>(first: T) -> Vec<Stack<Replica<T>, Logged<T::Update, T::Part>>> {
+pub fn logged<T: Mergeable>(first: T) -> Vec<OnLog<T>> {
     vec![Stack::new(Replica::on_log(first), Logged::new(2).period(1)); 2]
 }
 
@@ -42,6 +44,11 @@ pub fn lossy<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
 /// Uses fair-loss links, as `lossy` does, and lets one process crash and recover.
 pub fn recovering<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
     lossy(system).crash_recovery(1).fair_recovery()
+}
+
+/// Uses fair-loss links without duplicates, which keeps a liveness check small, and lets one process crash and recover.
+pub fn restarting<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
+    over_fair_links(system).crash_recovery(1).fair_recovery()
 }
 
 /// Allows the faults of `recovering`, but lets no timer fire. A lost update may stay lost, so replicas are not required
@@ -62,4 +69,12 @@ pub fn typing(places: usize, words: &[&str]) -> Edits<Splice> {
     let edit = |letter, index| if letter == '-' { Splice::delete(index, 1) } else { Splice::insert(index, letter) };
     let anywhere = |letter| (0..places).map(|index| edit(letter, index)).collect();
     words.iter().map(|word| word.chars().map(anywhere).collect()).collect()
+}
+
+/// Returns edits of several characters each, for a text of three. One process replaces any two with "ab". The other
+/// inserts "xy" anywhere, and then deletes two of the first three.
+pub fn splicing() -> Edits<Splice> {
+    let replacements = (0..2).map(|index| Splice { index, delete: 2, insert: "ab".to_string() });
+    let insertions = (0..4).map(|index| Splice::insert(index, "xy"));
+    vec![vec![replacements.collect()], vec![insertions.collect(), vec![Splice::delete(0, 2), Splice::delete(1, 2)]]]
 }

@@ -1,12 +1,15 @@
 //! The systems of [`synod::crdt::text`].
 
-use super::runs::{briefly, causal, logged, lossy, typing, whole};
+use super::replicas::{eventually_identical, identical, log_based, state_based};
+use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
 use crate::Algorithm;
 use crate::conformance::Suite;
-use synod::crdt::Splice;
+use crate::live::over_fair_links;
+use synod::crdt::merged::Merged;
 use synod::crdt::text::Text;
+use synod::crdt::{Crdt, Dot, Splice};
 use synod::event::Module;
 use synod::system::System;
 
@@ -33,11 +36,23 @@ systems! {
     /// three processes: one deletes "x", and the others insert before or after it
     three: verified(2_301, editing("x", typing(2, &["-", "b", "a"])));
     /// two processes exchange full states, with loss and duplication
-    states: verified(1_785, lossy(list(whole(Text::from("B")), "B", typing(2, &["a-", "x"]))));
+    states: verified(1_785, lossy(merging(Text::from("B"), typing(2, &["a-", "x"]))));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(60_387, briefly(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"]))));
+    recovers: verified(60_387, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)));
     /// one process types "ab" character by character, and the other types "x" at the same position: expects "axb"
     interleaved: violated(35, "whole words", 4, interleaved());
+    /// edits insert, replace and delete two characters at once, also within each other
+    ranges: verified(469, editing("BCD", splicing()));
+    /// the edits of `ranges`, by two processes that exchange full states
+    merged_ranges: verified(3_933, lossy(merging(Text::from("BCD"), splicing())));
+    /// two processes edit a text whose next position is the first to be abbreviated
+    long_paths: verified(653, broadcasting(nested(31), typing(3, &["ab", "x"])));
+    /// two processes edit a text with abbreviated positions, and one deletes the other's anchor
+    anchored: verified(514, broadcasting(nested(34), typing(3, &["ab", "-"])));
+    /// abbreviated positions; full states travel over lossy links, and a process restarts: the replicas converge
+    restarts: verified(5_520, eventually_identical(restarting(merging(nested(34), retyping())), |copy| copy));
+    /// as `restarts`, but no process crashes
+    eventually: verified(829, eventually_identical(over_fair_links(merging(nested(34), retyping())), |copy| copy));
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -47,7 +62,34 @@ pub fn suite() -> Suite {
 }
 
 fn editing(first: &str, edits: Edits<Splice>) -> System<impl Module + use<>, Copies> {
-    list(causal(edits.len(), Text::from(first)), first, edits)
+    broadcasting(Text::from(first), edits)
+}
+
+fn broadcasting(first: Text, edits: Edits<Splice>) -> System<impl Module + use<>, Copies> {
+    let system = list(causal(edits.len(), first.clone()), &first.to_string(), edits);
+    identical(system, |state| &state.layer.copy, letters)
+}
+
+fn merging(first: Text, edits: Edits<Splice>) -> System<Merged<Text>, Copies> {
+    state_based(list(whole(first.clone()), &first.to_string(), edits), letters)
+}
+
+fn letters(text: &Text) -> Vec<char> {
+    text.to_string().chars().collect()
+}
+
+/// Returns the text "BC", typed into the middle of `depth` nested edits that are then deleted. From a depth of 32 on,
+/// its positions are abbreviated.
+fn nested(depth: usize) -> Text {
+    let insertions = (0..=depth).map(|index| Splice::insert(index, "BC"));
+    let deletions = [Splice::delete(depth + 2, depth), Splice::delete(0, depth)];
+    let mut text = Text::default();
+    for (author, splice) in insertions.chain(deletions).enumerate() {
+        // Every version includes the edits with number 0.
+        let dot = Dot { author: author.into(), number: 0 };
+        text.apply(dot, text.prepare(dot, splice).expect("the edit is within the text"));
+    }
+    text
 }
 
 fn interleaved() -> System<impl Module, Copies> {
@@ -55,4 +97,9 @@ fn interleaved() -> System<impl Module, Copies> {
     editing("", vec![vec![typed(0, 'a'), typed(1, 'b')], vec![typed(0, 'x')]])
         .always("whole words")
         .history(|copies| copies.texts().all(|text| text != "axb"))
+}
+
+/// Two processes insert at the same place, and one deletes a character there.
+fn retyping() -> Edits<Splice> {
+    vec![vec![vec![Splice::insert(1, 'a')], vec![Splice::delete(1, 1)]], vec![vec![Splice::insert(1, 'x')]]]
 }

@@ -1,13 +1,14 @@
 //! The systems of [`synod::crdt::transformation`].
 
-use super::runs::typing;
+use super::replicas::mirrored;
+use super::runs::{splicing, typing};
 use super::spec::{LOSSLESS, held};
-use super::{Copies, list};
+use super::{Copies, Edits, list};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::broadcast::sequencer::Sequencer;
 use synod::crdt::transformation::{Transformed, Update};
-use synod::crdt::{OnBroadcast, Replica};
+use synod::crdt::{OnBroadcast, Replica, Splice};
 use synod::stack::Stack;
 use synod::system::{Network, System};
 
@@ -35,6 +36,12 @@ systems! {
     stops: verified(4_983, editing("BC", 3, &["x", "ab"]).without_property("all have seen the same").crash_stop(1));
     /// one process deletes "x", and two others insert before and after it: expects "ax", "xb", and then "ba"
     swapped: violated(836, "one order", 5, editing("x", 2, &["-", "b", "a"]));
+    /// edits insert, replace and delete two characters at once, so updates of several operations cross
+    ranges: verified(869, checked("BCD", splicing()).without_property("one order"));
+    /// three processes; two that do not order the updates each have two of them pending
+    two_pending: verified(2_888, editing("B", 1, &["", "ab", "x-"]).without_property("one order"));
+    /// liveness of `insertions`: the replicas eventually have the same text
+    eventually: verified(1_360, eventually_equal());
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.
@@ -43,12 +50,24 @@ pub fn suite() -> Suite {
     Suite::of(held(&["a-", "b"]).taking(32), held(&["a-", "b-", "c"]))
 }
 
-fn editing(
-    first: &str,
-    places: usize,
-    words: &[&str],
-) -> System<Stack<Replica<Transformed, OnBroadcast>, Sequencer<Update>>, Copies> {
-    let n = words.len();
+type Editors = System<Stack<Replica<Transformed, OnBroadcast>, Sequencer<Update>>, Copies>;
+
+fn editing(first: &str, places: usize, words: &[&str]) -> Editors {
+    checked(first, typing(places, words))
+}
+
+fn checked(first: &str, edits: Edits<Splice>) -> Editors {
+    let n = edits.len();
     let process = |id| Stack::new(Replica::on_broadcast(Transformed::new(id, n, first)), Sequencer::new(n));
-    list(synod::event::processes(n).map(process).collect(), first, typing(places, words)).network(Network::fifo())
+    let system = list(synod::event::processes(n).map(process).collect(), first, edits).network(Network::fifo());
+    mirrored(system, |state| &state.layer.copy, |text| text.to_string().chars().collect())
+}
+
+/// `insertions` checks the same runs with the invariants that would report a divergence sooner.
+fn eventually_equal() -> Editors {
+    editing("BC", 3, &["x", "ab"])
+        .without_property("convergence")
+        .without_property("one order")
+        .eventually_always("replicas converge")
+        .history(|copies| copies.texts().all(|one| copies.texts().all(|other| one == other)))
 }

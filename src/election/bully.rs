@@ -225,6 +225,7 @@ mod tests {
         follower.receive(2, Message::Leader);
         let (answer, challenge) = ((Id::from(0), Message::Answer), (Id::from(2), Message::Election));
         assert_eq!(follower.receive(0, Message::Election).sent, [answer, challenge]);
+        assert_eq!(follower.state.role, Role::Asking);
         assert_eq!(follower.receive(0, Message::Election).sent, [answer]);
     }
 

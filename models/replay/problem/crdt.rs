@@ -123,10 +123,11 @@ TracedEdit == \E p \in Process :
         added \subseteq Elements \ Added(All) /\ removed \subseteq value[p] /\ Edit(p, added, removed)
 TracedLearn == \E p \in Process :
     /\ seen'[p] # seen[p]
-    /\ \E version \in {seen'[p]} : (\A q \in Process : version[q] \in seen[p][q] .. All[q]) /\ Learn(p, version)
+    /\ \E version \in {seen'[p]} : \E copy \in {value'[p]} :
+        (\A q \in Process : version[q] \in seen[p][q] .. All[q]) /\ Learn(p, version, copy)
 Traced == TracedEdit \/ TracedLearn";
 
-/// Where edits may be lost, the specification searches all subsets of the elements.
+/// Where edits may be lost, the specification compares all pairs of writes to a key in each step.
 const LOSSY_ELEMENTS_MAX: usize = 10;
 
 struct Convergence {
@@ -142,7 +143,7 @@ pub fn map(n: usize, crdt: Crdt, history: &[Entry<Change, Told>]) -> Mapped {
     let mut now = Convergence { issued, seen, value };
     let mut trace = Trace::new("Convergence", now.state()).traced_by(TRACED);
     let (mut contents, mut elements, mut end) = (vec![Content::default(); n], Numbering::default(), None);
-    let mut requested = Numbering::default();
+    let (mut requested, mut keys) = (Numbering::default(), Numbering::default());
     for entry in history {
         let node = entry.node;
         let (version, changes) = match &entry.event {
@@ -171,7 +172,13 @@ pub fn map(n: usize, crdt: Crdt, history: &[Entry<Change, Told>]) -> Mapped {
                 break;
             }
             let (added, removed) = (value.difference(&now.value[node]), now.value[node].difference(&value));
-            now.issued[node].push(record([("added", numbers(added.copied())), ("removed", numbers(removed.copied()))]));
+            let (added, removed) = (("added", numbers(added.copied())), ("removed", numbers(removed.copied())));
+            now.issued[node].push(match &changes[..] {
+                [Change::Set(key, _)] if !lossless => {
+                    record([added, removed, ("key", number(keys.of(key))), ("after", counts(n, &now.seen[node]))])
+                }
+                _ => record([added, removed]),
+            });
         }
         (now.seen[node], now.value[node]) = (version.clone(), value);
         step(&mut trace, entry, now.state());
@@ -180,16 +187,20 @@ pub fn map(n: usize, crdt: Crdt, history: &[Entry<Change, Told>]) -> Mapped {
         .constant("N", number(n))
         .constant("Elements", numbers(1..=elements.len()))
         .constant("Edits", number(history.len()))
+        .constant("Keys", numbers(1..=keys.len()))
         .constant("Lossless", Value::Bool(lossless));
     Mapped { traces: vec![trace], end }
 }
 
+fn counts(n: usize, version: &VectorClock) -> Value {
+    by_process((0..n).map(|q| number(version.get(q.into()))))
+}
+
 impl Convergence {
     fn state(&self) -> State {
-        let version = |version: &VectorClock| by_process((0..self.seen.len()).map(|q| number(version.get(q.into()))));
         variables([
             ("issued", by_process(self.issued.iter().map(|edits| tuple(edits.iter().cloned())))),
-            ("seen", by_process(self.seen.iter().map(version))),
+            ("seen", by_process(self.seen.iter().map(|version| counts(self.seen.len(), version)))),
             ("value", numbers_by_process(&self.value)),
         ])
     }

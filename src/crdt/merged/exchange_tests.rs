@@ -2,9 +2,11 @@
 
 use super::{ExchangeMessage, Merged, MerkleExchange};
 use crate::by_hand::Cluster;
-use crate::crdt::{MergeableMap, Put, Request, last_writer::LastWriter, multi_value::MultiValue};
+use crate::crdt::last_writer::{LastWriter, Write};
+use crate::crdt::{MergeableMap, Put, Request, multi_value::MultiValue};
 use crate::random::Random;
 use crate::size;
+use crate::time::vector::VectorClock;
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::time::Duration;
@@ -136,6 +138,38 @@ fn both_sides_keep_a_snapshot_until_the_exchange_ends() {
         [0, 1].map(|id| cluster.processes[id].state.is_idle())
     });
     assert_eq!(idle, [[false, false], [false, false], [false, true], [true, true]]);
+}
+
+#[test]
+fn a_small_map_fetches_a_large_one_whose_entries_fit_into_one_reply() {
+    let mut cluster = cluster::<Map>(2, u64::MAX);
+    (0..1_000).for_each(|key| cluster.request(0, put(key, Some(vec![1]))));
+    (1_000..1_004).for_each(|key| cluster.request(1, put(key, Some(vec![2]))));
+    cluster.timeout(0, ());
+    cluster.settle();
+    assert_eq!(cluster.processes[1].state.copy().value.iter().count(), 1_004);
+}
+
+/// Starts an exchange of several replies from process 0, delivers a message meanwhile, and expects that the exchange
+/// still ends without another interval.
+fn survives(from: usize, to: usize, message: ExchangeMessage<usize, Write<Vec<u8>>>) {
+    let mut cluster = cluster::<Map>(3, 0);
+    (0..3).for_each(|key| cluster.request(0, put(key, Some(vec![1]))));
+    cluster.timeout(0, ());
+    cluster.deliver(0);
+    cluster.in_flight.push_front((from, to, message));
+    cluster.settle();
+    assert_eq!(cluster.processes[1].state.copy(), cluster.processes[0].state.copy());
+}
+
+#[test]
+fn an_exchange_survives_the_offer_of_a_peer_that_has_nothing_new() {
+    survives(2, 1, ExchangeMessage::Offer(false, VectorClock::default()));
+}
+
+#[test]
+fn an_exchange_survives_the_delayed_confirmation_of_an_earlier_one() {
+    survives(1, 0, ExchangeMessage::Have(VectorClock::default()));
 }
 
 /// A key with the same hash as its neighbor, so that the two share a position in the tree.

@@ -154,3 +154,40 @@ fn a_crowded_gap_below_a_marked_position_keeps_its_order() {
         assert!(positions.iter().map(|position| path(position, &edits)).is_sorted(), "seed {seed}");
     }
 }
+
+#[test]
+fn a_new_digit_is_one_stride_from_the_neighbor_that_was_typed_before() {
+    let at = |digit| Position { stem: [].into(), last: Step { digit, ..Step::default() } };
+    let digit = |left, right| between(left, right, Dot::default(), 1_000, 10).last.digit;
+    let (left, right) = (at(100), at(500));
+    assert_eq!([digit(Some(&left), Some(&right)), digit(None, Some(&right))], [110, 490]);
+}
+
+/// Returns a text of `depth` nested pairs of parentheses.
+fn nested(depth: usize) -> Versioned<Text> {
+    let mut copy = Versioned::new(Text::default());
+    (0..depth).for_each(|index| drop(copy.edit(0.into(), Splice::insert(index, "()")).unwrap()));
+    copy
+}
+
+/// Inserts a character, and returns the level of its position.
+fn level_at(copy: &mut Versioned<Text>, index: usize) -> u64 {
+    level(&copy.edit(0.into(), Splice::insert(index, "x")).unwrap().0.inserted.unwrap().first)
+}
+
+#[test]
+fn typing_forward_below_an_anchor_stays_on_one_level() {
+    for depth in DEPTH + 1..DEPTH + 4 {
+        let mut copy = nested(depth);
+        let levels = BTreeSet::from_iter((0..20).map(|typed| level_at(&mut copy, depth + typed)));
+        assert_eq!(levels, BTreeSet::from([(depth - DEPTH + 1) as u64]));
+    }
+}
+
+#[test]
+fn a_short_path_beside_a_marked_position_is_not_marked() {
+    let mut copy = nested(DEPTH + 1);
+    copy.edit(0.into(), Splice::delete(DEPTH + 1, DEPTH + 1)).unwrap();
+    assert_eq!(level(copy.value.position(DEPTH).unwrap()), 1);
+    assert_eq!(level_at(&mut copy, DEPTH + 1), 0);
+}
