@@ -41,7 +41,7 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let conformance = |n: usize| spec::conformance(true, told(vec![Oracle::new(); n]).crash_stop(n as u8));
+    let conformance = |n: usize| spec::conformance(told(vec![Oracle::new(); n]).crash_stop(n as u8));
     Suite::in_full_view(conformance(2).taking(8), conformance(3).constant("N", number(3)))
 }
 

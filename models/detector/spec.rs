@@ -11,15 +11,14 @@ use tla_eval::State;
 pub fn suite<A: Detecting>(two: System<A, Suspicions>, three: System<A, Suspicions>, steps: u64) -> Suite {
     let besides = "questions, answers, and the passing of time";
     Suite::in_full_view(
-        conformance(true, two.crash_stop(2)).taking(steps).besides(besides),
-        conformance(true, three.crash_stop(3)).constant("N", number(3)),
+        conformance(two.crash_stop(2)).taking(steps).besides(besides),
+        conformance(three.crash_stop(3)).constant("N", number(3)),
     )
 }
 
-/// Returns a check that a two-process system conforms to the specification.
-pub fn conformance<A: Detecting>(perfect: bool, system: System<A, Suspicions>) -> Conformance {
-    let config = if perfect { "MCDetectorTwo" } else { "MCDetectorErring" };
-    Conformance::new("Detector", config, system, |view| state(view.history))
+/// Returns a check that a two-process system conforms to the specification of a perfect detector.
+pub fn conformance<A: Detecting>(system: System<A, Suspicions>) -> Conformance {
+    Conformance::new("Detector", "MCDetectorTwo", system, |view| state(view.history))
 }
 
 fn state(suspicions: &Suspicions) -> State {
