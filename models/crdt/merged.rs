@@ -66,7 +66,9 @@ systems! {
     /// Merkle exchange: two writers, 17 further keys and timely messages: the replicas converge
     merkle_deep: verified(426, converges(exchanging(17, &["a-", "B"]).timing(Timing::Synchronous { unit: INTERVAL })));
     /// wall-clock timestamps, with one clock ahead: expects that a write loses to one that its author had already seen
-    wall_clocks: violated(25, "own edits", 4, lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))));
+    wall_clocks: violated(
+        25, "own edits", 4, lossy(map(vec![Merged::new(2, Skewed::default(), INTERVAL); 2], putting(&["a", "b"]))),
+    );
 }
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -38,7 +38,9 @@ systems! {
     /// two processes exchange full states, with loss and duplication
     states: verified(1_785, lossy(merging(Text::from("B"), typing(2, &["a-", "x"]))));
     /// two processes over a log with snapshots; one restarts
-    recovers: verified(60_387, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)));
+    recovers: verified(
+        60_387, briefly(log_based(list(logged(Text::from("B")), "B", typing(2, &["a-", "x"])), letters)),
+    );
     /// one process types "ab" character by character, and the other types "x" at the same position: expects "axb"
     interleaved: violated(35, "whole words", 4, interleaved());
     /// edits insert, replace and delete two characters at once, also within each other

@@ -25,7 +25,8 @@ systems! {
     /// two processes; one may crash, and the initial timeout is too short
     two: verified(
         10_672,
-        accurate_in_the_end(checked(group(2, 3), 3).crash_stop(1)).sometimes("a mistake").history(|it| !it.are_accurate()),
+        accurate_in_the_end(checked(group(2, 3), 3).crash_stop(1))
+            .sometimes("a mistake").history(|it| !it.are_accurate()),
     );
     /// as `two`, under partial synchrony: delays are unbounded until some point in time
     partially: verified(37_900, accurate_in_the_end(partially_synchronous().crash_stop(1)));
