@@ -1,14 +1,20 @@
 //! The systems of [`synod::register::announcing`].
 
-use super::runs::{PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, restarted_reader};
+use super::abd::invariants::{self, Replicated, holding};
+use super::abd::properties::resumes;
+use super::properties::live;
+use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurried, read_only};
+use super::runs::{restarted_reader, restarted_writer};
 use super::spec::{ATOMIC, held, recording};
-use super::{Value, atomic};
+use super::{Atomic, Value, atomic};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
-use synod::quorum::Majority;
-use synod::register::announcing::Announcing;
+use synod::quorum::{Majority, Quorums};
+use synod::register::abd;
+use synod::register::announcing::{Announcing, Message};
+use synod::system::System;
 
 /// Returns the registry entry for ABD with fast reads.
 pub fn algorithm() -> Algorithm {
@@ -25,17 +31,27 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes: one writes and the other two read
-    two_readers: verified(67_220, doing(atomic(group(3)), TWO_READERS));
+    two_readers: verified(67_220, checked(doing(atomic(group(3)), TWO_READERS)));
     /// one process writes twice, and another reads twice
-    twice: verified(1_189_802, doing(atomic(group(3)), TWICE));
+    twice: verified(1_189_802, checked(doing(atomic(group(3)), TWICE)));
     /// two processes both write and read
-    two_writers: verified(1_138, doing(atomic(vec![Announcing::many_writers(Majority::new(2)); 2]), TWO_WRITERS));
+    two_writers: verified(1_138, checked(doing(atomic(shared(2)), TWO_WRITERS)));
     /// four processes, so that a write-back takes a round trip; one writes and one reads
-    four: verified(30_242, doing(atomic(group(4)), PAIR));
+    four: verified(30_242, checked(doing(atomic(group(4)), PAIR)));
     /// the reader restarts and reads again, with loss and duplication
-    restarted_reader: verified(138_894, restarted_reader(atomic(group(3))));
+    restarted_reader: verified(138_894, checked(restarted_reader(atomic(group(3)))));
+    /// the writer reads its own writes, whose values decrease, and another process reads: all eventually complete
+    descending: verified(473, checked(live(doing(atomic(group(2)), DESCENDING))));
+    /// two of three processes write, so that a write may find that a later one is already announced
+    overtaken_write: verified(89_047, checked(doing(atomic(shared(3)), &[&[Write(2)], &[Write(1)]])));
+    /// the writer of two processes restarts twice, and writes and reads after each restart
+    restarted_writer: verified(763, checked(resumes(restarted_writer(atomic(group(2))))));
+    /// a request arrives while another is pending
+    hurried: verified(193, checked(hurried(atomic(group(3)))));
+    /// a process that is not the writer rejects a write, and a read while it is busy
+    no_writer: verified(11, checked(read_only(atomic(group(2)), 1)));
     /// two of three processes crash: expects that an operation never completes
-    majority_stops: violated(139, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(2));
+    majority_stops: violated(139, "operations end", 3, checked(doing(atomic(group(3)), PAIR).crash_stop(2)));
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -44,8 +60,47 @@ pub fn suite() -> Suite {
     Suite::of(held(ATOMIC, explored).taking(82), held(ATOMIC, recording(group(5), TWICE).crash_stop(2)))
 }
 
-fn group(n: usize) -> Vec<Announcing<Value, Majority>> {
+type Process = Announcing<Value, Majority>;
+
+fn group(n: usize) -> Vec<Process> {
     vec![Announcing::one_writer(Majority::new(n), Id::from(0)); n]
+}
+
+fn shared(n: usize) -> Vec<Process> {
+    vec![Announcing::many_writers(Majority::new(n)); n]
+}
+
+/// Adds all invariants: those of ABD, and that announcements are true.
+fn checked(system: System<Process, Atomic>) -> System<Process, Atomic> {
+    let quorums = Majority::new(system.process_count());
+    invariants::checked(system).always("a write quorum stores every announced version").everything(move |view| {
+        let sent = view.messages.iter().filter_map(|envelope| match envelope.message {
+            Message::Complete(timestamp) => Some(timestamp),
+            Message::Register(_) => None,
+        });
+        let latest = view.processes.states().filter_map(|(_, state)| state.complete).chain(sent).max();
+        quorums.is_write_quorum(holding(view.processes, latest))
+    })
+}
+
+impl Replicated for Process {
+    type Payload = Value;
+
+    fn register(state: &Self::State) -> Option<&abd::State<Self::Payload>> {
+        Some(&state.register)
+    }
+
+    fn replica(storage: &Self::Storage) -> Option<&abd::Replica<Self::Payload>> {
+        Some(storage)
+    }
+
+    fn message(wire: &Self::Wire) -> Option<&abd::Message<Self::Payload>> {
+        if let Message::Register(message) = wire { Some(message) } else { None }
+    }
+
+    fn value(value: &Self::Payload) -> Value {
+        *value
+    }
 }
 
 #[cfg(test)]
@@ -55,7 +110,6 @@ mod tests {
     use synod::by_hand::Cluster;
     use synod::quorum::ProcessSet;
     use synod::register::abd::Timestamp;
-    use synod::register::announcing::Message;
 
     /// A write has reached processes 0, 3 and 4. Process 1 reads, and gets its first answers from 0 and 2.
     fn round_trips<A: Keeping>(actors: Vec<A>, announcement: Option<A::Wire>) -> usize {

@@ -1,5 +1,6 @@
 //! The systems of [`synod::register::bitwise`].
 
+use super::properties::live;
 use super::runs::{Scripts, doing, hurried};
 use super::spec::{SAFE, held, recording};
 use super::{Operations, Value, operating, safe};
@@ -29,9 +30,15 @@ pub fn algorithm() -> Algorithm {
 /// The two values differ in their lowest two bits and in the highest one.
 const OVERWRITTEN: Scripts = &[&[Write(0b1000_0001), Write(0b10)], &[Read, Read]];
 
+/// Every bit is set and cleared, and 0 differs from no value.
+const ALL_BITS: Scripts =
+    &[&[Read, Write(0), Read, Write(u8::MAX), Read, Write(0b0100_1101), Read, Write(0b1011_0010), Read]];
+
 systems! {
     /// one process writes twice, another reads twice, and a third hosts the cells; the writer may crash
     overwritten: verified(15_766, doing(only_safe(2), OVERWRITTEN).crash_stop(Faults::at_most(1).among([0])));
+    /// the writer sets and clears every bit, and reads after each write: all operations eventually complete
+    all_bits: verified(154, live(doing(safe(group(2)), ALL_BITS)));
     /// a request arrives while another is pending
     hurried: verified(52, hurried(only_safe(2)));
     /// the reader is asked to write, and refuses

@@ -1,10 +1,12 @@
 //! The systems of [`synod::register::invalidation`].
 
+use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWICE, doing};
 use super::spec::{ATOMIC, held, recording};
-use super::{Atomic, Value, atomic};
+use super::{Atomic, Value, atomic, impatient, termination};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::invalidation::Invalidation;
 use synod::system::{Faults, Network, System};
@@ -26,12 +28,11 @@ const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];
 
 systems! {
     /// three processes all read, and two of them write
-    three: verified(999, caching([2; 3], ALL));
+    three: verified(999, checked(caching([2; 3], ALL)));
     /// any one of three processes may crash: completed operations are atomic
-    stops: verified(
-        2_662,
-        doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1),
-    );
+    stops: verified(2_662, checked(stopping()));
+    /// two processes have several pending requests each: all eventually complete
+    pipelined: verified(4_245, checked(live(pipelined())));
     /// links reorder messages: expects that a stale copy arrives after its invalidation
     any_links: violated(67, "atomicity", 7, caching([0; 2], TWICE).network(Network::unordered()));
     /// a process crashes while caching the value: expects that a write blocks forever
@@ -62,4 +63,33 @@ fn caching<const N: usize>(primaries: [usize; N], scripts: Scripts) -> System<In
                 reader.waiting.is_none() || reader.state().is_none_or(|state| state.copy.is_none())
             })
         })
+}
+
+fn stopping() -> System<Invalidation<Value>, Atomic> {
+    doing(atomic(group([2; 3])), ALL).network(Network::fifo()).without_property("operations end").crash_stop(1)
+}
+
+fn pipelined() -> System<Invalidation<Value>, Atomic> {
+    let system = termination(atomic(group([2; 3])).network(Network::fifo()));
+    impatient(impatient(system, 0, &[Read, Write(2), Read]), 1, &[Read, Write(1), Read])
+        .sometimes("three requests wait for an invalidation")
+        .processes(|p| p.states().any(|(_, state)| state.waiting.len() >= 3))
+}
+
+/// Adds all invariants. They require FIFO links, and process 2 as the only primary.
+fn checked(system: System<Invalidation<Value>, Atomic>) -> System<Invalidation<Value>, Atomic> {
+    let primary = Id::from(2);
+    new_reads(system, move |p| {
+        let unblocked = p.get(primary).state().filter(|state| state.invalidating.is_empty());
+        p.states().filter_map(|(_, state)| state.copy).chain(unblocked.map(|state| state.value)).collect()
+    })
+    .always("the primary knows every cached copy")
+    .processes(move |p| {
+        let mut cached = p.states().filter(|(_, state)| state.copy.is_some()).map(|(id, _)| id);
+        let primary = p.get(primary).state();
+        primary
+            .is_none_or(|primary| cached.all(|id| primary.holders.contains(&id) || primary.invalidating.contains(&id)))
+    })
+    .always("requests wait only for invalidations")
+    .processes(|p| p.states().all(|(_, state)| state.waiting.is_empty() == state.invalidating.is_empty()))
 }

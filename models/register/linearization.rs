@@ -8,15 +8,18 @@
 //!
 //! Source: Lynch, MIT 6.852 (2009), class 23, the correctness of ABD.
 
+use super::abd::invariants::{Replicated, replicas};
 use super::{Value, numbered};
-use stateright::actor::{Actor, Command, Id, Out};
+use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::identity;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Emit, Event, Module};
 use synod::quorum::Majority;
-use synod::register::abd::{Abd, Replica, State, Version};
+use synod::register::abd::{Abd, Message, Replica, State, Version};
 use synod::register::{Indication, Request};
+use synod::stack::inner;
 use synod::system::{Observation, Script, System};
 
 const POINTS: &str = "each operation takes effect between its invocation and its response";
@@ -47,8 +50,11 @@ impl Actor for Watched {
     type Timer = ();
     type Random = ();
 
-    fn on_start(&self, id: Id, storage: &Option<Replica<Value>>, _out: &mut Out<Self>) -> State<Value> {
-        self.0.on_start(id, storage, &mut Out::new())
+    fn on_start(&self, id: Id, storage: &Option<Replica<Value>>, out: &mut Out<Self>) -> State<Value> {
+        let mut commands = Out::new();
+        let state = self.0.on_start(id, storage, &mut commands);
+        inner::forward(id, commands, out, identity, Report::Response);
+        state
     }
 
     fn on_msg(&self, id: Id, state: &mut Cow<State<Value>>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
@@ -62,13 +68,27 @@ impl Actor for Watched {
         if let Some(version) = state.replica.version.clone().filter(|version| Some(version) != before.as_ref()) {
             out.indicate(id, Report::Stored(version));
         }
-        for command in commands {
-            match command {
-                Command::Send(to, Event::Wire(message)) => out.wire(to, message),
-                Command::Send(_, Event::Indication(response)) => out.indicate(id, Report::Response(response)),
-                _ => {}
-            }
-        }
+        inner::forward(id, commands, out, identity, Report::Response);
+    }
+}
+
+impl Replicated for Watched {
+    type Payload = Value;
+
+    fn register(state: &State<Value>) -> Option<&State<Value>> {
+        Some(state)
+    }
+
+    fn replica(storage: &Replica<Value>) -> Option<&Replica<Value>> {
+        Some(storage)
+    }
+
+    fn message(wire: &Message<Value>) -> Option<&Message<Value>> {
+        Some(wire)
+    }
+
+    fn value(payload: &Value) -> Value {
+        *payload
     }
 }
 
@@ -121,12 +141,13 @@ fn operations(register: Register) -> System<Watched, Points> {
     let script = |operations: &[_]| {
         Script::in_turn(numbered(operations), |_, report: &Report| matches!(report, Report::Response(_)))
     };
-    System::new(vec![Watched(register); 3])
+    let system = System::new(vec![Watched(register); 3])
         .script(0, script(&[Write(1), Write(2)]))
         .script(1, script(&[Read, Read]))
         .observing(Points { replicas: vec![None; 3], ..Points::default() }, Points::observe)
         .always(POINTS)
         .history(|points| !points.is_violated)
         .sometimes("a read takes effect after its invocation, when a write does")
-        .history(|points| points.has_late_read)
+        .history(|points| points.has_late_read);
+    replicas(system)
 }

@@ -1,8 +1,9 @@
 //! The systems of [`synod::register::many_readers`].
 
-use super::runs::{PAIR, TWICE, TWO_READERS, doing, hurried};
+use super::properties::{live, new_reads};
+use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{ATOMIC, held, recording};
-use super::{Value, atomic};
+use super::{Atomic, Value, atomic};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
@@ -10,7 +11,7 @@ use synod::register::abd::Version;
 use synod::register::many_readers::ManyReaders;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
-use synod::system::Faults;
+use synod::system::{Faults, System};
 
 /// Returns the registry entry for the multi-reader register.
 pub fn algorithm() -> Algorithm {
@@ -27,14 +28,18 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// one process writes, two read, and a fourth hosts the base registers; the writer may crash
-    two_readers: verified(8_983, doing(atomic(group(3)), TWO_READERS).crash_stop(Faults::at_most(1).among([0])));
+    two_readers: verified(8_983, doing(checked(), TWO_READERS).crash_stop(Faults::at_most(1).among([0])));
     /// one process writes twice, and another reads twice
-    twice: verified(1_905, doing(atomic(group(3)), TWICE));
+    twice: verified(1_905, doing(checked(), TWICE));
     /// a request arrives while another is pending
-    hurried: verified(36, hurried(atomic(group(3))));
+    hurried: verified(36, hurried(checked()));
+    /// the writer reads its own writes, whose values decrease, and another process reads: all eventually complete
+    descending: verified(2_943, live(doing(checked(), DESCENDING)));
+    /// a process that is not the writer rejects a write, and a read while it is busy
+    no_writer: verified(29, read_only(checked(), 1));
     /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(
-        49, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])),
+        49, "operations end", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([3])),
     );
 }
 
@@ -43,6 +48,23 @@ pub fn suite() -> Suite {
     Suite::of(held(ATOMIC, recording(group(2), TWO_READERS)).taking(150), held(ATOMIC, recording(group(3), TWICE)))
 }
 
-fn group(owner: usize) -> Vec<Stack<ManyReaders<Value>, Cells<(Id, Id), Version<Value>>>> {
+type Process = Stack<ManyReaders<Value>, Cells<(Id, Id), Version<Value>>>;
+
+fn group(owner: usize) -> Vec<Process> {
     vec![Stack::new(ManyReaders::new(3, Id::from(0)), SingleCopy::cells(Id::from(owner))); 4]
+}
+
+/// Creates a system with all invariants, in which process 3 hosts the base registers.
+fn checked() -> System<Process, Atomic> {
+    new_reads(atomic(group(3)), |p| {
+        let Some(host) = p.get(Id::from(3)).state() else { return Vec::new() };
+        let idle = p.states().filter(|(id, state)| usize::from(*id) < 3 && state.layer.request.is_none());
+        idle.map(|(id, state)| {
+            let incoming = host.below.iter().filter(|((_, reader), _)| *reader == id).map(|(_, version)| version);
+            incoming.chain(&state.layer.latest).max_by_key(|version| version.timestamp).map(|version| version.value)
+        })
+        .collect()
+    })
+    .always("an operation takes at most two accesses for each other process")
+    .processes(|p| p.states().all(|(id, state)| state.layer.accesses <= 2 * 2 * u64::from(p.get(id).asked)))
 }

@@ -1,9 +1,10 @@
 //! The systems of [`synod::register::many_writers`].
 
 use super::operating;
+use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
-use super::{Value, atomic};
+use super::{Atomic, Value, atomic};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
@@ -12,7 +13,7 @@ use synod::register::abd::Version;
 use synod::register::many_writers::ManyWriters;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
-use synod::system::Faults;
+use synod::system::{Faults, System};
 
 /// Returns the registry entry for the multi-writer register.
 pub fn algorithm() -> Algorithm {
@@ -31,26 +32,45 @@ const THREE: Scripts = &[&[Write(1)], &[Write(2)], &[Read, Read]];
 
 systems! {
     /// two processes write and read, and another hosts the base registers; a writer may crash
-    two_writers: verified(2_939, doing(atomic(group(3)), TWO_WRITERS).crash_stop(Faults::at_most(1).among([0])));
+    two_writers: verified(2_939, doing(checked(2), TWO_WRITERS).crash_stop(Faults::at_most(1).among([0])));
     /// two processes write, and a third reads twice
-    three: verified(7_082, doing(atomic(group(3)), THREE));
+    three: verified(7_082, doing(checked(2), THREE));
+    /// the first and the last of three writers write, and one reads: all operations eventually complete
+    descending: verified(6_846, live(doing(checked(3), &[&[Write(2)], &[], &[Write(3), Write(1), Read]])));
     /// the third process is asked to write, and refuses
     no_writer: verified(
-        2, operating(atomic(group(3)), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused),
+        2, operating(checked(2), 2, &[Write(1)]).sometimes("a refusal").history(|seen| seen.refused),
     );
     /// a request arrives while another is pending
-    hurried: verified(32, hurried(atomic(group(3))));
+    hurried: verified(32, hurried(checked(2)));
     /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(
-        48, "operations end", 3, doing(atomic(group(3)), PAIR).crash_stop(Faults::at_most(1).among([3])),
+        48, "operations end", 3, doing(checked(2), PAIR).crash_stop(Faults::at_most(1).among([3])),
     );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    Suite::of(held(ATOMIC, recording(group(3), TWO_WRITERS)).taking(306), held(ATOMIC, recording(group(3), THREE)))
+    Suite::of(held(ATOMIC, recording(group(2), TWO_WRITERS)).taking(306), held(ATOMIC, recording(group(2), THREE)))
 }
 
-fn group(owner: usize) -> Vec<Stack<ManyWriters<Value>, Cells<Id, Version<Value>>>> {
-    vec![Stack::new(ManyWriters::new(2), SingleCopy::cells(Id::from(owner))); 4]
+type Process = Stack<ManyWriters<Value>, Cells<Id, Version<Value>>>;
+
+/// Returns four processes, of which the last hosts the base registers.
+fn group(writers: usize) -> Vec<Process> {
+    vec![Stack::new(ManyWriters::new(writers), SingleCopy::cells(Id::from(3))); 4]
+}
+
+/// Creates a system with all invariants.
+fn checked(writers: usize) -> System<Process, Atomic> {
+    new_reads(atomic(group(writers)), |p| {
+        let latest = p.get(Id::from(3)).state().map(|host| host.below.values().max_by_key(|cell| cell.timestamp));
+        Vec::from_iter(latest.map(|version| version.map(|version| version.value)))
+    })
+    .always("an operation takes at most one read for each writer, and one write")
+    .processes(move |p| {
+        p.states().all(|(id, state)| state.layer.accesses <= (writers as u64 + 1) * u64::from(p.get(id).asked))
+    })
+    .always("a writer writes only its own base register")
+    .processes(|p| p.states().flat_map(|(_, state)| &state.below).all(|(key, cell)| cell.timestamp.writer == *key))
 }

@@ -1,14 +1,20 @@
 //! The systems of [`synod::register::masking`].
 
+use super::abd::invariants::{Replicated, checked_with};
+use super::abd::properties::resumes;
 use super::lies::{self, INVENTED};
-use super::runs::{PAIR, Scripts, TWICE, doing, restarted_reader};
+use super::properties::live;
+use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{SAFE, held, recording};
-use super::{Value, regular, safe};
+use super::{Operations, Value, regular, safe};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
+use synod::consistency::Safe;
 use synod::event::Data;
+use synod::quorum::Byzantine;
+use synod::register::abd::{self, Phase};
 use synod::register::masking::Masking;
 use synod::system::{Faults, Network, System};
 
@@ -27,14 +33,28 @@ pub fn algorithm() -> Algorithm {
 
 /// The writer reads its own write.
 const ALONE: Scripts = &[&[Write(1), Read]];
+/// A slow replica and the Byzantine process can both report the first version.
+const REWRITTEN: Scripts = &[&[Write(1), Write(2), Read]];
 
 systems! {
     /// five processes: one writes and then reads, and one is Byzantine
-    alone: verified(3_605, lying(doing(safe(group(5)), ALONE)));
+    alone: verified(3_605, checked(lying(doing(safe(group(5)), ALONE))));
     /// as `alone`, but a different process reads, at any time
-    five: verified(132_227, lying(doing(safe(group(5)), PAIR)));
+    five: verified(132_227, checked(lying(doing(safe(group(5)), PAIR))));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
-    restarted_reader: verified(11_064, restarted_reader(safe(group(3))));
+    restarted_reader: verified(11_064, checked(restarted_reader(safe(group(3)))));
+    /// as `alone`, with two writes
+    rewritten: verified(26_586, checked(lying(doing(safe(group(5)), REWRITTEN))));
+    /// as `alone`, but the read comes first, on FIFO links: both operations eventually complete
+    unwritten: verified(985, checked(live(lying(doing(safe(group(5)), &[&[Read, Write(1)]])).network(Network::fifo()))));
+    /// three processes, none Byzantine; the writer reads its own writes, whose values decrease
+    descending: verified(1_233, checked(doing(safe(group(3)), &DESCENDING[..1])));
+    /// the writer of two processes restarts twice, and writes and reads after each restart
+    restarted_writer: verified(254, checked(resumes(restarted_writer(safe(group(2))))));
+    /// a request arrives while another is pending
+    hurried: verified(10, checked(hurried(safe(group(2)))));
+    /// a process that is not the writer rejects a write, and a read while it is busy
+    no_writer: verified(11, checked(read_only(safe(group(2)), 1)));
     /// the register is not regular: expects that a read during the second write sees no version twice and returns
     /// nothing
     irregular: violated(
@@ -62,4 +82,41 @@ fn lying<H: Data>(system: System<Masking<Value>, H>) -> System<Masking<Value>, H
     system.byzantine(Faults::at_most(1).among([n - 1]), move |liar| {
         lies::about(&[1, INVENTED].map(lies::version), n, liar)
     })
+}
+
+type Checked = System<Masking<Value>, Operations<Safe<Value>>>;
+
+/// Adds all invariants: those of ABD, and that a read keeps its replies sorted, and no others.
+fn checked(system: Checked) -> Checked {
+    let n = system.process_count();
+    let quorums = Byzantine::masking(n, (n - 1) / 4).expect("less than a quarter");
+    checked_with(quorums, system).always("a read keeps at most one version for each reply").processes(|p| {
+        p.states().all(|(_, state)| {
+            let replies = match state.register.operation.as_ref().map(|operation| &operation.phase) {
+                Some(Phase::Asking { answers }) => answers.from.len(),
+                _ => 0,
+            };
+            state.told.len() <= replies && state.told.is_sorted()
+        })
+    })
+}
+
+impl Replicated for Masking<Value> {
+    type Payload = Value;
+
+    fn register(state: &Self::State) -> Option<&abd::State<Self::Payload>> {
+        Some(&state.register)
+    }
+
+    fn replica(storage: &Self::Storage) -> Option<&abd::Replica<Self::Payload>> {
+        Some(storage)
+    }
+
+    fn message(wire: &Self::Wire) -> Option<&abd::Message<Self::Payload>> {
+        Some(wire)
+    }
+
+    fn value(value: &Self::Payload) -> Value {
+        *value
+    }
 }

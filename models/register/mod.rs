@@ -14,6 +14,7 @@ pub mod locked;
 pub mod many_readers;
 pub mod many_writers;
 pub mod masking;
+pub mod properties;
 pub mod read_one;
 pub mod runs;
 pub mod signed;

@@ -1,8 +1,9 @@
 //! The systems of [`synod::register::read_one`].
 
-use super::runs::{PAIR, TWICE, TWO_READERS, doing, hurried};
+use super::properties::{live, new_reads};
+use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{REGULAR, held, recording};
-use super::{Value, atomic, regular};
+use super::{AtLeastRegular, Value, atomic, regular};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
@@ -32,11 +33,15 @@ const PAIR_STATES: u64 = 4 * 2 + 1;
 
 systems! {
     /// one writer and one reader; the state count is derived by hand
-    pair: verified(PAIR_STATES, doing(regular(group(2)), PAIR));
+    pair: verified(PAIR_STATES, doing(checked(2), PAIR));
     /// three processes: one writes twice, another reads twice, and any two may crash
-    stops: verified(795, stopping(doing(regular(group(3)), TWICE), 2));
+    stops: verified(795, stopping(doing(checked(3), TWICE), 2));
     /// a request arrives while another is pending
-    hurried: verified(8, hurried(regular(group(2))));
+    hurried: verified(8, hurried(checked(2)));
+    /// the writer reads its own writes, and any two of three processes may crash: operations eventually complete
+    descending: verified(648, live(stopping(doing(checked(3), DESCENDING), 2)));
+    /// a process that is not the writer rejects a write
+    no_writer: verified(4, read_only(checked(2), 1));
     /// the register is not atomic: expects that a read returns an older value than the previous read
     inversion: violated(55, "atomicity", 4, doing(atomic(group(3)), TWO_READERS));
     /// the writer falsely suspects the reader: expects that a read misses a completed write
@@ -70,4 +75,18 @@ fn suspecting_the_minority() -> Vec<Process> {
 
 fn stopping<H: Data>(system: System<Process, H>, stops: u8) -> System<Process, H> {
     system.crash_stop(stops).obituaries(|stopped| Either::First(Obituary(stopped)))
+}
+
+/// Creates a system of `n` processes with all invariants. They require a perfect failure detector.
+fn checked(n: usize) -> System<Process, AtLeastRegular> {
+    new_reads(regular(group(n)), |p| p.states().map(|(_, state)| state.layer.value).collect())
+        .always("a write waits for every live process")
+        .processes(|p| p.states().all(|(_, state)| p.states().all(|(id, _)| state.layer.correct.contains(id))))
+        .always("acknowledged replicas store the value")
+        .processes(|p| {
+            p.states().all(|(_, writer)| {
+                let holders = writer.layer.writing.iter().flat_map(|(_, holders)| holders.iter());
+                holders.filter_map(|id| p.get(id).state()).all(|holder| holder.layer.value == writer.layer.value)
+            })
+        })
 }

@@ -1,15 +1,19 @@
 //! The systems of [`synod::register::signed`].
 
+use super::abd::invariants::{Replicated, checked_with, versions};
+use super::abd::properties::resumes;
 use super::lies::{self, INVENTED};
-use super::runs::{PAIR, Scripts, TWICE, doing, restarted_reader};
+use super::properties::live;
+use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{History, REGULAR, held, recording};
-use super::{JudgeOfRegisters, Operations, Value, atomic, regular};
+use super::{AtLeastRegular, JudgeOfRegisters, Operations, Value, atomic, regular};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Data, processes};
-use synod::register::abd::{Message, Version};
+use synod::quorum::Byzantine;
+use synod::register::abd::{self, Message, Version};
 use synod::register::signed::Signed;
 use synod::signature::{Ideal, Signatures};
 use synod::system::{Faults, Network, System};
@@ -29,15 +33,25 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// four processes: one writes, one reads, and one is Byzantine
-    four: verified(13_684, with_a_liar(regular(group(4)), PAIR));
+    four: verified(13_684, checked(with_a_liar(regular(group(4)), PAIR)));
     /// two writes on FIFO links, so that the Byzantine process can replay an old version
     old_version: verified(
-        90_207, with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo()),
+        90_207, checked(with_a_liar(regular(group(4)), &[&[Write(1), Write(2)], &[Read]]).network(Network::fifo())),
     );
     /// one process reads, and none writes
-    unwritten: verified(62, with_a_liar(regular(group(4)), &[&[], &[Read]]));
+    unwritten: verified(62, checked(with_a_liar(regular(group(4)), &[&[], &[Read]])));
     /// three processes, none Byzantine; the reader restarts, with loss and duplication
-    restarted_reader: verified(13_738, restarted_reader(regular(group(3))));
+    restarted_reader: verified(13_738, checked(restarted_reader(regular(group(3)))));
+    /// the writer writes and reads beside a Byzantine process: both operations eventually complete
+    alone: verified(1_042, checked(live(with_a_liar(regular(group(4)), &[&[Write(1), Read]]))));
+    /// the writer reads its own writes, whose values decrease, and another process reads
+    descending: verified(146, checked(doing(regular(group(2)), DESCENDING)));
+    /// the writer of two processes restarts twice, and writes and reads after each restart
+    restarted_writer: verified(254, checked(resumes(restarted_writer(regular(group(2))))));
+    /// a request arrives while another is pending
+    hurried: verified(10, checked(hurried(regular(group(2)))));
+    /// a process that is not the writer rejects a write, and a read while it is busy
+    no_writer: verified(11, checked(read_only(regular(group(2)), 1)));
     /// the register is not atomic: expects that a read returns an older value than the previous read
     inversion: violated(25_685, "atomicity", 10, with_a_liar(atomic(group(4)), &[&[Write(1)], &[Read, Read]]));
     /// one of three processes is Byzantine: expects that it acknowledges a write and hides it from the reader
@@ -89,4 +103,39 @@ fn lying<H: Data>(system: System<Process, H>, is_written: fn(&H, Value) -> bool)
             }
             _ => true,
         })
+}
+
+/// Adds all invariants: those of ABD, and that a replica accepts every version that a correct process stores or sends.
+fn checked(system: System<Process, AtLeastRegular>) -> System<Process, AtLeastRegular> {
+    let n = system.process_count();
+    let quorums = Byzantine::new(n, (n - 1) / 3).expect("less than a third");
+    checked_with(quorums, system).always("the writer has signed every version").processes(|p| {
+        let pending = p.states().filter_map(|(_, state)| match &state.operation.as_ref()?.phase {
+            abd::Phase::Asking { answers } => answers.latest.as_ref(),
+            abd::Phase::Storing { version, .. } => Some(version),
+        });
+        versions(p).chain(pending).all(|Version { timestamp, value: (value, signature) }| {
+            *signature == Ideal(Id::from(0)).sign(&Version { timestamp: *timestamp, value: *value })
+        })
+    })
+}
+
+impl Replicated for Process {
+    type Payload = (Value, <Ideal as Signatures<Version<Value>>>::Signature);
+
+    fn register(state: &Self::State) -> Option<&abd::State<Self::Payload>> {
+        Some(state)
+    }
+
+    fn replica(storage: &Self::Storage) -> Option<&abd::Replica<Self::Payload>> {
+        Some(storage)
+    }
+
+    fn message(wire: &Self::Wire) -> Option<&abd::Message<Self::Payload>> {
+        Some(wire)
+    }
+
+    fn value((value, _): &Self::Payload) -> Value {
+        *value
+    }
 }

@@ -120,3 +120,32 @@ impl<V: Data, Q: Quorums> Actor for Announcing<V, Q> {
         "ABD with announced writes".to_string()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+    use crate::quorum::Majority;
+
+    #[test]
+    fn a_read_skips_the_write_back_of_the_latest_announced_version() {
+        let mut cluster = Cluster::new(vec![Announcing::one_writer(Majority::new(5), Id::from(0)); 5]);
+        // Processes 1 and 2 miss both writes, and process 1 gets the announcements in reverse order.
+        let mut announcements = Vec::new();
+        for number in [1, 2] {
+            cluster.request(0, Request::Write { number, value: number });
+            while let Some((_, to, message)) = cluster.in_flight.front() {
+                match (to, message) {
+                    (1, Message::Complete(_)) => announcements.extend(cluster.in_flight.pop_front()),
+                    (1 | 2, _) => _ = cluster.in_flight.pop_front(),
+                    _ => cluster.deliver(0),
+                }
+            }
+        }
+        cluster.in_flight.extend(announcements.into_iter().rev());
+        assert_eq!(cluster.settle(), 2);
+        cluster.request(1, Request::Read { number: 3 });
+        assert_eq!(cluster.settle(), 2 * 4, "one query to each other process, and its reply");
+        assert_eq!(cluster.told[1], [Indication::Value { number: 3, value: Some(2) }]);
+    }
+}

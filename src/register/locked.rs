@@ -158,3 +158,25 @@ impl<V: Data, Q: Quorums> Locked<V, Q> {
         members
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::by_hand::Cluster;
+    use crate::quorum::ReadWrite;
+
+    #[test]
+    fn an_operation_locks_no_more_replicas_than_its_quorum() {
+        let mut cluster = Cluster::new(vec![Locked::new(ReadWrite::new(5, 2, 4).unwrap()); 5]);
+        let locked = [Request::Read { number: 1 }, Request::Write { number: 2, value: 7 }].map(|request| {
+            cluster.request(3, request);
+            let mut remote = Vec::new();
+            while let Some((_, to, message)) = cluster.in_flight.front() {
+                remote.extend((*message == Message::Lock).then_some(*to));
+                cluster.deliver(0);
+            }
+            remote
+        });
+        assert_eq!(locked, [vec![4], vec![0, 1, 4]]);
+    }
+}

@@ -22,9 +22,9 @@
 //! **Bad input**: the constructor returns an error if there are too many Byzantine processes for the group size. Forged
 //! messages are ignored.
 //!
-//! **Checked by** systems of three and four processes, one of them Byzantine; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/signed.md` has counterexamples for the properties
-//! that it does not guarantee.
+//! **Checked by** systems of two to four processes, with restarts or a Byzantine process; conformance of the
+//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/signed.md` has counterexamples for the
+//! properties that it does not guarantee.
 
 #![doc(alias("Byzantine quorum register"))]
 

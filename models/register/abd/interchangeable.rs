@@ -2,6 +2,7 @@
 //!
 //! Writers are not symmetric, because their IDs break ties between timestamps with the same number.
 
+use super::invariants::checked;
 use super::{owned, properties};
 use crate::register::{Atomic, Value, atomic, operating, termination};
 use synod::consistency::Operation::{Read, Write};
@@ -11,7 +12,7 @@ use synod::system::System;
 
 systems! {
     /// five processes: one writes, one reads, and the others are symmetric
-    five: verified(30_181, written_and_read().interchangeable(2..5)).orbits(166_972);
+    five: verified(30_181, checked(written_and_read()).interchangeable(2..5)).orbits(166_972);
 }
 
 fn written_and_read() -> System<Abd<Value, Majority>, Atomic> {

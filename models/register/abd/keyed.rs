@@ -1,27 +1,39 @@
 //! A register with one instance per key. An idle instance is dropped, except for its version, and is recreated on its
 //! next use.
 
+use super::invariants::{Replicated, timer_is_armed};
 use super::owned;
+use super::properties::Abdlike;
+use crate::live::any_links;
+use crate::register::properties::ending_eventually;
 use crate::register::{Atomic, Operations, Value, numbered};
 use synod::consistency::Operation::{self, Read, Write};
 use synod::consistency::{Judge, Linearizable, Register};
 use synod::quorum::Majority;
-use synod::register::abd::Abd;
+use synod::register::abd::{Abd, Message, Replica, State, Stubborn};
 use synod::register::{Indication, Request};
-use synod::stack::{Keyed, Many};
-use synod::system::{Observation, Processes, Script, System};
+use synod::stack::{Instance, Keyed, Many};
+use synod::system::{Observation, Script, System};
 
 /// The one key that anybody asks for.
 type Key = ();
-type Registers = Many<Key, Abd<Value, Majority>>;
 type Asked = Keyed<Key, Request<Value>>;
 type Told = Keyed<Key, Indication<Value>>;
 
 /// One of three processes writes, and another reads twice. Messages for the reader's first instance may reach its
 /// second.
-pub fn at_rest() -> System<Registers, Atomic> {
-    let processes = owned(Majority::new(3)).into_iter().map(Many::new);
-    System::new(processes)
+pub fn at_rest() -> System<Many<Key, Abd<Value, Majority>>, Atomic> {
+    written_and_read(owned(Majority::new(3)))
+}
+
+/// Like `at_rest`, with two processes that retransmit. Either may restart.
+pub fn resumes() -> System<Many<Key, Stubborn<Value, Majority>>, Atomic> {
+    let system = written_and_read(owned(Majority::new(2)).into_iter().map(Stubborn::new).collect());
+    timer_is_armed(ending_eventually(system.network(any_links()).crash_recovery(1).fair_recovery()))
+}
+
+fn written_and_read<A: Abdlike + Instance>(registers: Vec<A>) -> System<Many<Key, A>, Atomic> {
+    System::new(registers.into_iter().map(Many::new))
         .script(0, operating(&[Write(1)]))
         .script(1, operating(&[Read, Read]))
         .observing(Operations::new(Linearizable::new(Register(None))), |operations: &mut Atomic, seen| {
@@ -32,9 +44,35 @@ pub fn at_rest() -> System<Registers, Atomic> {
         .finally("operations end")
         .history(|operations: &Atomic| operations.judge.is_idle())
         .finally("all are at rest")
-        .processes(|p: Processes<'_, Registers>| p.states().all(|(_, state)| state.awake.is_empty()))
+        .processes(|p| p.states().all(|(_, state)| state.awake.is_empty()))
         .sometimes("two processes operate at the same time")
-        .processes(|p: Processes<'_, Registers>| p.states().filter(|(_, state)| !state.awake.is_empty()).count() == 2)
+        .processes(|p| p.states().filter(|(_, state)| !state.awake.is_empty()).count() == 2)
+}
+
+impl<A: Abdlike + Instance> Replicated for Many<Key, A> {
+    type Payload = Value;
+
+    fn register(state: &Self::State) -> Option<&State<Value>> {
+        state.awake.get(&())
+    }
+
+    fn replica(storage: &Self::Storage) -> Option<&Replica<Value>> {
+        storage.instances.get(&()).map(|replica| &**replica)
+    }
+
+    fn message(wire: &Self::Wire) -> Option<&Message<Value>> {
+        Some(&wire.what)
+    }
+
+    fn value(payload: &Value) -> Value {
+        *payload
+    }
+
+    /// An instance saves only its version. Its incarnation comes from that of the process.
+    fn is_saved(state: &Self::State, saved: Option<&Self::Storage>) -> bool {
+        let version = Self::replica(&state.stored).and_then(|replica| replica.version.as_ref());
+        saved == Some(&state.stored) && state.awake.values().all(|awake| awake.replica.version.as_ref() == version)
+    }
 }
 
 /// These operations on the register of the key, each after the answer to the one before.

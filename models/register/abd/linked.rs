@@ -1,17 +1,19 @@
-//! ABD over lossy links. Operations complete if the links are fair, whether perfect links or ABD itself retransmits.
+//! ABD over lossy links. Operations complete if the links are fair and perfect links retransmit.
 //!
-//! Over perfect links this is checked as a liveness property of infinite runs: a sender retransmits for as long as it
+//! This is checked as a liveness property of infinite runs: a sender retransmits for as long as it
 //! waits for an acknowledgment, so it does not become quiescent.
 
+use super::invariants::{Replicated, checked};
 use super::{owned, properties};
 use crate::live;
-use crate::register::{Atomic, JudgeOfRegisters, Keeping, Operations, Value, atomic, operating, termination};
+use crate::register::properties::{EVENTUALLY, ending_eventually};
+use crate::register::{Atomic, Value, atomic, operating};
 use synod::consistency::Operation::{Read, Write};
-use synod::link::perfect::PerfectLinks;
+use synod::link::perfect::{Frame, PerfectLinks};
 use synod::quorum::Majority;
-use synod::register::abd::{Abd, Stubborn};
+use synod::register::abd::{Abd, Message, Replica, State};
 use synod::stack::{self, Linked};
-use synod::system::{Limit, Network, System, history};
+use synod::system::System;
 
 systems! {
     /// perfect links over fair-loss links: every operation eventually completes
@@ -35,30 +37,25 @@ fn written_by_one_of_three() -> System<Linked<Abd<Value, Majority>>, Atomic> {
 fn written(processes: usize) -> System<Linked<Abd<Value, Majority>>, Atomic> {
     let processes = owned(Majority::new(processes)).into_iter();
     let linked = processes.map(|process| stack::linked(process, PerfectLinks::new())).collect();
-    operating(atomic(linked), 0, &[Write(1)])
+    checked(operating(atomic(linked), 0, &[Write(1)]))
 }
 
-/// One of two processes writes, and ABD itself retransmits until it gets a response.
-pub fn asks_again() -> System<Stubborn<Value, Majority>, Atomic> {
-    properties::everything_ends(stubborn(), [(0, 1)])
-}
+impl Replicated for Linked<Abd<Value, Majority>, PerfectLinks<Message<Value>>> {
+    type Payload = Value;
 
-/// Like `asks_again`, but the other process reads twice, and either process may crash and recover.
-pub fn asks_whoever_recovers() -> System<Stubborn<Value, Majority>, Atomic> {
-    let system = properties::what_is_believed_is_stored(stubborn().crash_recovery(1).fair_recovery());
-    properties::recoveries(operating(system, 1, &[Read, Read]), 1, 2)
-}
+    fn register(state: &Self::State) -> Option<&State<Value>> {
+        Some(&state.layer)
+    }
 
-fn stubborn() -> System<Stubborn<Value, Majority>, Atomic> {
-    let processes = vec![Stubborn::new(Abd::many_writers(Majority::new(2))); 2];
-    let network = Network::unordered().fair_loss().duplication(Limit::Unlimited);
-    operating(termination(atomic(processes).network(network)), 0, &[Write(1)])
-}
+    fn replica(storage: &Self::Storage) -> Option<&Replica<Value>> {
+        storage.layer.as_deref()
+    }
 
-const EVENTUALLY: &str = "operations end eventually";
+    fn message(wire: &Self::Wire) -> Option<&Message<Value>> {
+        if let Frame::Data { message, .. } = wire { Some(message) } else { None }
+    }
 
-/// Claims of whole runs: later an operation was asked for, none is open.
-fn ending_eventually<A: Keeping, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
-    let idle = |operations: &Operations<J>| operations.judge.is_idle();
-    system.leads_to(EVENTUALLY, history(move |operations| !idle(operations)), history(idle))
+    fn value(payload: &Value) -> Value {
+        *payload
+    }
 }

@@ -3,21 +3,26 @@
 #[cfg(test)]
 mod cost;
 mod interchangeable;
+pub mod invariants;
 mod keyed;
 mod linked;
 pub mod properties;
+mod retransmitting;
 pub mod spec;
+mod workloads;
 
-use self::properties::Abdlike;
-use super::{Atomic, JudgeOfRegisters, Operations, Value, impatient, operating, termination};
+pub use self::workloads::*;
+
+use self::invariants::{checked, checked_with, replicas};
+use super::Value;
+use super::runs::{DESCENDING, Scripts, TWICE, doing};
 use crate::Algorithm;
-use crate::live::any_network;
 use stateright::actor::Id;
 use synod::consistency::Judge;
-use synod::consistency::Operation::{self, Read, Write};
+use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, Grid, Majority, ProcessSet, Quorums, ReadWrite};
 use synod::register::abd::Abd;
-use synod::system::{Faults, Limit, Network, Parameter, System};
+use synod::system::{Network, Parameter, System};
 
 /// Returns the registry entry for ABD.
 pub fn algorithm() -> Algorithm {
@@ -29,6 +34,7 @@ pub fn algorithm() -> Algorithm {
         systems: Systems::all()
             .into_iter()
             .chain(linked::Systems::all())
+            .chain(retransmitting::Systems::all())
             .chain(interchangeable::Systems::all())
             .chain(super::linearization::Systems::all())
             .collect(),
@@ -66,87 +72,97 @@ const PAIR: u64 = 4 + (4 + 3) + (4 + 3 + 3) + (4 + 3 - 1);
 /// the version, it may have answered the query again, saying so: 2 more.
 const ASKS_AGAIN: u64 = 6 + 2;
 
+const REWRITTEN: Scripts = &[&[Write(4), Read, Write(1)], &[Write(3), Read, Write(2)]];
+
 const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
 systems! {
     /// a single process, which may restart; the state count is derived by hand
-    one_process: verified(ONE_PROCESS, one_process());
+    one_process: verified(ONE_PROCESS, checked(one_process()));
     /// one writer and one reader; the state count is derived by hand
-    pair: verified(PAIR, pair());
+    pair: verified(PAIR, checked(pair()));
     /// three processes; one writes twice, one reads twice, and any one may crash: the guarantees of the (1,N) atomic
     /// register
     one_writer: resizable(166_447, [PROCESSES], |[n]| {
-        properties::writes_back(one_writer(super::atomic(owned(Majority::new(n)))))
+        checked(properties::writes_back(one_writer(super::atomic(owned(Majority::new(n))))))
     });
     /// one write and two readers; any one process may crash: the readers agree on the order of values
-    two_readers: resizable(32_420, [PROCESSES], |[n]| two_readers(owned(Majority::new(n))));
+    two_readers: resizable(32_420, [PROCESSES], |[n]| checked(two_readers(owned(Majority::new(n)))));
     /// two writers and one reader; any one may crash: the guarantees of the (N,N) atomic register
-    many_writers: resizable(2_573_572, [PROCESSES], |[n]| many_writers(shared(Majority::new(n)))).slow();
+    many_writers: resizable(2_573_572, [PROCESSES], |[n]| checked(many_writers(shared(Majority::new(n))))).slow();
     /// as `many_writers`, without the read
-    two_writers: resizable(34_658, [PROCESSES], |[n]| two_writers(shared(Majority::new(n))));
+    two_writers: resizable(34_658, [PROCESSES], |[n]| checked(two_writers(shared(Majority::new(n)))));
     /// one process writes; another writes and then reads
-    written_and_read: resizable(307_398, [PROCESSES], |[n]| written_and_read(shared(Majority::new(n))));
+    written_and_read: resizable(307_398, [PROCESSES], |[n]| checked(written_and_read(shared(Majority::new(n)))));
     /// two processes each write and read
-    write_and_read: verified(6_415_713, write_and_read(shared(three()))).slow();
+    write_and_read: verified(6_415_713, checked(write_and_read(shared(three())))).slow();
+    /// the only writer reads its own writes, whose values decrease
+    descending: verified(5_737, checked(doing(super::atomic(owned(three())), &DESCENDING[..1])));
+    /// two processes each write, read and write again, in any order of values
+    rewritten: verified(1_854, checked(doing(super::atomic(shared(Majority::new(2))), REWRITTEN)));
     /// as `one_writer`, for the regular register
-    regular: verified(40_126, one_writer(super::regular(regular())));
+    regular: verified(40_126, checked(one_writer(super::regular(regular()))));
     /// one process writes twice, and another reads twice with read repair: the register stays regular
-    repairing: verified(70_904, super::runs::doing(super::regular(repairing()), super::runs::TWICE));
+    repairing: verified(70_904, checked(doing(super::regular(repairing()), TWICE)));
     /// a write to one replica is lost, and a read repairs it
-    repaired: verified(257, repaired());
+    repaired: verified(257, checked_with(read_all_write_one(), repaired()));
     /// read repair is asynchronous, so the register is not atomic: expects the new value and then the old one
     repair_is_late: violated(
         13_597, "atomicity", 7,
-        inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4]),
+        replicas(inversion(vec![Abd::repairing(ReadWrite::new(4, 2, 3).expect("they meet"), Id::from(0)); 4])),
     );
     /// read quorums are rows and write quorums are columns of a 2×2 grid
-    grid: verified(29_861, grid(owned(two_by_two())));
+    grid: verified(29_861, checked_with(two_by_two(), grid(owned(two_by_two()))));
     /// a read contacts one process, and a write contacts all
-    read_one: verified(28_238, read_one(owned(read_one_write_all())));
+    read_one: verified(28_238, checked_with(read_one_write_all(), read_one(owned(read_one_write_all()))));
     /// a write contacts one process, and a read contacts all
-    write_one: verified(5_237, write_one(owned(read_all_write_one())));
+    write_one: verified(5_237, checked_with(read_all_write_one(), write_one(owned(read_all_write_one()))));
     /// a read needs process 2, and a write needs processes 1 and 2: a value that a read sees may not be on a write
     /// quorum yet
-    read_at_one: verified(21_769, read_one(owned(one_of_two())));
+    read_at_one: verified(21_769, checked_with(one_of_two(), read_one(owned(one_of_two()))));
     /// any message may be duplicated at any time
-    duplicating: resizable(8_762, [PROCESSES], |[n]| duplicating(owned(Majority::new(n))));
+    duplicating: resizable(8_762, [PROCESSES], |[n]| checked(duplicating(owned(Majority::new(n)))));
     /// the writer restarts, possibly during a write, and writes another value; another process reads twice
-    restarted_writer: verified(2_770_761, restarted_writer(owned(three()), &[Read, Read])).slow();
+    restarted_writer: verified(2_770_761, checked(restarted_writer(owned(three()), &[Read, Read]))).slow();
     /// as `restarted_writer`, with one read
-    writes_again: resizable(38_853, [PROCESSES], |[n]| restarted_writer(owned(Majority::new(n)), &[Read]));
+    writes_again: resizable(38_853, [PROCESSES], |[n]| checked(restarted_writer(owned(Majority::new(n)), &[Read])));
     /// as `writes_again`, but any process may write, and nothing is duplicated
-    restarted_owner: verified(1_189_101, restarted_owner(shared(three())));
+    restarted_owner: verified(1_189_101, checked(restarted_owner(shared(three()))));
     /// as `restarted_owner`, without the read and with duplication
-    owner_writes_again: resizable(56_729, [PROCESSES], |[n]| restarted_writer(shared(Majority::new(n)), &[]));
+    owner_writes_again: resizable(56_729, [PROCESSES], |[n]| checked(restarted_writer(shared(Majority::new(n)), &[])));
+    /// the only writer of two processes restarts twice, and writes and reads after each restart
+    restarted_twice: verified(
+        268, checked(properties::resumes(super::runs::restarted_writer(super::atomic(owned(Majority::new(2)))))),
+    );
     /// a reader restarts, possibly during a read, and reads again
-    restarted_reader: resizable(43_783, [PROCESSES], |[n]| restarted_reader(owned(Majority::new(n))));
+    restarted_reader: resizable(43_783, [PROCESSES], |[n]| checked(restarted_reader(owned(Majority::new(n)))));
     /// a process that neither reads nor writes restarts
-    restarted_replica: resizable(1_551, [PROCESSES], |[n]| restarted_replica(owned(Majority::new(n))));
+    restarted_replica: resizable(1_551, [PROCESSES], |[n]| checked(restarted_replica(owned(Majority::new(n)))));
     /// as `restarted_writer`, but any process may restart
-    restarts: verified(6_742_676, restarts(owned(three()))).slow();
+    restarts: verified(6_742_676, checked(restarts(owned(three())))).slow();
     /// a message is lost, and a quorum is reached without it
-    one_loss: resizable(12_209, [PROCESSES], |[n]| one_loss(owned(Majority::new(n))));
+    one_loss: resizable(12_209, [PROCESSES], |[n]| checked(one_loss(owned(Majority::new(n)))));
     /// the network partitions and heals
-    partition: verified(11_508, partition(owned(three())));
+    partition: verified(11_508, checked(partition(owned(three()))));
     /// requests arrive while another is pending, and from processes that may not write
-    impatient: resizable(5_009, [PROCESSES], |[n]| impatience(owned(Majority::new(n))));
+    impatient: resizable(5_009, [PROCESSES], |[n]| checked(impatience(owned(Majority::new(n)))));
     /// fair-loss links with duplication: unanswered requests are retransmitted
-    asks_again: verified(ASKS_AGAIN, linked::asks_again());
+    asks_again: verified(ASKS_AGAIN, checked(retransmitting::asks_again()));
     /// as `asks_again`, but the other process reads twice and any one may crash: requests are retransmitted to a
     /// recovered process
-    asks_whoever_recovers: verified(1_626, linked::asks_whoever_recovers());
+    asks_whoever_recovers: verified(1_626, checked(retransmitting::asks_whoever_recovers()));
     /// one instance per key, dropped when idle: each operation starts a new instance, as a restarted process does
-    at_rest: verified(3_836, keyed::at_rest());
+    at_rest: verified(3_836, checked(keyed::at_rest()));
     /// the regular register is not atomic: expects that a read returns an older value than the previous read
-    inversion: violated(2_514, "atomicity", 7, inversion(regular()));
+    inversion: violated(2_514, "atomicity", 7, replicas(inversion(regular())));
     /// two messages are lost: expects that an operation never completes
-    two_losses: violated(22, "operations end", 3, two_losses(owned(three())));
+    two_losses: violated(22, "operations end", 3, checked(two_losses(owned(three()))));
     /// two of three processes crash: expects that an operation never completes
-    majority_stops: violated(42, "operations end", 3, majority_stops(owned(three())));
+    majority_stops: violated(42, "operations end", 3, checked(majority_stops(owned(three()))));
     /// CAP: during a permanent partition the register stays atomic, and the majority can write
-    cap_consistent: verified(11, super::cap::majority_only(super::atomic(owned(three()))));
+    cap_consistent: verified(11, checked(super::cap::majority_only(super::atomic(owned(three())))));
     /// CAP: the atomic register is not available during a partition: expects that the minority's read never completes
-    cap_unavailable: violated(11, "operations end", 5, super::cap::partitioned(super::atomic(owned(three()))));
+    cap_unavailable: violated(11, "operations end", 5, checked(super::cap::partitioned(super::atomic(owned(three())))));
 }
 
 fn three() -> Majority {
@@ -175,7 +191,7 @@ fn repairing() -> Vec<Abd<Value, Majority>> {
 /// Process 0 writes at one replica, and reads at all; a message is lost.
 fn repaired() -> System<Abd<Value, ReadWrite>, super::AtLeastRegular> {
     let system = super::regular(vec![Abd::repairing(read_all_write_one(), Id::from(0)); 3]);
-    super::runs::doing(system.network(Network::unordered().loss(1)), &[&[Write(1), Read]])
+    doing(system.network(Network::unordered().loss(1)), &[&[Write(1), Read]])
         .without_property("operations end")
         .finally("a read that ends leaves no replica behind")
         .everything(|view| {
@@ -202,160 +218,4 @@ pub fn read_all_write_one() -> ReadWrite {
 fn one_of_two() -> Configuration {
     let quorum = |members: &[usize]| members.iter().copied().map(Id::from).collect::<ProcessSet>();
     Configuration::new(3, [quorum(&[2])], [quorum(&[1, 2])]).expect("both have process 2")
-}
-
-fn one_process() -> System<Abd<Value, Majority>, Atomic> {
-    let system = super::atomic(owned(Majority::new(1))).network(any_network()).crash_recovery(1);
-    properties::recoveries(properties::what_is_believed_is_stored(operating(system, 0, &[Write(1), Read])), 0, 2)
-}
-
-fn pair() -> System<Abd<Value, Majority>, Atomic> {
-    let system = operating(super::atomic(owned(Majority::new(2))), 0, &[Write(1)]);
-    properties::everything_ends(termination(operating(system, 1, &[Read])), [(0, 1), (1, 1)])
-}
-
-/// One process writes twice, another reads twice, and any one process may crash.
-pub fn one_writer<A: Abdlike, J: JudgeOfRegisters>(system: System<A, Operations<J>>) -> System<A, Operations<J>> {
-    let system = operating(termination(system.crash_stop(1)), 0, &[Write(1), Write(2)]);
-    let system = properties::overtaking(properties::stops(operating(system, 1, &[Read, Read]), 1, 2));
-    properties::everything_ends(system, [(0, 2), (1, 2)])
-}
-
-/// One process writes, the other two read, and any one may crash. The readers must agree on the order of values.
-pub fn two_readers<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors).crash_stop(1)), 0, &[Write(1)]);
-    let system = properties::stops(operating(operating(system, 1, &[Read]), 2, &[Read]), 1, 1);
-    properties::writes_back(properties::everything_ends(system, [(0, 1), (1, 1), (2, 1)]))
-}
-
-fn many_writers<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    operating(two_writers(actors), 2, &[Read])
-}
-
-/// Two processes write, and any one process may crash.
-pub fn two_writers<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors).crash_stop(1)), 0, &[Write(1)]);
-    let system = properties::stops(operating(system, 1, &[Write(2)]), 1, 1);
-    let system = properties::ties(properties::overtaking(properties::one_value_for_each_timestamp(system)));
-    properties::everything_ends(system, [(0, 1), (1, 1)])
-}
-
-/// One process writes, another writes and then reads.
-pub fn written_and_read<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors)), 0, &[Write(1)]);
-    properties::everything_ends(operating(system, 1, &[Write(2), Read]), [(0, 1), (1, 2)])
-}
-
-fn write_and_read<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors)), 0, &[Write(1), Read]);
-    let system = operating(system, 1, &[Write(2), Read]);
-    properties::everything_ends(properties::ties(properties::overtaking(system)), [(0, 2), (1, 2)])
-}
-
-/// Writer and reader stand in opposite corners: a row of the one and a column of the other share one process.
-fn grid<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors).crash_stop(1)), 0, &[Write(1)]);
-    let system = properties::stops(operating(system, 3, &[Read]), 3, 1);
-    properties::writes_back(properties::everything_ends(system, [(0, 1), (3, 1)]))
-}
-
-/// One process writes and the other two read. For read quorums of one process.
-pub fn read_one<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors)), 0, &[Write(1)]);
-    let system = operating(operating(system, 1, &[Read]), 2, &[Read]);
-    properties::writes_back(properties::everything_ends(system, [(0, 1), (1, 1), (2, 1)]))
-}
-
-/// One process writes and the other two read. For write quorums of one process.
-pub fn write_one<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors)), 0, &[Write(1)]);
-    properties::everything_ends(operating(operating(system, 1, &[Read]), 2, &[Read]), [(0, 1), (1, 1), (2, 1)])
-}
-
-/// Any message may be duplicated at any time.
-pub fn duplicating<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let network = Network::unordered().duplication(Limit::Unlimited);
-    let system = operating(termination(super::atomic(actors).network(network)), 0, &[Write(1), Write(2)]);
-    let system = properties::everything_ends(operating(system, 1, &[Read]), [(0, 2), (1, 1)]);
-    properties::replicas_never_go_back(properties::overtaking(system))
-}
-
-/// Some processes crash and recover. Process 0 writes, process 1 reads.
-fn restarted<A: Abdlike>(
-    actors: Vec<A>,
-    network: Network,
-    crashes: Faults,
-    writes: &[Operation<Value>],
-    reads: &[Operation<Value>],
-) -> System<A, Atomic> {
-    let system = super::atomic(actors).network(network).crash_recovery(crashes);
-    operating(operating(system, 0, writes), 1, reads)
-}
-
-/// Process 0 alone may crash, and writes two values.
-fn writing_again<A: Abdlike>(actors: Vec<A>, network: Network, reads: &[Operation<Value>]) -> System<A, Atomic> {
-    let system = restarted(actors, network, Faults::at_most(1).among([0]), &[Write(1), Write(2)], reads);
-    let system = properties::one_value_for_each_timestamp(system);
-    properties::writes_again(properties::recoveries(system, 0, 2))
-}
-
-/// The writer crashes, possibly during its write, then recovers and writes another value.
-pub fn restarted_writer<A: Abdlike>(actors: Vec<A>, reads: &[Operation<Value>]) -> System<A, Atomic> {
-    writing_again(actors, any_network(), reads)
-}
-
-fn restarted_owner<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    writing_again(actors, Network::unordered().loss(Limit::Unlimited), &[Read])
-}
-
-/// A reader crashes, possibly during its read, then recovers and reads again.
-pub fn restarted_reader<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = restarted(actors, any_network(), Faults::at_most(1).among([1]), &[Write(1)], &[Read, Read]);
-    properties::recoveries(system, 1, 2)
-}
-
-/// A replica that neither reads nor writes crashes and recovers.
-pub fn restarted_replica<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = restarted(actors, any_network(), Faults::at_most(1).among([2]), &[Write(1)], &[Read]);
-    properties::replicas_never_go_back(properties::recoveries(system, 1, 1))
-}
-
-fn restarts<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = restarted(actors, any_network(), Faults::at_most(1), &[Write(1), Write(2)], &[Read, Read]);
-    properties::writes_again(properties::recoveries(system, 1, 2))
-}
-
-fn one_loss<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = operating(termination(super::atomic(actors).network(Network::unordered().loss(1))), 0, &[Write(1)]);
-    properties::losses(operating(system, 1, &[Read, Read]), 1, 2)
-}
-
-/// The writer is cut off from both others for a while, who read without it.
-fn partition<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let network = Network::unordered().partition([0], [1, 2]);
-    let system = operating(termination(super::atomic(actors).network(network)), 0, &[Write(1)]);
-    let system = properties::cuts(operating(system, 1, &[Read, Read]), 1, 2);
-    properties::everything_ends(system, [(0, 1), (1, 2)])
-}
-
-/// Requests that arrive too early, or at the wrong process, must have no effect.
-pub fn impatience<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    let system = impatient(termination(super::atomic(actors)), 0, &[Write(1), Read]);
-    properties::refusals(impatient(system, 1, &[Write(2), Read]))
-}
-
-/// What the regular register does not guarantee: while a value is being written, a read returns it, and a later one
-/// does not.
-fn inversion<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    operating(operating(operating(super::atomic(actors), 0, &[Write(1)]), 1, &[Read]), 2, &[Read])
-}
-
-/// Outside the model: links that lose the messages to both others.
-fn two_losses<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    operating(termination(super::atomic(actors).network(Network::unordered().loss(2))), 0, &[Write(1)])
-}
-
-/// Outside the model: no quorum is left.
-fn majority_stops<A: Abdlike>(actors: Vec<A>) -> System<A, Atomic> {
-    operating(termination(super::atomic(actors).crash_stop(2)), 0, &[Write(1)])
 }

@@ -1,12 +1,14 @@
-//! Properties specific to ABD: invariants of the replicas, and reachability.
+//! Reachability properties, which show that the systems of ABD are not vacuous.
 
+use super::invariants::{Replicated, stored_at, versions};
 use crate::register::{JudgeOfRegisters, Keeping, Operations, Value};
 use stateright::actor::{Actor, Id};
-use std::collections::BTreeMap;
-use synod::event::Module;
+use synod::event::{Data, Module};
 use synod::quorum::Quorums;
-use synod::register::abd::{Abd, Message, Replica, State, Stubborn, Timestamp, Version};
-use synod::system::{Messages, Processes, System, View, history, messages};
+use synod::register::abd::{Abd, Message, Replica, State, Stubborn};
+use synod::system::{Processes, System, View};
+
+pub use super::invariants::{one_value_for_each_timestamp, replicas_never_go_back, what_is_believed_is_stored};
 
 /// ABD with any quorum system, with or without retransmission.
 pub trait Abdlike:
@@ -18,64 +20,6 @@ impl<Q: Quorums> Abdlike for Abd<Value, Q> {}
 impl<Q: Quorums> Abdlike for Stubborn<Value, Q> {}
 
 type Systems<A, J> = System<A, Operations<J>>;
-
-/// Adds the invariant that no two values have the same timestamp.
-pub fn one_value_for_each_timestamp<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
-    let written = history(|operations: &Operations<J>| !operations.writes.is_empty());
-    system.always("one value for each timestamp").given(written).everything(has_one_value_for_each_timestamp)
-}
-
-/// Adds the invariant that each process's in-memory state matches its stable storage.
-pub fn what_is_believed_is_stored<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
-    system.always("what is believed is stored").processes(|p| {
-        p.iter().all(|(_, process)| match (process.state(), &process.storage) {
-            (Some(state), Some(storage)) => state.replica == *storage,
-            (state, _) => state.is_none(),
-        })
-    })
-}
-
-/// Adds the invariants that in-memory state matches stable storage, and that replicas never regress: each stores the
-/// version that it has reported to others, or a later one.
-pub fn replicas_never_go_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
-    what_is_believed_is_stored(system)
-        .always("what was told is stored")
-        .given(messages(|m: Messages<'_, A>| m.iter().any(|envelope| reported(&envelope.message).is_some())))
-        .everything(|view: View<'_, A, _>| {
-            view.messages.iter().all(|envelope| {
-                stored_at(view.processes, envelope.from).map(|version| version.timestamp) >= reported(&envelope.message)
-            })
-        })
-}
-
-/// Returns the timestamp that the sender of `message` claims to have reached.
-fn reported(message: &Message<Value>) -> Option<Timestamp> {
-    match message {
-        Message::Answer { version, .. } => version.as_ref().map(|version| version.timestamp),
-        Message::Stored { timestamp } => Some(*timestamp),
-        Message::Ask { .. } | Message::Store { .. } => None,
-    }
-}
-
-fn stored_at<A: Abdlike>(processes: Processes<'_, A>, id: Id) -> Option<&Version<Value>> {
-    processes.get(id).storage.as_ref()?.version.as_ref()
-}
-
-fn versions<A: Abdlike>(processes: Processes<'_, A>) -> impl Iterator<Item = &Version<Value>> {
-    processes.stored().filter_map(|(_, replica)| replica.version.as_ref())
-}
-
-fn has_one_value_for_each_timestamp<A: Abdlike, H>(view: View<'_, A, H>) -> bool {
-    let sent = view.messages.iter().filter_map(|envelope| match &envelope.message {
-        Message::Answer { version, .. } => version.as_ref(),
-        Message::Store { version } => Some(version),
-        Message::Ask { .. } | Message::Stored { .. } => None,
-    });
-    let mut values = BTreeMap::new();
-    versions(view.processes)
-        .chain(sent)
-        .all(|&Version { timestamp, value }| *values.entry(timestamp).or_insert(value) == value)
-}
 
 /// Requires a run in which a read writes back its version, because it did not find it at a write quorum.
 pub fn writes_back<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
@@ -137,6 +81,14 @@ pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
     system.sometimes("a recovery, and operations end").everything(move |view: View<'_, A, _>| {
         let all_are_up = view.processes.iter().all(|(_, process)| process.is_up());
         view.spent.crashes > 0 && all_are_up && has_ended(view.processes, process, operations)
+    })
+}
+
+/// Requires a run in which a process completes an operation that it began after a restart.
+pub fn resumes<A: Replicated, H: Data>(system: System<A, H>) -> System<A, H> {
+    system.sometimes("an operation completes after a restart").processes(|p| {
+        let mut registers = p.states().filter_map(|(_, state)| A::register(state));
+        registers.any(|state| state.replica.incarnation > 1 && state.queries > 0 && state.operation.is_none())
     })
 }
 

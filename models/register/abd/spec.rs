@@ -1,8 +1,9 @@
 //! The refinement mapping to `tla/register/Abd.tla`.
 
-use super::{any_network, owned, shared};
+use super::{owned, shared};
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
+use crate::live::any_network;
 use crate::register::{Value, numbered};
 use std::collections::BTreeSet;
 use synod::consistency::Operation::{self, Read, Write};

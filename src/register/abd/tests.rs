@@ -1,6 +1,7 @@
 //! What the systems do not show: who is refused, and what is counted.
 
 use super::*;
+use crate::by_hand;
 use crate::quorum::Majority;
 use crate::step::{Input, react, start};
 
@@ -54,4 +55,56 @@ fn each_start_is_another_incarnation() {
         stored = effects.saved;
         assert_eq!(stored.as_ref(), Some(&state.replica));
     }
+}
+
+#[test]
+fn a_replica_saves_each_version_once_and_acknowledges_every_copy() {
+    let mut replica = by_hand::Process::new(Process::many_writers(Majority::new(3)), 0, 3);
+    let saves = [2, 2, 1, 3].map(|number| {
+        let timestamp = Timestamp { number, writer: Id::from(1) };
+        let effects = replica.receive(1, Message::Store { version: Version { timestamp, value: 7 } });
+        assert_eq!(effects.sent, [(Id::from(1), Message::Stored { timestamp })]);
+        effects.saved.is_some()
+    });
+    assert_eq!(saves, [true, false, false, true]);
+}
+
+#[test]
+fn a_retransmission_goes_only_to_the_replicas_that_have_not_replied() {
+    let mut cluster = by_hand::Cluster::new(vec![Stubborn::new(Process::many_writers(Majority::new(5))); 5]);
+    let retransmitted = |cluster: &mut by_hand::Cluster<_>| {
+        cluster.timeout(0, stubborn::AskAgain);
+        Vec::from_iter(cluster.in_flight.iter().map(|(_, to, _)| *to))
+    };
+    // Process 1 replies with an older version than process 0, and both replies count.
+    cluster.processes[0].receive(2, Message::Store { version: next_version(None, Id::from(2), 9) });
+    cluster.request(0, Request::Write { number: 1, value: 7 });
+    cluster.settle_but(|_, to| to > 1);
+    assert_eq!(retransmitted(&mut cluster), [2, 3, 4]);
+    // The reply of process 2 ends the query, and only that process gets the version.
+    cluster.settle_but(|_, to| ![0, 2].contains(&to));
+    assert_eq!(retransmitted(&mut cluster), [1, 3, 4]);
+}
+
+/// Process 0 of five reads, when only `holders` have the written version. Processes 1 and 2 reply. Returns the other
+/// processes to which it then sends the version, and whether the read has completed.
+fn write_back(register: Process, holders: &[usize]) -> (Vec<usize>, bool) {
+    let mut cluster = by_hand::Cluster::new(vec![register; 5]);
+    for holder in holders {
+        cluster.processes[*holder].receive(4, Message::Store { version: next_version(None, Id::from(4), 7) });
+    }
+    cluster.request(0, Request::Read { number: 1 });
+    cluster.in_flight.retain(|(_, to, _)| *to <= 2);
+    (0..4).for_each(|_| cluster.deliver(0));
+    (cluster.in_flight.iter().map(|(_, to, _)| *to).collect(), !cluster.told[0].is_empty())
+}
+
+#[test]
+fn a_read_writes_back_only_if_the_replies_differ_and_only_to_replicas_that_may_lack_the_version() {
+    let (atomic, repairing) = (Abd::many_writers(Majority::new(5)), Abd::repairing(Majority::new(5), Id::from(4)));
+    assert_eq!(write_back(atomic.clone(), &[0, 1, 2]), (vec![], true));
+    assert_eq!(write_back(atomic.clone(), &[1, 2]), (vec![3, 4], true));
+    assert_eq!(write_back(atomic, &[0, 2]), (vec![1, 3, 4], false));
+    assert_eq!(write_back(repairing.clone(), &[0, 1, 2]), (vec![], true));
+    assert_eq!(write_back(repairing, &[0, 2]), (vec![1, 3, 4], true));
 }

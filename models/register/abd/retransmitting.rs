@@ -1,0 +1,67 @@
+//! ABD with its own retransmissions, over fair-loss links that duplicate messages.
+
+use super::invariants::{checked, checked_with, timer_is_armed};
+use super::{keyed, properties, read_all_write_one, read_one_write_all};
+use crate::live::any_links;
+use crate::register::properties::ending_eventually;
+use crate::register::runs::{PAIR, Scripts, doing};
+use crate::register::{Atomic, Value, atomic, operating, termination};
+use stateright::actor::Id;
+use synod::consistency::Operation::{Read, Write};
+use synod::quorum::{Majority, Quorums, ReadWrite};
+use synod::register::abd::{Abd, Stubborn};
+use synod::system::System;
+
+systems! {
+    /// a write needs two acknowledgments, which may arrive between different retransmissions: it eventually completes
+    retransmits_stores: verified(101, retransmitting(read_one_write_all(), &[&[Write(1)]]));
+    /// a read needs two replies, which may arrive between different retransmissions: it eventually completes
+    retransmits_queries: verified(65, retransmitting(read_all_write_one(), &[&[], &[Read]]));
+    /// a read waits for the acknowledgment of its write-back: it eventually completes
+    retransmits_write_backs: verified(399, retransmitting(ReadWrite::new(2, 1, 2).expect("they meet"), PAIR));
+    /// two processes write, one of them then reads, and either may restart: all later operations complete
+    resumes: verified(13_485, checked(resumes()));
+    /// one instance per key, with retransmissions and a restart: all later operations eventually complete
+    resumes_at_rest: verified(15_051, checked(keyed::resumes()));
+}
+
+fn retransmitting(quorums: ReadWrite, scripts: Scripts) -> System<Stubborn<Value, ReadWrite>, Atomic> {
+    let processes = vec![Stubborn::new(Abd::one_writer(quorums, Id::from(0))); quorums.processes()];
+    let system = doing(atomic(processes).network(any_links()), scripts);
+    checked_with(quorums, timer_is_armed(ending_eventually(system)))
+}
+
+/// One of two processes writes, and ABD itself retransmits until it gets a response.
+pub fn asks_again() -> System<Stubborn<Value, Majority>, Atomic> {
+    properties::everything_ends(stubborn(), [(0, 1)])
+}
+
+/// Like `asks_again`, but the other process reads twice, and either process may crash and recover.
+pub fn asks_whoever_recovers() -> System<Stubborn<Value, Majority>, Atomic> {
+    properties::recoveries(operating(stubborn().crash_recovery(1).fair_recovery(), 1, &[Read, Read]), 1, 2)
+}
+
+fn resumes() -> System<Stubborn<Value, Majority>, Atomic> {
+    let system = operating(stubborn().crash_recovery(1).fair_recovery(), 1, &[Write(2), Read]);
+    properties::resumes(system)
+}
+
+fn stubborn() -> System<Stubborn<Value, Majority>, Atomic> {
+    let processes = vec![Stubborn::new(Abd::many_writers(Majority::new(2))); 2];
+    timer_is_armed(operating(termination(atomic(processes).network(any_links())), 0, &[Write(1)]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::register::runs::long;
+    use synod::runtime::simulation::Simulation;
+
+    #[test]
+    fn the_invariants_hold_in_simulated_runs_of_five_writers_that_restart() {
+        let processes = vec![Stubborn::new(Abd::many_writers(Majority::new(5))); 5];
+        let system = termination(atomic(processes).network(any_links()).crash_recovery(3).fair_recovery());
+        let summary = Simulation::new(checked(timer_is_armed(long(system, 5, 4)))).unwrap().search(1, 20_000);
+        assert!(summary.is_ok(), "{summary:?}");
+    }
+}
