@@ -2,12 +2,16 @@
 
 use crate::Algorithm;
 use crate::conformance::Suite;
+use crate::register::properties::{live, new_reads};
 use crate::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
 use crate::register::spec::{ATOMIC, held, recording};
-use crate::register::{Value, atomic};
+use crate::register::{Atomic, Value, atomic, impatient, numbered, termination};
 use stateright::actor::Id;
-use synod::shared_memory::single_copy::{Register, SingleCopy};
-use synod::system::Faults;
+use synod::consistency::Operation::{Read, Write};
+use synod::register::Indication;
+use synod::shared_memory::single_copy::{Cells, Register, SingleCopy};
+use synod::stack::Keyed;
+use synod::system::{Faults, Observation, Script, System};
 
 /// Returns the registry entry for the single-copy object.
 pub fn algorithm() -> Algorithm {
@@ -29,12 +33,16 @@ const PAIR_STATES: u64 = 4 + 5 + (4 + 3) + 5;
 
 systems! {
     /// one process writes, another reads, and a third hosts the register; the state count is derived by hand
-    pair: verified(PAIR_STATES, doing(atomic(group()), PAIR));
+    pair: verified(PAIR_STATES, doing(checked(), PAIR));
     /// two clients write and read, and both may crash
-    two_writers: verified(424, doing(atomic(group()), TWO_WRITERS).crash_stop(Faults::at_most(2).among([0, 1])));
+    two_writers: verified(424, doing(checked(), TWO_WRITERS).crash_stop(Faults::at_most(2).among([0, 1])));
+    /// a client has several pending requests, and the owner makes its own: all eventually complete
+    pipelined: verified(1_708, live(pipelined()));
+    /// a client writes and reads two registers of a set: each keeps its own value
+    two_keys: verified(25, two_keys());
     /// the owner crashes: expects that an operation never completes
     owner_stops: violated(
-        25, "operations end", 3, doing(atomic(group()), PAIR).crash_stop(Faults::at_most(1).among([2])),
+        25, "operations end", 3, doing(checked(), PAIR).crash_stop(Faults::at_most(1).among([2])),
     );
 }
 
@@ -48,4 +56,37 @@ pub fn suite() -> Suite {
 
 fn group() -> Vec<Register<Value>> {
     vec![SingleCopy::register(Id::from(2)); 3]
+}
+
+/// Creates a system with all invariants.
+fn checked() -> System<Register<Value>, Atomic> {
+    new_reads(atomic(group()), |p| Vec::from_iter(p.get(Id::from(2)).state().copied()))
+}
+
+fn pipelined() -> System<Register<Value>, Atomic> {
+    impatient(impatient(termination(checked()), 0, &[Write(3), Write(1), Read]), 2, &[Write(2), Read])
+        .sometimes("three requests or responses are in flight")
+        .messages(|messages| messages.count() == 3)
+}
+
+fn two_keys() -> System<Cells<u8, Value>, Vec<Keyed<u8, Option<Value>>>> {
+    let keys = [0, 1, 0, 1, 0, 0, 1, 0];
+    let operations = [Write(2), Read, Read, Write(3), Read, Write(1), Read, Read];
+    let expected = [(1, None), (0, Some(2)), (0, Some(2)), (1, Some(3)), (0, Some(1))];
+    let expected = expected.map(|(key, value)| Keyed::new(key, value));
+    let requests = keys.into_iter().zip(numbered(&operations)).map(|(key, request)| Keyed::new(key, request));
+    System::new(vec![SingleCopy::cells(Id::from(1)); 2])
+        .script(0, Script::in_turn(requests, |_, _| true))
+        .observing(Vec::new(), |reads, seen| {
+            if let Observation::Indication {
+                indication: Keyed { key, what: Indication::Value { value, .. } }, ..
+            } = seen
+            {
+                reads.push(Keyed::new(*key, *value));
+            }
+        })
+        .always("a read returns the last write to its key")
+        .history(move |reads| expected.starts_with(reads))
+        .sometimes("every operation ends")
+        .history(|reads| reads.len() == 5)
 }

@@ -21,9 +21,9 @@
 //! **Bad input**: a request is rejected while another is pending, and so is an update at a process that is not a
 //! writer.
 //!
-//! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with crashes; conformance of the
-//! indications to `tla/register/Histories.tla`; and mutation testing. `docs/runs/atomic_snapshot.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with crashes, and of a scan during
+//! endless updates; conformance of the indications to `tla/register/Histories.tla`; and mutation testing.
+//! `docs/runs/atomic_snapshot.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("wait-free snapshot"))]
 

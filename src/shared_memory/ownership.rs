@@ -19,8 +19,8 @@
 //! **Deviations.** The source does not handle concurrent page faults, so a manager serializes them here. Instead of
 //! keeping old versions of the page, each variable records the version of its last write.
 //!
-//! **Checked by** systems of two and three processes with a page of two variables; conformance of the indications to
-//! `tla/register/Histories.tla`; the harness `proofs/shared_memory/ownership.rs`; and mutation testing.
+//! **Checked by** systems of two and three processes with a page of two variables; conformance of its steps to
+//! `tla/shared_memory/Ownership.tla`; the harness `proofs/shared_memory/ownership.rs`; and mutation testing.
 //! `docs/runs/ownership.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("page-based DSM"))]

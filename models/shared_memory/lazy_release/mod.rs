@@ -3,11 +3,13 @@
 pub mod spec;
 
 use crate::Algorithm;
-use crate::shared_memory::release::{Programs, Run, race_free, runs, system};
+use crate::shared_memory::release::{LockState, Programs, Run, race_free, runs, system, with_locks};
+use std::num::NonZeroU64;
 use synod::shared_memory::lazy_release::{LazyRelease, State};
-use synod::shared_memory::release::Config;
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
-use synod::system::{System, processes};
+use synod::shared_memory::release::{Config, Lock};
+use synod::stateright::actor::Id;
+use synod::system::System;
 
 /// Returns the registry entry for lazy release consistency.
 pub fn algorithm() -> Algorithm {
@@ -26,43 +28,51 @@ type Lazy = LazyRelease<usize>;
 
 systems! {
     /// three processes read and write one word under one lock
-    one_lock: verified(296, runs::one_lock(Lazy::new));
+    one_lock: verified(296, checked(runs::one_lock(Lazy::new)));
     /// two processes write different words of one page at the same time, under different locks
-    false_sharing: verified(183, runs::false_sharing(Lazy::new));
+    false_sharing: verified(183, checked(runs::false_sharing(Lazy::new)));
     /// each of two processes keeps its own word while the other's diffs of the same page are collected
-    own_words: verified(2_299, runs::own_words(collecting));
+    own_words: verified(2_299, checked(runs::own_words(collecting)));
     /// three processes share two words, and a message carries only one
-    small_messages: verified(344, runs::small_messages(Lazy::new));
+    small_messages: verified(344, checked(runs::small_messages(Lazy::new)));
+    /// words on both sides of page boundaries are overwritten and restored, and a message carries part of a page
+    page_boundaries: verified(142, checked(runs::page_boundaries(Lazy::new)));
+    /// three processes queue for two locks, which one of them holds together
+    two_queues: verified(1_594, checked(runs::two_queues(Lazy::new)));
     /// the source's example 8.1: a pointer passes through two locks, and its target reads 7
-    example: verified(534, runs::example(Lazy::new));
+    example: verified(534, checked(runs::example(Lazy::new)));
     /// two processes write one word under different locks, and agree on it when they have both diffs
-    racing: verified(156, agreeing(runs::racing(Lazy::new)));
+    racing: verified(156, checked(racing()));
     /// requests are queued, and invalid ones are refused
-    pipelined: verified(207, runs::pipelined(Lazy::new));
+    pipelined: verified(207, checked(runs::pipelined(Lazy::new)));
     /// a single process collects its diffs without messages
-    alone: verified(5, collected(runs::alone(collecting)));
+    alone: verified(5, checked(collected(runs::alone(collecting))));
     /// the programs of `false_sharing`, with a garbage collection after each diff
-    collects: verified(21_065, collected(runs::false_sharing(collecting)));
+    collects: verified(21_065, checked(collected(runs::false_sharing(collecting))));
     /// a process collects twice while a second takes the lock, and a third has only the collections
-    collects_three: verified(2_411, collected(race_free(collecting(Config::new(3).message_bytes(0)), TWICE)));
+    collects_three: verified(2_411, checked(collected(race_free(collecting(Config::new(3).message_bytes(0)), TWICE))));
+    /// two processes collect at the same time, and a third fetches the diffs of both, one word at a time
+    two_collectors: verified(
+        4_454, checked(collected(race_free(collecting(Config::new(3).message_bytes(0)), TWO_AUTHORS))),
+    );
     /// any one of three processes may crash: completed operations are release consistent
-    stops: verified(1_344, runs::stops(Lazy::new));
+    stops: verified(1_344, checked(runs::stops(Lazy::new)));
     /// a process that uses no lock crashes during a collection: the others finish
-    bystander_stops: verified(431, runs::one_stops(collecting, 2));
+    bystander_stops: verified(431, checked(runs::one_stops(collecting, 2)));
     /// a process reads without the lock: expects a stale value
-    stale_read: violated(10, "reads are fresh", 3, runs::stale_read(Lazy::new));
+    stale_read: violated(10, "reads are fresh", 3, checked(runs::stale_read(Lazy::new)));
     /// a process never acquires the lock: expects that it never gets the write
-    stays_stale: violated(10, "copies converge", 4, stays_stale());
+    stays_stale: violated(10, "copies converge", 4, checked(stays_stale()));
     /// two processes write and read without locks: expects that each misses the other's write
-    store_buffering: violated(11, "sequential consistency", 4, runs::store_buffering(Lazy::new));
+    store_buffering: violated(11, "sequential consistency", 4, checked(runs::store_buffering(Lazy::new)));
     /// a process reads without locks during a collection: expects that it sees a write, but not an earlier one
-    not_causal: violated(2_696, "causal consistency", 14, not_causal());
+    not_causal: violated(2_696, "causal consistency", 14, checked(not_causal()));
     /// two processes acquire two locks in opposite orders: expects a deadlock
-    deadlock: violated(56, "termination", 6, runs::deadlock(Lazy::new));
+    deadlock: violated(56, "termination", 6, checked(runs::deadlock(Lazy::new)));
     /// the last holder of a lock crashes: expects that an acquire never completes
-    holder_stops: violated(65, "termination", 4, runs::one_stops(Lazy::new, 1));
+    holder_stops: violated(65, "termination", 4, checked(runs::one_stops(Lazy::new, 1)));
     /// a process that uses no lock crashes: expects that diffs are kept forever
-    collection_stops: violated(431, "all diffs are discarded", 11, collected(runs::one_stops(collecting, 2)));
+    collection_stops: violated(431, "all diffs are discarded", 11, checked(collected(runs::one_stops(collecting, 2))));
 }
 
 const TWICE: Programs = &[
@@ -70,6 +80,9 @@ const TWICE: Programs = &[
     &[Acquire(0), Read(0), Release(0)],
     &[],
 ];
+
+const TWO_AUTHORS: Programs =
+    &[&[Acquire(0), Write(0, 2), Write(1, 3), Release(0)], &[Acquire(0), Read(1), Write(0, 1), Release(0)], &[]];
 
 /// Creates a process that starts a garbage collection after each diff.
 fn collecting(config: Config) -> Lazy {
@@ -80,27 +93,49 @@ fn word(state: &State<usize>) -> Option<usize> {
     state.process.pages.read(0).copied()
 }
 
-fn collected(system: System<Lazy, Run>) -> System<Lazy, Run> {
+fn lock_state(state: &State<usize>, config: &Config, id: Id, lock: Lock) -> LockState {
+    let locks = &state.process.locks;
+    let has_successor = locks.successor(lock).is_some();
+    LockState { is_held: locks.is_held(lock), is_free: locks.is_free(config, id, lock), has_successor }
+}
+
+/// Adds all invariants.
+fn checked(system: System<Lazy, Run>) -> System<Lazy, Run> {
     let can_serve = |one: &State<usize>, other: &State<usize>| {
         let (has, lacks) = (one.log.clock(), other.log.clock());
         one.log.between(lacks, has).count() as u64 == has.events() - has.meet(lacks).events()
     };
-    system
+    with_locks(system, lock_state)
         .always("no needed diff is discarded")
         .processes(move |all| all.states().all(|(_, one)| all.states().all(|(_, other)| can_serve(one, other))))
+        .always("same diffs, same memory")
+        .processes(|all| {
+            let clean = || all.states().map(|(_, state)| state).filter(|state| !has_unreleased_writes(state));
+            let words =
+                |state: &State<usize>| Vec::from_iter((0..WORDS).map(|at| state.process.pages.read(at).copied()));
+            clean().all(|one| clean().all(|other| one.log.clock() != other.log.clock() || words(one) == words(other)))
+        })
+}
+
+fn has_unreleased_writes(state: &State<usize>) -> bool {
+    // With pages of one word, every address may begin a page.
+    let config = Config::new(1).page_words(NonZeroU64::MIN);
+    (0..WORDS).any(|address| state.process.pages.twin(&config, address).is_some())
+}
+
+/// The number of addresses that programs use.
+const WORDS: u64 = 7;
+
+fn collected(system: System<Lazy, Run>) -> System<Lazy, Run> {
+    system
         .eventually_always("all diffs are discarded")
         .processes(|all| all.states().all(|(_, state)| state.log.entries().len() == 0))
 }
 
-fn agreeing(system: System<Lazy, Run>) -> System<Lazy, Run> {
-    let has_both = |state: &State<usize>| state.log.clock().events() == 2;
-    system
-        .always("same diffs, same memory")
-        .given(processes(move |all| all.states().all(|(_, state)| has_both(state))))
-        .processes(move |all| {
-            let mut words = all.states().filter(|(_, state)| has_both(state)).map(|(_, state)| word(state));
-            words.next().is_none_or(|first| words.all(|word| word == first))
-        })
+fn racing() -> System<Lazy, Run> {
+    runs::racing(Lazy::new)
+        .sometimes("both processes have both diffs")
+        .processes(|all| all.states().all(|(_, state)| state.log.clock().events() == 2))
 }
 
 fn stays_stale() -> System<Lazy, Run> {

@@ -7,10 +7,11 @@ pub mod spec;
 pub use sessions::{Effect, Sessions};
 
 use spec::HappensBefore;
+use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::consistency::release::ReleaseConsistent;
 use synod::event::Module;
-use synod::shared_memory::release::{Address, Operation, Request, Response};
+use synod::shared_memory::release::{Address, Config, Lock, Operation, Request, Response};
 use synod::system::{Observation, Script, System, history};
 
 /// An actor that implements release consistency: one of the library's, or a mutant of it.
@@ -133,4 +134,38 @@ pub fn sequential_without_races<A: Releasing>(system: System<A, Run>) -> System<
 /// Creates a system for programs that have no data race in any run.
 pub fn race_free<A: Releasing + Clone>(actor: A, programs: Programs) -> System<A, Run> {
     sequential_without_races(system(actor, programs)).always("no data race").history(Run::is_race_free)
+}
+
+/// The state of a lock at one process.
+#[derive(Clone, Copy, Debug)]
+pub struct LockState {
+    /// Whether the application holds the lock.
+    pub is_held: bool,
+    /// Whether the lock is at this process, and not held.
+    pub is_free: bool,
+    /// Whether another process waits for this one to release the lock.
+    pub has_successor: bool,
+}
+
+/// Adds the invariants of the locks. `state` returns the state of a lock at a process.
+pub fn with_locks<A: Releasing>(
+    system: System<A, Run>,
+    state: fn(&A::State, &Config, Id, Lock) -> LockState,
+) -> System<A, Run> {
+    let config = Config::new(system.process_count());
+    system
+        .always("each lock is at one process at most")
+        .processes(move |all| {
+            (0..LOCKS as Lock).all(|lock| {
+                let states = all.states().map(|(id, process)| state(process, &config, id, lock));
+                states.filter(|state| state.is_held || state.is_free).count() <= 1
+            })
+        })
+        .always("no request waits for a free lock")
+        .processes(move |all| {
+            (0..LOCKS as Lock).all(|lock| {
+                let mut states = all.states().map(|(id, process)| state(process, &config, id, lock));
+                !states.any(|state| state.is_free && state.has_successor)
+            })
+        })
 }

@@ -4,6 +4,7 @@ use super::{Programs, Releasing, Run, race_free, requests, sequential_without_ra
 use std::num::NonZeroU64;
 use synod::shared_memory::release::Config;
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
+use synod::size;
 use synod::system::{Faults, Script, System, history};
 
 /// Three processes read and write one word under one lock.
@@ -76,6 +77,39 @@ pub fn own_words<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
 /// Runs [`TWO_WORDS`] with one word in each message.
 pub fn small_messages<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
     race_free(new(Config::new(3).message_bytes(0)), TWO_WORDS)
+}
+
+/// Two processes overwrite and restore words on both sides of two page boundaries. A message carries two words, and a
+/// page has three.
+pub fn page_boundaries<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
+    const PROGRAMS: Programs = &[
+        &[
+            Acquire(1),
+            Write(2, 9),
+            Write(3, 8),
+            Write(4, 7),
+            Write(5, 6),
+            Write(6, 5),
+            Release(1),
+            Acquire(1),
+            Read(3),
+            Read(5),
+            Release(1),
+        ],
+        &[Acquire(1), Read(2), Read(4), Read(5), Read(6), Write(5, 4), Write(3, 3), Write(3, 8), Release(1)],
+    ];
+    let config = Config::new(2).page_words(NonZeroU64::new(3).expect("3 is not 0"));
+    race_free(new(config.message_bytes(2 * size::of(&(0_u64, 0_usize)))), PROGRAMS)
+}
+
+/// Three processes each take two locks, so that both are handed over while other requests are queued.
+pub fn two_queues<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
+    const PROGRAMS: Programs = &[
+        &[Acquire(1), Write(1, 4), Release(1), Acquire(2), Read(2), Release(2)],
+        &[Acquire(1), Acquire(2), Read(1), Write(2, 3), Release(1), Release(2)],
+        &[Acquire(2), Write(2, 2), Release(2), Acquire(1), Write(1, 1), Release(1)],
+    ];
+    race_free(new(Config::new(3)), PROGRAMS)
 }
 
 /// Runs [`EXAMPLE`] with each variable on its own page.

@@ -1,7 +1,10 @@
 //! The systems of [`synod::shared_memory::atomic_snapshot`].
 
+mod endless;
+
 use crate::Algorithm;
 use crate::conformance::{Suite, value};
+use crate::register::properties::EVENTUALLY;
 use crate::register::runs::{PAIR, Scripts};
 use crate::register::spec::{ATOMIC, History, held};
 use crate::register::{Value, numbered};
@@ -12,10 +15,10 @@ use synod::event::Module;
 use synod::quorum::Majority;
 use synod::register::abd::Abd;
 use synod::register::{Indication, Request};
-use synod::shared_memory::atomic_snapshot::{AtomicSnapshot, Segment, View};
-use synod::shared_memory::single_copy::{Cells, SingleCopy};
-use synod::stack::{Many, Stack};
-use synod::system::{Faults, Observation, Script, System};
+use synod::shared_memory::atomic_snapshot::{AtomicSnapshot, Segment, State, View};
+use synod::shared_memory::single_copy::{Cells, Message, SingleCopy};
+use synod::stack::{Keyed, Many, Stack};
+use synod::system::{Faults, Observation, Script, System, history};
 
 /// Returns the registry entry for the atomic snapshot.
 pub fn algorithm() -> Algorithm {
@@ -24,7 +27,7 @@ pub fn algorithm() -> Algorithm {
         family: "shared_memory",
         summary: "atomic snapshot over registers: a scan returns all writers' values at a single instant",
         spec: "Histories.tla",
-        systems: Systems::all(),
+        systems: Systems::all().into_iter().chain(endless::Systems::all()).collect(),
         mutants: Vec::new(),
         conformance: suite,
     }
@@ -36,27 +39,29 @@ const WRITERS: usize = 2;
 const ONCE: Scripts = &[&[Write(1)], &[Write(2)], &[Read]];
 /// The first writer updates twice, so that a scan can borrow its view.
 const TWICE: Scripts = &[&[Write(1), Write(3)], &[Write(2)], &[Read]];
+/// The second writer updates twice, and its values decrease.
+const SECOND_TWICE: Scripts = &[&[Write(1)], &[Write(3), Write(2)], &[Read]];
 
 systems! {
     /// two processes update, a third scans, and a fourth hosts the base registers; a writer may crash
-    once: verified(10_211, linearizable(asking(group(3), ONCE)).crash_stop(Faults::at_most(1).among([0])));
+    once: verified(10_211, checked(asking(group(3), ONCE)).crash_stop(Faults::at_most(1).among([0])));
     /// one writer updates twice, so that a scan may borrow its view
-    borrowing: verified(57_409, linearizable(asking(group(3), TWICE)));
+    borrowing: verified(57_409, checked(asking(group(3), TWICE)));
+    /// the second writer updates twice, so that a scan may borrow its view; the first hosts the base registers
+    second_writer: verified(11_028, checked(asking(group(0), SECOND_TWICE)));
+    /// both writers update and scan, and one may crash: the other's operations eventually complete
+    writers_scan: verified(1_788, writers_scan());
+    /// requests arrive while another is pending
+    hurried: verified(150, hurried());
     /// one writer updates repeatedly: a scan still completes within three collects
     wait_free: verified(504, wait_free());
     /// a process that is not a writer refuses an update, and scans twice
-    no_writer: verified(20, linearizable(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
+    no_writer: verified(20, checked(asking(group(3), &[&[], &[], &[Write(1), Read, Read]])));
     /// two processes over ABD registers: one updates and one scans
-    on_abd: verified(
-        203,
-        linearizable(asking(
-            vec![Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2)))); 2],
-            PAIR,
-        )),
-    );
+    on_abd: verified(203, on_abd());
     /// the host of the base registers crashes: expects that an operation never completes
     memory_stops: violated(
-        25, "operations end", 3, linearizable(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])),
+        25, "operations end", 3, checked(asking(group(3), PAIR)).crash_stop(Faults::at_most(1).among([3])),
     );
 }
 
@@ -123,7 +128,11 @@ fn view(answer: &Indication<View<Value>>) -> View<Value> {
     if let Indication::Value { value: Some(view), .. } = answer { view.clone() } else { View::new() }
 }
 
-fn linearizable<A: Scanning>(system: System<A>) -> System<A, Linearizable<Memory>> {
+/// Adds the properties that do not depend on the base registers. `layer` selects the snapshot's state.
+fn linearizable<A: Scanning>(
+    system: System<A>,
+    layer: fn(&A::State) -> &State<Value>,
+) -> System<A, Linearizable<Memory>> {
     system
         .observing(Linearizable::new(Memory(vec![None; WRITERS])), |judge, seen| match *seen {
             Observation::Request { process, ref request } => {
@@ -140,15 +149,56 @@ fn linearizable<A: Scanning>(system: System<A>) -> System<A, Linearizable<Memory
         })
         .always("atomicity")
         .history(Judge::is_satisfied)
+        .always("a scan ends when a writer has updated twice")
+        .processes(move |p| {
+            let mut scans = p.states().filter_map(|(_, state)| layer(state).scan.as_ref());
+            scans.all(|scan| {
+                let mut counts = scan.first.iter().zip(&scan.last);
+                scan.first.len() == scan.last.len() && counts.all(|(first, last)| (*first..first + 2).contains(last))
+            })
+        })
+        .always("no process is busy without a pending operation")
+        .everything(move |view| {
+            !view.history.is_idle() || view.processes.states().all(|(_, state)| layer(state).request.is_none())
+        })
         .finally("operations end")
         .history(Judge::is_idle)
         .sometimes("an operation is under way")
         .history(|judge| !judge.is_idle())
 }
 
+/// Adds all invariants to a system on a single copy.
+fn checked(system: System<Process>) -> System<Process, Linearizable<Memory>> {
+    linearizable(system, |state| &state.layer).always("an update increments its writer's count").everything(|view| {
+        view.messages.iter().all(|envelope| match (&envelope.message, view.processes.get(envelope.to).state()) {
+            (Message::Invoke(Keyed { key, what: Request::Write { value, .. } }), Some(host)) => {
+                *key == envelope.from && value.updates == host.below.get(key).map_or(0, |cell| cell.updates) + 1
+            }
+            _ => true,
+        })
+    })
+}
+
+fn on_abd() -> System<impl Scanning, Linearizable<Memory>> {
+    let process = Stack::new(AtomicSnapshot::new(WRITERS), Many::new(Abd::many_writers(Majority::new(2))));
+    linearizable(asking(vec![process; 2], PAIR), |state| &state.layer)
+        .durable(|state, saved| saved.and_then(|saved| saved.below.as_deref()) == Some(&state.below.stored))
+}
+
+fn writers_scan() -> System<Process, Linearizable<Memory>> {
+    checked(asking(group(3), &[&[Write(1), Read], &[Read, Write(2)]]))
+        .crash_stop(Faults::at_most(1).among([0]))
+        .without_property("operations end")
+        .leads_to(EVENTUALLY, history(|judge: &Linearizable<_>| !judge.is_idle()), history(Judge::is_idle))
+}
+
+fn hurried() -> System<Process, Linearizable<Memory>> {
+    checked(System::new(group(3)).script(0, Script::at_any_time(numbered(&[Write(1), Read, Write(2), Read]))))
+}
+
 fn wait_free() -> System<Process, Linearizable<Memory>> {
     let reads = 3 * WRITERS as u64;
-    linearizable(asking(group(0), &[&[Write(1), Write(2), Write(3), Write(4)], &[Read]]))
+    checked(asking(group(0), &[&[Write(1), Write(2), Write(3), Write(4)], &[Read]]))
         .always("a scan takes three collects at most")
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(|state| state.layer.accesses <= reads))
         .sometimes("it takes three")
