@@ -1,6 +1,6 @@
 //! The systems of [`synod::register::announcing`].
 
-use super::abd::invariants::{self, Replicated, holding};
+use super::abd::invariants::{self, Replicated, holding, replicas};
 use super::abd::properties::resumes;
 use super::properties::live;
 use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurried, read_only};
@@ -29,11 +29,12 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
+// `twice` omits "a new read would be consistent", which would take most of its time.
 systems! {
     /// three processes: one writes and the other two read
     two_readers: verified(67_220, checked(doing(atomic(group(3)), TWO_READERS)));
     /// one process writes twice, and another reads twice
-    twice: verified(1_189_802, checked(doing(atomic(group(3)), TWICE)));
+    twice: verified(1_189_802, announcements(replicas(doing(atomic(group(3)), TWICE))));
     /// two processes both write and read
     two_writers: verified(1_138, checked(doing(atomic(shared(2)), TWO_WRITERS)));
     /// four processes, so that a write-back takes a round trip; one writes and one reads
@@ -72,8 +73,12 @@ fn shared(n: usize) -> Vec<Process> {
 
 /// Adds all invariants: those of ABD, and that announcements are true.
 fn checked(system: System<Process, Atomic>) -> System<Process, Atomic> {
+    announcements(invariants::checked(system))
+}
+
+fn announcements(system: System<Process, Atomic>) -> System<Process, Atomic> {
     let quorums = Majority::new(system.process_count());
-    invariants::checked(system).always("a write quorum stores every announced version").everything(move |view| {
+    system.always("a write quorum stores every announced version").everything(move |view| {
         let sent = view.messages.iter().filter_map(|envelope| match envelope.message {
             Message::Complete(timestamp) => Some(timestamp),
             Message::Register(_) => None,

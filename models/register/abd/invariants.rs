@@ -1,4 +1,4 @@
-//! The invariants of ABD. They hold in all of its systems, and in those of the registers that are built on it.
+//! The invariants of ABD, for its systems and for those of the registers that are built on it.
 
 use super::properties::Abdlike;
 use crate::register::properties::new_reads;
@@ -75,7 +75,7 @@ pub fn checked_with<A: Replicated, J: JudgeOfRegisters>(
     })
 }
 
-/// Adds the invariants that do not depend on the register's consistency.
+/// Adds the invariants that do not read the history.
 pub fn replicas<A: Replicated, H: Data>(system: System<A, H>) -> System<A, H> {
     let system = one_value_for_each_timestamp(replicas_never_go_back(system));
     system

@@ -76,6 +76,8 @@ const REWRITTEN: Scripts = &[&[Write(4), Read, Write(1)], &[Write(3), Read, Writ
 
 const PROCESSES: Parameter = Parameter::new("processes", 3, 3..=7);
 
+// The systems with over a million states omit "a new read would be consistent", which would take most of their time.
+// Each has a smaller variant with that invariant.
 systems! {
     /// a single process, which may restart; the state count is derived by hand
     one_process: verified(ONE_PROCESS, checked(one_process()));
@@ -89,13 +91,13 @@ systems! {
     /// one write and two readers; any one process may crash: the readers agree on the order of values
     two_readers: resizable(32_420, [PROCESSES], |[n]| checked(two_readers(owned(Majority::new(n)))));
     /// two writers and one reader; any one may crash: the guarantees of the (N,N) atomic register
-    many_writers: resizable(2_573_572, [PROCESSES], |[n]| checked(many_writers(shared(Majority::new(n))))).slow();
+    many_writers: resizable(2_573_572, [PROCESSES], |[n]| replicas(many_writers(shared(Majority::new(n))))).slow();
     /// as `many_writers`, without the read
     two_writers: resizable(34_658, [PROCESSES], |[n]| checked(two_writers(shared(Majority::new(n)))));
     /// one process writes; another writes and then reads
     written_and_read: resizable(307_398, [PROCESSES], |[n]| checked(written_and_read(shared(Majority::new(n)))));
     /// two processes each write and read
-    write_and_read: verified(6_415_713, checked(write_and_read(shared(three())))).slow();
+    write_and_read: verified(6_415_713, replicas(write_and_read(shared(three())))).slow();
     /// the only writer reads its own writes, whose values decrease
     descending: verified(5_737, checked(doing(super::atomic(owned(three())), &DESCENDING[..1])));
     /// two processes each write, read and write again, in any order of values
@@ -123,11 +125,11 @@ systems! {
     /// any message may be duplicated at any time
     duplicating: resizable(8_762, [PROCESSES], |[n]| checked(duplicating(owned(Majority::new(n)))));
     /// the writer restarts, possibly during a write, and writes another value; another process reads twice
-    restarted_writer: verified(2_770_761, checked(restarted_writer(owned(three()), &[Read, Read]))).slow();
+    restarted_writer: verified(2_770_761, replicas(restarted_writer(owned(three()), &[Read, Read]))).slow();
     /// as `restarted_writer`, with one read
     writes_again: resizable(38_853, [PROCESSES], |[n]| checked(restarted_writer(owned(Majority::new(n)), &[Read])));
     /// as `writes_again`, but any process may write, and nothing is duplicated
-    restarted_owner: verified(1_189_101, checked(restarted_owner(shared(three()))));
+    restarted_owner: verified(1_189_101, replicas(restarted_owner(shared(three()))));
     /// as `restarted_owner`, without the read and with duplication
     owner_writes_again: resizable(56_729, [PROCESSES], |[n]| checked(restarted_writer(shared(Majority::new(n)), &[])));
     /// the only writer of two processes restarts twice, and writes and reads after each restart
@@ -139,7 +141,7 @@ systems! {
     /// a process that neither reads nor writes restarts
     restarted_replica: resizable(1_551, [PROCESSES], |[n]| checked(restarted_replica(owned(Majority::new(n)))));
     /// as `restarted_writer`, but any process may restart
-    restarts: verified(6_742_676, checked(restarts(owned(three())))).slow();
+    restarts: verified(6_742_676, replicas(restarts(owned(three())))).slow();
     /// a message is lost, and a quorum is reached without it
     one_loss: resizable(12_209, [PROCESSES], |[n]| checked(one_loss(owned(Majority::new(n)))));
     /// the network partitions and heals
