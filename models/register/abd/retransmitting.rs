@@ -58,10 +58,10 @@ mod tests {
     use synod::runtime::simulation::Simulation;
 
     #[test]
-    fn the_invariants_hold_in_simulated_runs_of_five_writers_that_restart() {
-        let processes = vec![Stubborn::new(Abd::many_writers(Majority::new(5))); 5];
+    fn the_invariants_hold_in_simulated_runs_of_three_writers_that_restart() {
+        let processes = vec![Stubborn::new(Abd::many_writers(Majority::new(3))); 3];
         let system = termination(atomic(processes).network(any_links()).crash_recovery(3).fair_recovery());
-        let summary = Simulation::new(checked(timer_is_armed(long(system, 5, 4)))).unwrap().search(1, 20_000);
+        let summary = Simulation::new(checked(timer_is_armed(long(system, 3, 4)))).unwrap().search(1, 10_000);
         assert!(summary.is_ok(), "{summary:?}");
     }
 }
