@@ -46,7 +46,9 @@ systems! {
     /// as `alone`, with two writes
     rewritten: verified(26_586, checked(lying(doing(safe(group(5)), REWRITTEN))));
     /// as `alone`, but the read comes first, on FIFO links: both operations eventually complete
-    unwritten: verified(985, checked(live(lying(doing(safe(group(5)), &[&[Read, Write(1)]])).network(Network::fifo()))));
+    unwritten: verified(
+        985, checked(live(lying(doing(safe(group(5)), &[&[Read, Write(1)]])).network(Network::fifo()))),
+    );
     /// three processes, none Byzantine; the writer reads its own writes, whose values decrease
     descending: verified(1_233, checked(doing(safe(group(3)), &DESCENDING[..1])));
     /// the writer of two processes restarts twice, and writes and reads after each restart
