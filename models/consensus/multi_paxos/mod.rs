@@ -1,24 +1,23 @@
 //! The systems of [`synod::consensus::multi_paxos`].
 
+mod invariants;
+mod liveness;
+mod recovery;
+mod server;
 pub mod spec;
 
 use crate::Algorithm;
 use crate::live::any_network;
-use crate::register::journal::Journal;
 use crate::register::runs::{Scripts, doing};
-use crate::register::{Atomic, Value, atomic, impatient};
-use stateright::actor::{Actor, Command, Id, Out};
-use std::borrow::Cow;
-use std::time::Duration;
-use synod::consensus::multi_paxos::{Body, MultiPaxos, State, Timer};
-use synod::consensus::raft;
-use synod::consensus::replicated_log::compaction::Compaction;
+use crate::register::{Atomic, atomic, impatient};
+use liveness::{lost_fetch, probed, timely};
+use server::{Server, each, servers};
+use synod::consensus::multi_paxos::{Body, Timer};
+use synod::consensus::replicated_log::Request;
 use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
-use synod::event::{Emit, Event, Module};
-use synod::quorum::{Configuration, ProcessSet, Quorums};
-use synod::register::{Indication, Request};
-use synod::system::{Faults, Network, Parameter, Processes, System, Timing};
+use synod::quorum::{Configuration, ProcessSet};
+use synod::system::{Faults, Network, Parameter, System};
 
 /// Returns the registry entry for Multi-Paxos.
 pub fn algorithm() -> Algorithm {
@@ -47,7 +46,7 @@ systems! {
     /// two of three servers each start a ballot and have a command, on FIFO links
     rivals: resizable(391_891, [SERVERS], |[n]| safe(servers(majorities(n), 2), RIVALS));
     /// two servers, each a write quorum, start two ballots each
-    small_writes: verified(16_679, safe(servers(quorums(2, &[0b11], &[0b01, 0b10]), 2), RIVALS).firings(2));
+    small_writes: verified(16_679, settles(safe(servers(decided_by_either(), 2), RIVALS)).firings(2));
     /// two servers, each a read quorum; one writes and the other reads
     reads: verified(32_509, safe(servers(quorums(2, &[0b01, 0b10], &[0b11]), 2), READS).network(Network::unordered()));
     /// three servers, so that a leader can be deposed without knowing it; it reads while its rival writes
@@ -65,77 +64,53 @@ systems! {
     /// messages are timely, and the first leader may crash at any time: a command gets a response
     succession: verified(3_165, timely(majorities(3)));
     /// a command fills a message, so that only probes and backoff retransmit it; two messages are lost
-    probed: verified(1_037, probed(None));
+    probed: verified(1_037, probed(false));
     /// as `probed`, but each command is compacted into a snapshot immediately
-    probed_snapshots: verified(1_053, probed(Some(Compaction { after: 1, keep: 0, ahead: 0 })));
+    probed_snapshots: verified(1_053, probed(true));
     /// a lagging server starts a ballot and must fetch a command; four messages are lost
     lost_fetch: verified(8_485, lost_fetch());
+    /// a single server writes twice and reads, with one restart
+    one_server: verified(93, one_server());
+    /// all three servers must vote, and a follower has two commands and a read pending at once
+    pipelined: verified(1_735, pipelined());
+    /// a follower has more commands and reads than its window allows
+    full_window: verified(225, full_window());
+    /// one request has three commands, each larger than a message, and the follower must hold the third back
+    held_back: verified(59, held_back(|server| server));
+    /// as `held_back`, but the follower learns from a snapshot that its commands are applied
+    held_back_snapshots: verified(82, held_back(|server| server.compacting(1, 0)));
+    /// retransmitted commands overlap with those of earlier messages
+    overlaps: verified(4_726, overlaps());
+    /// a deposed leader has two reads pending at once, and asks twice for a confirmation
+    two_reads: verified(37_727, two_reads());
+    /// a follower reads before and after a restart, with snapshots, loss and duplication
+    restarted_reader: verified(3_760, restarted_reader());
+    /// a follower writes before and after a restart, and may learn the result from a snapshot
+    restarted_writer: verified(4_530, restarted_writer());
+    /// a client retries a command of its session at the other server, with snapshots and one restart
+    sessions: verified(26_067, sessions());
+    /// after three ballots, the highest votes for consecutive slots are at different servers; both start a ballot
+    conflicting_votes: verified(1_842, recovery::conflicting_votes());
+    /// a candidate fetches two chosen commands one by one, with loss and duplication
+    duplicated_fetch: verified(880, recovery::duplicated_fetch());
+    /// as `duplicated_fetch`, but with loss and one restart
+    interrupted_recovery: verified(644, recovery::interrupted_recovery());
+    /// a server has voted for other commands than the decided ones, and receives those one by one
+    stale_votes: verified(7_504, recovery::stale_votes());
+    /// as `stale_votes`, but the server receives a snapshot, which a newer one may overtake
+    stale_votes_and_snapshots: verified(7_817, recovery::stale_votes_and_snapshots());
+    /// a follower lacks four commands, each larger than a message, and two may be in flight
+    backlog: verified(903, recovery::backlog());
+    /// fair-loss links and one restart: a follower's write and read get responses
+    restarts: verified(6_222, liveness::restarts());
+    /// fair-loss links and a change of leader: a write and a read get responses
+    lossy_handover: verified(6_124, liveness::lossy_handover());
+    /// fair-loss links and one restart: a candidate that needs a snapshot becomes leader
+    restarts_in_a_transfer: verified(4_868, liveness::restarts_in_a_transfer());
+    /// fair-loss links: a follower that needs a snapshot catches up, and its write gets a response
+    lossy_transfer: verified(2_316, liveness::lossy_transfer());
     /// half of the servers crash: expects that a command gets no response
-    no_quorum: violated(
-        23, "operations end", 3, doing(atomic(servers(majorities(2), 1)), ONE).firings(1).crash_stop(1),
-    );
-}
-
-type Paxos = MultiPaxos<Journal, Configuration>;
-
-/// A server that is used as a register, and of whose timers only some run out.
-#[derive(Clone)]
-struct Server {
-    paxos: Paxos,
-    quorums: Configuration,
-    timers: &'static [Timer],
-}
-
-impl Actor for Server {
-    type Msg = Event<Request<Value>, Indication<Value>, <Paxos as Module>::Wire>;
-    type State = State<Journal>;
-    type Storage = <Paxos as Actor>::Storage;
-    type Timer = Timer;
-    type Random = ();
-
-    fn on_start(&self, id: Id, storage: &Option<Self::Storage>, out: &mut Out<Self>) -> Self::State {
-        self.pass_on(out, |out| self.paxos.on_start(id, storage, out))
-    }
-
-    fn on_msg(&self, id: Id, state: &mut Cow<Self::State>, from: Id, event: Self::Msg, out: &mut Out<Self>) {
-        let event = match event {
-            Event::Request(Request::Read { number }) => Event::Request(raft::Request::Read { number, query: None }),
-            Event::Request(Request::Write { number, value }) => {
-                Event::Request(raft::Request::Propose { number, command: Some(value) })
-            }
-            Event::Wire(message) => Event::Wire(message),
-            Event::Indication(_) => return,
-        };
-        self.pass_on(out, |out| self.paxos.on_msg(id, state, from, event, out));
-    }
-
-    fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, timer: &Timer, out: &mut Out<Self>) {
-        self.pass_on(out, |out| self.paxos.on_timeout(id, state, timer, out));
-    }
-}
-
-impl Server {
-    fn pass_on<T>(&self, out: &mut Out<Self>, handler: impl FnOnce(&mut Out<Paxos>) -> T) -> T {
-        use raft::Indication::{Answered, Applied, Covered};
-        let mut commands = Out::new();
-        let result = handler(&mut commands);
-        for command in commands {
-            match command {
-                Command::Send(to, Event::Wire(message)) => out.wire(to, message),
-                Command::Send(to, Event::Indication(Answered { number, output })) => {
-                    out.indicate(to, Indication::Value { number, value: output })
-                }
-                Command::Send(to, Event::Indication(Applied { number, .. } | Covered { number })) => {
-                    out.indicate(to, Indication::Written { number })
-                }
-                Command::Save(acceptor) => out.save(acceptor),
-                Command::SetTimer(timer, duration) if self.timers.contains(&timer) => out.set_timer(timer, duration),
-                Command::SetTimer(timer, _) | Command::CancelTimer(timer) => out.cancel_timer(timer),
-                other => panic!("a register has no use for {other:?}"),
-            }
-        }
-        result
-    }
+    no_quorum: violated(23, "operations end", 3, no_quorum());
 }
 
 fn quorums(n: usize, read: &[u64], write: &[u64]) -> Configuration {
@@ -148,128 +123,160 @@ fn majorities(n: usize) -> Configuration {
     quorums(n, &least, &least)
 }
 
-/// Servers of which the first so many start ballots. Nobody repeats a message.
-fn servers(quorums: Configuration, candidates: usize) -> Vec<Server> {
-    let server = |id| Server {
-        paxos: MultiPaxos::new(quorums.clone(), Journal::default()),
-        quorums: quorums.clone(),
-        timers: if id < candidates { &[Timer::Election] } else { &[] },
-    };
-    (0..quorums.processes()).map(server).collect()
+/// Two servers, each of which is a write quorum.
+fn decided_by_either() -> Configuration {
+    quorums(2, &[0b11], &[0b01, 0b10])
 }
 
-/// Claims what holds whatever happens, on links that keep the order.
+/// Two servers, of which only the second counts. This is the smallest system in which a leader can be deposed without
+/// knowing it, and keep votes that are never chosen.
+fn decided_by_the_second() -> Configuration {
+    quorums(2, &[0b10], &[0b10])
+}
+
+/// Creates a system with all invariants, on FIFO links. Each server runs its script in sequence.
 fn guarantees(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic> {
-    let quorums = servers[0].quorums.clone();
-    doing(atomic(servers), scripts)
-        .without_property("operations end")
-        .network(Network::fifo())
-        .always("the same commands, once each")
-        .processes(|p| {
-            let longest =
-                p.states().map(|(_, state)| &state.machine.0[..]).max_by_key(|journal| journal.len()).unwrap_or(&[]);
-            p.states().all(|(_, state)| longest.starts_with(&state.machine.0))
-                && (0..longest.len()).all(|place| !longest[..place].contains(&longest[place]))
-        })
-        .always("a promise is kept")
-        .everything(|view| {
-            let saved = |id| view.processes.get(id).storage.as_ref();
-            view.messages
-                .iter()
-                .all(|sent| saved(sent.from).is_none_or(|saved| saved.promised() >= sent.message.ballot))
-        })
-        .always("every read quorum has what is decided")
-        .processes(move |p| is_recoverable(p, &quorums))
+    let system = doing(atomic(servers.clone()), scripts).without_property("operations end").network(Network::fifo());
+    invariants::in_order(invariants::invariants(system, &servers), scripts)
 }
 
-/// The same, where each candidate starts one ballot.
+/// Like [`guarantees`], but each timer fires at most once.
 fn safe(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic> {
     guarantees(servers, scripts).firings(1)
 }
 
-/// Whether the highest saved vote of each read quorum has the value of each decided slot, so that any further ballot
-/// would keep it.
-fn is_recoverable(processes: Processes<'_, Server>, quorums: &Configuration) -> bool {
-    let there: ProcessSet = processes.stored().map(|(id, _)| id).collect();
-    let sets = (0..=there.bits()).map(ProcessSet::from_bits);
-    sets.filter(|set| set.is_subset(there) && quorums.is_read_quorum(*set)).all(|quorum| {
-        processes.states().all(|(_, state)| {
-            (1..=state.decided()).all(|slot| {
-                let members = processes.stored().filter(|(id, _)| quorum.contains(*id));
-                let votes =
-                    members.filter_map(|(_, saved)| Some((saved.votes.span_of(slot)?, saved.durable.log.get(slot))));
-                // A value that a snapshot has replaced cannot be compared.
-                votes.max().is_some_and(|(_, value)| {
-                    value.zip(state.acceptor.durable.log.get(slot)).is_none_or(|(one, other)| one == other)
-                })
-            })
-        })
-    })
+/// Like [`safe`], but the last server with a script does not wait for responses.
+fn overlapping(servers: Vec<Server>, scripts: Scripts) -> System<Server, Atomic> {
+    let (last, others) = scripts.split_last().expect("a server has a script");
+    let system = safe(servers, others).without_property("a server's commands are applied in order");
+    invariants::in_order(impatient(system, others.len(), last), scripts)
+}
+
+/// Adds the property that requests need no retransmission if nothing fails.
+fn settles(system: System<Server, Atomic>) -> System<Server, Atomic> {
+    system.finally("operations end").history(|seen| seen.judge.is_idle())
+}
+
+fn no_quorum() -> System<Server, Atomic> {
+    settles(safe(servers(majorities(2), 1), ONE)).network(Network::unordered()).crash_stop(1)
 }
 
 fn two_ballots() -> System<Server, Atomic> {
-    let one_by_one = |server: Server| Server { paxos: server.paxos.batch_weight(1), ..server };
-    let servers = servers(majorities(2), 2).into_iter().map(one_by_one).collect();
-    impatient(safe(servers, &[&[], &[Write(3)]]), 0, &[Write(1), Write(2)])
+    let servers = each(servers(majorities(2), 2), Server::one_by_one);
+    impatient(settles(safe(servers, &[&[], &[Write(3)]])), 0, &[Write(1), Write(2)])
         .sometimes("neighbouring slots have votes of different ballots")
         .processes(|p| p.stored().any(|(_, saved)| saved.votes.spans().count() == 2))
 }
 
 fn snapshots() -> System<Server, Atomic> {
-    let forgetting =
-        |server: Server| Server { paxos: server.paxos.snapshots(Compaction { after: 1, keep: 0, ahead: 0 }), ..server };
-    let servers = servers(quorums(2, &[0b11], &[0b01, 0b10]), 2).into_iter().map(forgetting).collect();
-    safe(servers, &[&[Write(1), Write(2)], &[Write(3)]])
+    let servers = each(servers(decided_by_either(), 2), |server| server.compacting(1, 0));
+    settles(safe(servers, &[&[Write(1), Write(2)], &[Write(3)]]))
         .sometimes("a candidate gets a snapshot in parts")
         .processes(|p| p.states().any(|(_, state)| state.leader.is_none() && state.arrival != Default::default()))
 }
 
-/// All timers run, and a server with a smaller id loses its patience sooner.
-fn timely(quorums: Configuration) -> System<Server, Atomic> {
-    let unit = Duration::from_millis(10);
-    let servers = servers(quorums, 0).into_iter().zip(2..).map(|(server, patience)| Server {
-        paxos: server.paxos.heartbeat_interval(unit).election_timeout(patience * unit..patience * unit),
-        timers: &[Timer::Election, Timer::Heartbeat],
-        ..server
-    });
-    guarantees(servers.collect(), &[&[], &[], &[Write(1)]])
-        .timing(Timing::Synchronous { unit })
-        .crash_stop(Faults::at_most(1).among([0]))
-        .eventually("the command is answered")
-        .history(|seen| !seen.writes.is_empty() && seen.judge.is_idle())
+fn one_server() -> System<Server, Atomic> {
+    let servers = each(servers(majorities(1), 1), |server| Server { campaigns_once: true, ..server.compacting(2, 1) });
+    let system = guarantees(servers, &[&[Write(1), Write(2), Write(3), Read]]);
+    settles(system.network(any_network()).crash_recovery(1).fair_recovery())
 }
 
-/// Two timely servers, each of which is a write quorum. Each message has one command, and one is in flight at a time.
-/// Each server waits this many heartbeats for a leader.
-fn limited(patience: [u32; 2], compaction: Option<Compaction>, scripts: Scripts) -> System<Server, Atomic> {
-    let unit = Duration::from_millis(10);
-    let servers = servers(quorums(2, &[0b11], &[0b01, 0b10]), 0).into_iter().zip(patience).map(|(server, patience)| {
-        let timeout = 2 * unit * patience;
-        let paxos = server.paxos.heartbeat_interval(2 * unit).election_timeout(timeout..timeout);
-        let paxos = compaction.into_iter().fold(paxos.batch_bytes(40).flight_bytes(1), MultiPaxos::snapshots);
-        Server { paxos, timers: &[Timer::Election, Timer::Heartbeat], ..server }
-    });
-    guarantees(servers.collect(), scripts)
-        .timing(Timing::Synchronous { unit })
-        .eventually("both servers apply the command")
-        .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 1))
+fn pipelined() -> System<Server, Atomic> {
+    let servers = servers(quorums(3, &[0b001, 0b010, 0b100], &[0b111]), 1);
+    settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read]]))
 }
 
-fn probed(compaction: Option<Compaction>) -> System<Server, Atomic> {
-    let system = limited([3, 5], compaction, &[&[], &[Write(1)]]).omission(Faults::at_most(2).among([1]));
-    system.sometimes("a probe shows a loss").messages(move |messages| {
-        messages.iter().any(|sent| match sent.message.body {
-            Body::Gap(_) => compaction.is_none(),
-            Body::Confirmed(_) => compaction.is_some(),
-            _ => false,
+fn full_window() -> System<Server, Atomic> {
+    let servers = each(servers(majorities(2), 1), |server| Server { paxos: server.paxos.window(1), ..server });
+    settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read, Read]]))
+        .without_property("nothing is refused")
+        .always("no more requests are pending than the window allows")
+        .processes(|p| p.states().all(|(_, state)| state.proposals.len().max(state.reads.len()) <= 1))
+        .sometimes("a request is refused")
+        .history(|seen| seen.refused)
+        .sometimes("the window is full")
+        .processes(|p| p.states().any(|(_, state)| (state.proposals.len(), state.reads.len()) == (1, 1)))
+}
+
+fn held_back(change: fn(Server) -> Server) -> System<Server, Atomic> {
+    let write = |_, value| Request::ProposeAll { number: 1, commands: vec![Some(8), Some(9), Some(value)] };
+    let servers = servers(decided_by_either(), 1);
+    let servers = each(servers, |server| change(Server { write, preceding: 2, ..server.oversized() }));
+    settles(safe(servers, &[&[], &[Write(1), Read]]))
+        .always("the commands of a request are applied in order")
+        .processes(|p| p.states().all(|(_, state)| [8, 9, 1].starts_with(&state.machine.0)))
+}
+
+fn overlaps() -> System<Server, Atomic> {
+    let mut servers = servers(majorities(2), 1);
+    (servers[0].timers, servers[1].timers) = (&[Timer::Election, Timer::Heartbeat], &[Timer::Heartbeat]);
+    overlapping(servers, &[&[], &[Write(1), Write(2)]])
+        .network(Network::unordered())
+        .sometimes("a follower has some of the entries of a message")
+        .everything(|view| {
+            view.messages.iter().any(|sent| match (&sent.message.body, view.processes.get(sent.to).state()) {
+                (Body::Accept { after: 0, entries, .. }, Some(to)) => (to.acceptor.reached(), entries.len()) == (1, 2),
+                _ => false,
+            })
         })
-    })
 }
 
-/// The second server misses the command and the heartbeats after it, and then the answer to its fetch.
-fn lost_fetch() -> System<Server, Atomic> {
-    limited([3, 3], None, ONE)
-        .omission(Faults::at_most(4).among([1]))
-        .sometimes("a fetch is repeated")
-        .processes(|p| p.states().any(|(_, state)| state.arrival != Default::default()))
+fn two_reads() -> System<Server, Atomic> {
+    let mut servers = servers(decided_by_the_second(), 2);
+    servers[0].timers = &[Timer::Election, Timer::Heartbeat];
+    impatient(impatient(settles(safe(servers, &[])), 0, &[Read, Read]), 1, &[Write(1)])
+}
+
+fn restarted_reader() -> System<Server, Atomic> {
+    let servers = each(servers(decided_by_either(), 1), |server| server.compacting(1, 0));
+    let system = safe(servers, &[&[Write(1)], &[Read, Read]]);
+    system.network(any_network()).crash_recovery(Faults::at_most(1).among([1]))
+}
+
+fn restarted_writer() -> System<Server, Atomic> {
+    let servers = each(servers(decided_by_either(), 1), |server| server.compacting(1, 0));
+    safe(servers, &[&[], &[Write(1), Write(2)]]).network(any_network()).crash_recovery(Faults::at_most(1).among([1]))
+}
+
+/// The value 0 opens a session. Any other is the first command of the session that slot 1 opens.
+fn sessions() -> System<Server, Atomic> {
+    let write = |number, value| match value {
+        0 => Request::Open { number },
+        _ => Request::ProposeOnce { number, session: 1, serial: 1, command: Some(value) },
+    };
+    let servers = each(servers(decided_by_either(), 1), |server| Server { write, ..server.compacting(2, 0) });
+    safe(servers, &[&[Write(0), Write(1)], &[Write(1)]])
+        .network(any_network())
+        .crash_recovery(1)
+        .without_property("nothing is refused")
+        .sometimes("the retried command is decided twice and applied once")
+        .everything(|view| {
+            let mut states = view.processes.states();
+            !view.history.refused && states.all(|(_, state)| state.decided() == 3 && state.machine.0 == [1])
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::register::runs::long;
+    use synod::runtime::simulation::Simulation;
+    use synod::system::Limit;
+
+    /// The invariants also hold with more servers, ballots and faults than a search can cover.
+    #[test]
+    fn five_servers_with_all_faults_keep_the_invariants() {
+        let servers = each(servers(majorities(5), 5), |server| Server {
+            timers: &[Timer::Election, Timer::Heartbeat],
+            ..server.one_by_one().compacting(3, 1)
+        });
+        let system = long(guarantees(servers, &[]), 3, 6)
+            .network(Network::unordered().loss(Limit::Unlimited).duplication(8))
+            .crash_recovery(3)
+            .sometimes("five commands are applied in a third ballot")
+            .processes(|p| p.states().any(|(_, state)| state.decided() >= 5 && state.acceptor.promised() >= 15));
+        let summary = Simulation::new(system).expect("the system can be simulated").search(1, 30_000);
+        let summary = summary.unwrap_or_else(|failure| panic!("{failure}"));
+        assert!(summary.reached.contains(&"five commands are applied in a third ballot"), "{summary:?}");
+    }
 }

@@ -61,6 +61,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
     }
 
     pub(super) fn on_may_read(&mut self, turn: Turn, slot: u64) {
+        // Without this: mutant read_index_of_earlier_incarnation.
         if turn == self.turn(turn.serial) {
             self.state.reads.confirm(turn.serial, slot);
             self.answer_reads();

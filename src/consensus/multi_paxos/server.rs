@@ -72,6 +72,7 @@ impl<M: StateMachine, Q: Quorums> Server<'_, M, Q> {
                 self.probe_source();
             }
             Role::Leader(leader) => {
+                // Without this: mutant confirmation_not_repeated.
                 if let Some(round) = leader.rounds.current() {
                     self.send_to_others(&Body::Confirm(round));
                 }

@@ -1,10 +1,12 @@
 //! Runs that are too long for a search: servers with all features and all faults, at random, and then in peace.
 
+mod flow_control;
+
 use super::*;
 use crate::by_hand::{Cluster, Process};
 use crate::consensus::replicated_log::Refusal;
 use crate::patch::Patch;
-use crate::quorum::ReadWrite;
+use crate::quorum::{Configuration, ProcessSet, ReadWrite};
 use crate::random::Random;
 use crate::step::{Change, Effects, Input, InputOf};
 use std::collections::{BTreeMap, BTreeSet};
@@ -280,6 +282,38 @@ fn requests_beyond_the_window_and_transfers_are_refused() {
 }
 
 #[test]
+fn a_new_leader_does_not_ask_for_votes_on_slots_that_a_promise_reports_as_decided() {
+    let mut cluster = Checked::new(paxos(3, 2));
+    cluster.settle(0, ELECTION, &[]);
+    cluster.settle(0, propose(1), &[]);
+    cluster.step(1, ELECTION);
+    assert_eq!(cluster.net.processes[1].state.decided(), 0);
+    let votes = cluster.net.processes[0].state.acceptor.votes.clone();
+    cluster.receive(0, 1, Message { ballot: 7, body: Body::Promise(votes.into()) });
+    let (_, _, fetch) = cluster.net.in_flight.pop_back().unwrap();
+    cluster.receive(1, 0, fetch);
+    let (_, _, fetched) = cluster.net.in_flight.pop_back().unwrap();
+    cluster.receive(0, 1, fetched);
+    let (_, _, accept) = cluster.net.in_flight.pop_back().unwrap();
+    assert_eq!(accept.body, Body::Accept { after: 1, entries: Default::default(), decided: 1 });
+}
+
+#[test]
+fn a_vote_that_completes_two_write_quorums_decides_as_much_as_the_better_one() {
+    let sets = |bits: &[u64]| Vec::from_iter(bits.iter().copied().map(ProcessSet::from_bits));
+    let quorums = Configuration::new(3, sets(&[0b010]), sets(&[0b011, 0b110])).unwrap();
+    let mut leader = Process::new(MultiPaxos::new(quorums, Journal::default()), 0, 3);
+    leader.step(Input::Timeout(Timer::Election));
+    leader.receive(1, Message { ballot: 3, body: Body::Promise(Box::default()) });
+    leader.step(Input::Request(Request::ProposeAll { number: 1, commands: vec![1, 2] }));
+    let decided = [(2, 1), (1, 2)].map(|(voter, slot)| {
+        leader.receive(voter, Message { ballot: 3, body: Body::Accepted(slot) });
+        leader.state.decided()
+    });
+    assert_eq!(decided, [0, 2]);
+}
+
+#[test]
 fn votes_are_written_and_read_in_their_order() {
     let written = (1, [(9, 2), (8, 3), (7, 4)].map(|(ballot, last)| Span { ballot, last }).to_vec());
     assert_eq!(<(u64, Vec<Span>)>::from(Votes::from(written.clone())), written);
@@ -288,175 +322,10 @@ fn votes_are_written_and_read_in_their_order() {
 #[test]
 fn a_candidate_gets_no_more_slots_than_it_fetches() {
     use crate::consensus::replicated_log::{Entry, Payload};
-    let paxos = MultiPaxos::new(crate::quorum::Majority::new(2), crate::service::key_value::KeyValue::default());
+    let paxos = MultiPaxos::new(crate::quorum::Majority::new(2), Journal::default());
     let (mut server, entries) =
         (Process::new(paxos, 1, 2), |count| vec![Entry { term: 1, payload: Payload::Nothing }; count].into());
     server.receive(0, Message { ballot: 2, body: Body::Accept { after: 0, entries: entries(4), decided: 0 } });
     let sent = server.receive(0, Message { ballot: 4, body: Body::Fetch { after: 1, last: 3 } }).sent;
     assert_eq!(sent[0].1.body, Body::Fetched(1, entries(2)));
-}
-
-/// Flow control, message by message.
-mod flow_control {
-    use super::*;
-
-    type Sent = Body<u64, PieceOf<Journal>>;
-
-    /// Two commands fill a message, and three messages the window.
-    fn limited() -> Paxos {
-        MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Journal::default()).batch_bytes(80).flight_bytes(240)
-    }
-
-    fn elected(paxos: Paxos) -> Cluster<Paxos> {
-        let mut cluster = Cluster::new(vec![paxos; 3]);
-        cluster.timeout(0, Timer::Election);
-        cluster.settle();
-        cluster
-    }
-
-    fn commands(count: u64) -> Request<u64> {
-        Request::ProposeAll { number: 0, commands: (0..count).collect() }
-    }
-
-    fn commit_without_the_last_server(cluster: &mut Cluster<Paxos>, count: u64) {
-        cluster.request(0, commands(count));
-        cluster.settle_but(|_, to| to == 2);
-    }
-
-    /// Returns what a server sends to another in answer to a message from it.
-    fn answers(cluster: &mut Cluster<Paxos>, at: usize, from: usize, body: Sent) -> Vec<Sent> {
-        let ballot = cluster.processes[at].state.acceptor.promised();
-        let sent = cluster.processes[at].receive(from, Message { ballot, body }).sent;
-        sent.into_iter().filter(|(to, _)| *to == Id::from(from)).map(|(_, message)| message.body).collect()
-    }
-
-    /// Returns the slot before the entries, and their number, of each message with which the leader answers server 2.
-    fn accepts(cluster: &mut Cluster<Paxos>, body: Sent) -> Vec<(u64, usize)> {
-        let accept = |body| match body {
-            Body::Accept { after, entries, .. } => (after, entries.len()),
-            other => panic!("{other:?}"),
-        };
-        answers(cluster, 0, 2, body).into_iter().map(accept).collect()
-    }
-
-    #[test]
-    fn a_follower_that_is_behind_gets_a_probe_and_then_a_window() {
-        let mut cluster = elected(limited());
-        commit_without_the_last_server(&mut cluster, 10);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(0)), [], "an old answer");
-        assert_eq!(accepts(&mut cluster, Body::Gap(0)), [(0, 0)]);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(0)), [(0, 2), (2, 2), (4, 2)]);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(2)), [(6, 2)]);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(6)), [(8, 2)]);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(8)), []);
-    }
-
-    #[test]
-    fn a_small_gap_is_filled_at_once() {
-        let mut cluster = elected(limited().batch_bytes(1 << 20));
-        commit_without_the_last_server(&mut cluster, 3);
-        assert_eq!(accepts(&mut cluster, Body::Gap(0)), [(0, 3)]);
-    }
-
-    #[test]
-    fn nothing_is_sent_behind_forgotten_entries() {
-        let mut cluster = elected(limited().snapshots(Compaction { after: 12, keep: 8, ahead: 0 }));
-        commit_without_the_last_server(&mut cluster, 10);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(2)), [(2, 2), (4, 2), (6, 2)]);
-        commit_without_the_last_server(&mut cluster, 3);
-        assert_eq!(cluster.processes[0].state.acceptor.durable.log.base().index, 4);
-        assert_eq!(accepts(&mut cluster, Body::Accepted(3)), []);
-    }
-
-    #[test]
-    fn a_stalled_transfer_switches_to_the_latest_snapshot() {
-        let mut cluster = elected(limited().snapshots(Compaction { after: 4, keep: 0, ahead: 0 }));
-        commit_without_the_last_server(&mut cluster, 4);
-        assert!(matches!(answers(&mut cluster, 0, 2, Body::Accepted(2))[..], [Body::Part(_)]));
-        commit_without_the_last_server(&mut cluster, 4);
-        (0..200).for_each(|_| cluster.timeout(0, Timer::Heartbeat));
-        assert_eq!(cluster.processes[0].state.transfers[&Id::from(2)].snapshot.header.last.index, 8);
-    }
-
-    #[test]
-    fn a_candidate_repeats_a_fetch_once_when_its_source_answers_a_probe() {
-        let mut cluster = elected(limited());
-        commit_without_the_last_server(&mut cluster, 2);
-        cluster.timeout(2, Timer::Election);
-        let votes = cluster.processes[0].state.acceptor.votes.clone();
-        let fetch = answers(&mut cluster, 2, 0, Body::Promise(votes.into()));
-        assert_eq!(fetch, [Body::Fetch { after: 0, last: 2 }]);
-        cluster.timeout(2, Timer::Heartbeat);
-        let Some((2, 0, Message { body: Body::Confirm(round), .. })) = cluster.in_flight.pop_back() else { panic!() };
-        assert_eq!(answers(&mut cluster, 2, 1, Body::Confirmed(round)), []);
-        assert_eq!(answers(&mut cluster, 2, 0, Body::Confirmed(round)), fetch);
-        assert_eq!(answers(&mut cluster, 2, 0, Body::Confirmed(round)), []);
-    }
-
-    #[test]
-    fn lost_proposals_are_repeated_after_an_election_timeout_while_others_are_applied() {
-        let mut cluster = elected(limited());
-        cluster.request(1, commands(10));
-        assert_eq!(cluster.in_flight.drain(..).count(), 3);
-        // One timeout of five heartbeats, and one for each message in flight.
-        for _ in 0..20 {
-            assert!(cluster.told[1].is_empty());
-            cluster.request(0, commands(1));
-            cluster.timeout(1, Timer::Heartbeat);
-            cluster.settle();
-        }
-        assert_eq!(cluster.told[1].len(), 10);
-    }
-}
-
-/// A machine without state that reports a size, and has a snapshot of many parts.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Large;
-
-impl StateMachine for Large {
-    type Command = ();
-    type Output = ();
-    type Part = ();
-
-    fn apply(&mut self, (): &()) {}
-
-    fn size(&self) -> u64 {
-        40
-    }
-
-    fn snapshot(&self) -> Vec<()> {
-        vec![(); 8]
-    }
-
-    fn restore<'p>(&mut self, _: impl Iterator<Item = &'p ()>) {}
-}
-
-/// A snapshot is due after 20 commands.
-#[test]
-fn a_leader_postpones_compaction_while_a_follower_receives_its_snapshot() {
-    let compaction = Compaction { after: 1, keep: 0, ahead: 0 };
-    let server = MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Large).snapshots(compaction);
-    let mut cluster = Cluster::new(vec![server; 3]);
-    cluster.timeout(0, Timer::Election);
-    let write = |cluster: &mut Cluster<MultiPaxos<Large, ReadWrite>>, numbers: std::ops::Range<u64>| {
-        for number in numbers {
-            cluster.settle_but(|_, to| to == 2);
-            cluster.request(0, Request::Propose { number, command: () });
-        }
-        cluster.settle_but(|_, to| to == 2);
-        cluster.processes[0].state.acceptor.durable.log.base().index
-    };
-    let base = write(&mut cluster, 0..21);
-    assert!(base > 0);
-    for _ in 0..100 {
-        if cluster.processes[0].state.transfers.values().any(|transfer| transfer.number > 0) {
-            break;
-        }
-        if cluster.in_flight.is_empty() {
-            cluster.timeout(0, Timer::Heartbeat);
-        }
-        cluster.deliver(0);
-    }
-    assert_eq!(write(&mut cluster, 21..51), base);
-    assert!(write(&mut cluster, 51..61) > base, "the entries outweigh the machine");
 }
