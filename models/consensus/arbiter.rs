@@ -1,11 +1,12 @@
 //! The systems of [`synod::consensus::arbiter`].
 
 use super::runs::{deciding, terminating, three_proposals, two_proposals};
-use super::{Value, spec, system};
+use super::{Decisions, Value, spec, system, terminating_fairly};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use synod::consensus::Propose;
 use synod::consensus::arbiter::Arbiter;
-use synod::system::{Faults, Network};
+use synod::system::{Faults, Network, Script, System};
 
 /// Returns the registry entry for centralized consensus.
 pub fn algorithm() -> Algorithm {
@@ -27,22 +28,40 @@ const PAIR: u64 = 2 + 4 + 6;
 
 systems! {
     /// two processes propose; the state count is derived by hand
-    pair: verified(PAIR, two_proposals(terminating(group(2))));
+    pair: verified(PAIR, two_proposals(centralized(terminating(group(2)))));
     /// three processes propose
-    three: verified(88, three_proposals(terminating(group(3))));
+    three: verified(88, three_proposals(centralized(terminating(group(3)))));
     /// three processes propose, and any two may crash
-    stops: verified(337, three_proposals(system(group(3)).crash_stop(2)));
+    stops: verified(337, three_proposals(centralized(system(group(3))).crash_stop(2)));
     /// three proposals, with duplication and reordering
-    any_order: verified(183, three_proposals(terminating(group(3))).network(Network::unordered().duplication(1)));
+    any_order: verified(183, three_proposals(centralized(terminating(group(3)))).network(Network::unordered().duplication(1)));
+    /// process 1 proposes twice, process 2 proposes and may crash, and the arbiter never proposes: every correct
+    /// process eventually decides
+    live: verified(518, live());
     /// the arbiter crashes: expects that no process decides
     arbiter_stops: violated(
-        22, "a decision", 2, two_proposals(deciding(system(group(2))).crash_stop(Faults::at_most(1).among([0]))),
+        22, "a decision", 2, two_proposals(deciding(centralized(system(group(2)))).crash_stop(Faults::at_most(1).among([0]))),
     );
 }
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(group, Network::fifo(), 78, "proposals that come late")
+}
+
+/// Adds the invariant behind the cost: processes other than the arbiter do not send to each other.
+fn centralized(system: System<Arbiter<Value>, Decisions>) -> System<Arbiter<Value>, Decisions> {
+    system
+        .always("every message is to or from the arbiter")
+        .messages(|messages| messages.iter().all(|sent| usize::from(sent.from.min(sent.to)) == 0))
+}
+
+fn live() -> System<Arbiter<Value>, Decisions> {
+    terminating_fairly(centralized(system(group(3))))
+        .network(Network::unordered().duplication(1))
+        .crash_stop(Faults::at_most(1).among([2]))
+        .script(1, Script::at_any_time([Propose(1), Propose(2)]))
+        .script(2, Script::at_any_time([Propose(3)]))
 }
 
 fn group(n: usize) -> Vec<Arbiter<Value>> {

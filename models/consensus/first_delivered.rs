@@ -1,16 +1,17 @@
 //! The systems of [`synod::consensus::first_delivered`].
 
 use super::runs::{deciding, terminating, three_proposals, two_proposals};
-use super::{Value, spec, system};
+use super::{Decisions, Value, spec, system, terminating_fairly};
 use crate::Algorithm;
 use crate::broadcast::Broadcasting;
 use crate::conformance::Suite;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::stamped::Stamped;
+use synod::consensus::Propose;
 use synod::consensus::first_delivered::FirstDelivered;
 use synod::stack::Stack;
-use synod::system::{Faults, Network};
+use synod::system::{Faults, Network, Script, System};
 
 /// Returns the registry entry for consensus from total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -32,6 +33,9 @@ systems! {
     stops: verified(386, three_proposals(system(on_sequencer(3)).crash_stop(Faults::at_most(2).among([1, 2]))));
     /// two processes whose messages are ordered by timestamps
     on_stamps: verified(22, two_proposals(terminating(vec![over(Stamped::new(2)); 2])));
+    /// process 1 proposes twice, process 2 proposes and may crash, and the sequencer never proposes: every correct
+    /// process eventually decides
+    live: verified(184, live());
     /// over a broadcast without total order: expects that each process decides its own proposal
     without_order: violated(12, "agreement", 2, two_proposals(system(vec![over(Eager::new(2)); 2])));
     /// the sequencer crashes: expects that no process decides
@@ -43,6 +47,14 @@ systems! {
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
     spec::suite(on_sequencer, Network::fifo(), 78, "the broadcast")
+}
+
+fn live() -> System<Stack<FirstDelivered<Value>, Sequencer<Value>>, Decisions> {
+    terminating_fairly(system(on_sequencer(3)))
+        .network(Network::fifo())
+        .crash_stop(Faults::at_most(1).among([2]))
+        .script(1, Script::at_any_time([Propose(1), Propose(2)]))
+        .script(2, Script::at_any_time([Propose(3)]))
 }
 
 fn over<B: Broadcasting>(broadcast: B) -> Stack<FirstDelivered<Value>, B> {

@@ -1,6 +1,7 @@
 //! Models of consensus. The properties and workloads are those of [`synod_problems::consensus`].
 
 use synod::event::Data;
+use synod::system::System;
 
 pub mod arbiter;
 pub mod ben_or;
@@ -23,6 +24,15 @@ pub fn algorithms() -> Vec<crate::Algorithm> {
         raft::algorithm(),
         ben_or::algorithm(),
     ]
+}
+
+/// Adds termination as a liveness property, and requires that a decision is reachable.
+pub fn terminating_fairly<A: Deciding>(system: System<A, Decisions>) -> System<A, Decisions> {
+    system
+        .eventually("every correct process decides")
+        .everything(|view| view.processes.states().all(|(id, _)| view.history.by.contains(id)))
+        .sometimes("a decision")
+        .history(|decisions| !decisions.decided.is_empty())
 }
 
 /// A value that has a name in the specifications.
