@@ -1,6 +1,6 @@
 //! A system of Paxos of any size, checked with symmetry reduction and without dead messages.
 
-use super::{ACCEPTORS, Decisions, Paxos, Value, group, properties, proposing};
+use super::{ACCEPTORS, Decisions, Paxos, Value, group, invariants, properties, proposing};
 use crate::live::any_network;
 use synod::consensus::paxos::{Message, Phase, State};
 use synod::quorum::Majority;
@@ -22,7 +22,8 @@ fn cluster([acceptors, ballots, proposers, crashes]: [usize; 4]) -> System<Paxos
     let system = super::super::system(group(acceptors)).network(any_network()).crash_recovery(crashes as u8);
     let values = |proposer: usize| (1..=ballots as Value).skip(proposer).step_by(proposers);
     let system = (0..proposers).fold(system, |system, proposer| proposing(system, proposer, values(proposer)));
-    let system = properties::contention(properties::decisions_are_chosen(system, Majority::new(acceptors)));
+    // The key invariant reads messages, also dead ones.
+    let system = properties::contention(invariants::of_states(system, Majority::new(acceptors)));
     // A restart forgets the decision.
     let is_known = move |state: &State<Value>, sent: &Envelope<Message<Value>>| {
         crashes == 0 && state.decided.is_some() && matches!(sent.message, Message::Decided { .. })

@@ -53,7 +53,7 @@ fn renumber(parts: &mut Parts<Duellist, Decisions>) {
 }
 
 /// Shows each ballot that a state knows of.
-fn each_ballot(parts: &mut Parts<Duellist, Decisions>, show: &mut impl FnMut(&mut Ballot)) {
+pub(super) fn each_ballot(parts: &mut Parts<Duellist, Decisions>, show: &mut impl FnMut(&mut Ballot)) {
     for process in &mut parts.processes {
         let durable = process.storage.as_mut().and_then(|stored| stored.below.as_mut());
         durable.into_iter().for_each(|acceptor| promised_and_voted(Arc::make_mut(acceptor), show));

@@ -3,7 +3,9 @@
 mod cluster;
 mod duel;
 mod interchangeable;
+mod invariants;
 pub mod properties;
+mod retries;
 pub mod spec;
 
 use self::properties::Synod;
@@ -13,7 +15,7 @@ use crate::{Algorithm, live};
 use synod::consensus::Propose;
 use synod::consensus::paxos::Paxos;
 use synod::link::perfect::PerfectLinks;
-use synod::quorum::{Grid, Majority, ReadWrite};
+use synod::quorum::{Grid, Majority, Quorums, ReadWrite};
 use synod::stack::{self, Linked};
 use synod::system::{Faults, Network, Parameter, Script, System};
 
@@ -69,6 +71,12 @@ systems! {
     leader_eventually: resizable(255, [ACCEPTORS], |[n]| leader_eventually(group(n)));
     /// liveness with two proposers of one ballot each, on perfect links: every process eventually decides
     rivals_eventually: resizable(50_645, [ACCEPTORS], |[n]| rivals_eventually(group(n)));
+    /// two processes, three ballots and two restarts, with every network fault
+    restarts: verified(12_302, restarts());
+    /// two timely proposers retry with different timeouts, and two messages are lost: both eventually decide
+    retries: verified(1_866, retries::after_losses());
+    /// a proposer retries without limit, with unlimited loss and two restarts: a decision always remains possible
+    retries_after_restarts: verified(2_095, retries::after_restarts());
     /// two proposers keep retrying on perfect links: expects a livelock (dueling proposers)
     duel: violated(3_025, "a decision eventually", 15, duel::duel());
     /// dueling proposers, limited to one ballot
@@ -107,6 +115,17 @@ pub fn read_all_write_one() -> ReadWrite {
     ReadWrite::read_all_write_one(3).expect("three processes")
 }
 
+/// Creates a system with all invariants.
+fn checked<A: Synod>(actors: Vec<A>, quorums: impl Quorums) -> System<A, Decisions> {
+    invariants::of_states(properties::key_invariant(super::system(actors), quorums.clone()), quorums)
+}
+
+/// Like [`checked`], with majority quorums.
+fn majorities<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
+    let quorums = Majority::new(actors.len());
+    checked(actors, quorums)
+}
+
 /// The process proposes these values, in this order, each at any time.
 fn proposing<A: Synod>(
     system: System<A, Decisions>,
@@ -118,11 +137,9 @@ fn proposing<A: Synod>(
 
 /// Proposers compete while two crashes befall whom they like and the network does what it likes.
 fn contested<A: Synod>(actors: Vec<A>, proposals: &[(usize, &[Value])]) -> System<A, Decisions> {
-    let closed = super::system(actors).network(any_network()).crash_recovery(2);
+    let closed = majorities(actors).network(any_network()).crash_recovery(2);
     let system =
         proposals.iter().fold(closed, |system, (process, values)| proposing(system, *process, values.iter().copied()));
-    let quorums = Majority::new(system.process_count());
-    let system = properties::key_invariant(system, quorums);
     properties::crash_between_phases(properties::recoveries(properties::contention(system)))
 }
 
@@ -139,18 +156,16 @@ pub fn three_ballots<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 /// A proposer cannot vote for its own first ballot because of its promise to the other proposer, and starts a second
 /// ballot.
 pub fn late_votes<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    let system = super::system(actors).network(any_network());
+    let system = majorities(actors).network(any_network());
     let system = proposing(proposing(system, 0, [1, 3]), 1, [2]);
-    let quorums = Majority::new(system.process_count());
-    properties::contention(properties::decisions_are_chosen(system, quorums))
+    properties::contention(system)
 }
 
 /// Two proposers, with two ballots each. A ballot that succeeds prematurely can be contradicted only by a later one.
 pub fn four_ballots<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    let system = super::system(actors).network(any_network());
+    let system = majorities(actors).network(any_network());
     let system = proposing(proposing(system, 0, [1, 3]), 1, [2, 4]);
-    let quorums = Majority::new(system.process_count());
-    properties::contention(properties::key_invariant(system, quorums))
+    properties::contention(system)
 }
 
 fn three_proposers<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
@@ -159,18 +174,16 @@ fn three_proposers<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 
 /// Grid quorums, with the proposers in opposite corners: the row of one and the column of the other share one process.
 pub fn grid<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    let system = super::system(actors).network(any_network()).crash_stop(1);
+    let system = checked(actors, two_by_two()).network(any_network()).crash_stop(1);
     let system = proposing(proposing(system, 0, [1]), 3, [2]);
-    let system = properties::key_invariant(system, two_by_two());
     properties::stops(properties::contention(system))
 }
 
 /// Read-all, write-one quorums. A proposer needs promises from all processes before its ballot has a value, so there
 /// are never votes for different values.
 pub fn thresholds<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    let system = super::system(actors).network(any_network()).crash_recovery(1);
+    let system = checked(actors, read_all_write_one()).network(any_network()).crash_recovery(1);
     let system = proposing(proposing(system, 0, [1]), 1, [2]);
-    let system = properties::key_invariant(system, read_all_write_one());
     properties::recoveries(properties::takeover(system))
 }
 
@@ -184,15 +197,21 @@ pub fn thresholds<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 ///   request and in it: 11. But three of them are one: when both requests are answered, and the second ballot has
 ///   taken over the vote of the first, nothing tells any more when the crash was: 9.
 fn one_process() -> System<Paxos<Value, Majority>, Decisions> {
-    let system = super::system(vec![Paxos::new(Majority::new(1))]);
+    let system = majorities(group(1));
     let system = proposing(system.network(any_network()).crash_recovery(1), 0, [1, 2]);
     properties::recoveries(properties::decides(system))
+}
+
+/// With two processes, a search can afford a third ballot together with restarts.
+fn restarts() -> System<Paxos<Value, Majority>, Decisions> {
+    let system = majorities(two()).network(any_network()).crash_recovery(2);
+    properties::recoveries(properties::takeover(proposing(proposing(system, 0, [1, 3]), 1, [2])))
 }
 
 /// One loss and one duplication, as steps.
 fn lossy<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let network = Network::unordered().loss(1).duplication(1);
-    let system = super::system(actors).network(network);
+    let system = majorities(actors).network(network);
     let system = proposing(proposing(system, 0, [1]), 1, [2]);
     properties::network_faults(properties::contention(system))
 }
@@ -200,7 +219,7 @@ fn lossy<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 /// The leader is cut off from both others for a while, and decides after the heal.
 fn partition<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let network = Network::unordered().partition([0], [1, 2]);
-    let system = proposing(super::system(actors).network(network), 0, [1]);
+    let system = proposing(majorities(actors).network(network), 0, [1]);
     properties::cuts(properties::everyone_decides(system))
 }
 
@@ -213,12 +232,15 @@ pub fn leader<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 pub fn led<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
     let (processes, minority) = (actors.len(), (actors.len() - 1) / 2);
     let stops = Faults::at_most(minority as u8).among(1..processes);
-    proposing(super::system(actors).crash_stop(stops), 0, [1])
+    proposing(majorities(actors).crash_stop(stops), 0, [1])
 }
 
 /// Termination again: of finitely many ballots one is the largest, and nobody supersedes it.
+///
+/// The benchmarks compare this system with other checkers, so it leaves the invariants of the internal state to
+/// [`late_votes`], which has the same ballots.
 fn rivals<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    let system = proposing(proposing(super::system(actors), 0, [1, 3]), 1, [2]);
+    let system = proposing(proposing(invariants::durable(super::system(actors)), 0, [1, 3]), 1, [2]);
     properties::contention(properties::finally_everyone_decides(system))
 }
 
@@ -229,7 +251,7 @@ fn leader_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 
 /// The same of two proposers, whose ballots run out: the one with the largest is the leader from then on.
 fn rivals_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
-    let system = proposing(proposing(super::system(actors), 0, [1]), 1, [2]);
+    let system = proposing(proposing(majorities(actors), 0, [1]), 1, [2]);
     properties::everyone_decides_eventually(properties::contention(properties::finally_everyone_decides(system)))
 }
 
@@ -237,7 +259,7 @@ fn rivals_eventually<A: Synod>(actors: Vec<A>) -> System<A, Decisions> {
 /// each a message is lost, or comes after the other's next ballot. (What is sent once may be lost on fair links. On
 /// perfect ones a duel of finitely many ballots ends: nobody supersedes the largest.)
 fn spent<A: Synod>(actors: Vec<A>, ones: &[Value], others: &[Value]) -> System<A, Decisions> {
-    let system = super::system(actors).network(Network::unordered().fair_loss());
+    let system = majorities(actors).network(Network::unordered().fair_loss());
     let system = proposing(proposing(system, 0, ones.iter().copied()), 1, others.iter().copied());
     properties::a_decision_eventually(properties::decides(system))
 }
@@ -251,6 +273,6 @@ fn lost_for_ever() -> System<Linked<Paxos<Value, Majority>>, Decisions> {
 
 /// No termination without a leader: nobody takes over when the only proposer stops, not even to pass on a decision.
 fn leader_stops() -> System<Paxos<Value, Majority>, Decisions> {
-    let system = super::system(three()).crash_stop(Faults::at_most(1).among([0]));
+    let system = majorities(three()).crash_stop(Faults::at_most(1).among([0]));
     properties::decision_reaches_everyone(proposing(system, 0, [1]))
 }

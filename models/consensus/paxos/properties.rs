@@ -6,7 +6,7 @@ use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, State, Vo
 use synod::consensus::{Decide, Propose};
 use synod::event::Module;
 use synod::quorum::{ProcessSet, Quorums};
-use synod::system::{Processes, System, View, history, processes};
+use synod::system::{Processes, System, View};
 
 /// Single-decree Paxos (the Synod protocol), with any quorum system.
 pub trait Synod:
@@ -22,25 +22,10 @@ impl<Q: Quorums> Synod for Paxos<Value, Q> {}
 /// A ballot is dead if every member of some read quorum has abstained from it, that is, promised a larger ballot
 /// without voting for it. Votes are read from the messages, which unlimited duplication retains forever, and from each
 /// acceptor's last vote. Only one vote leaves no trace: a proposer's vote for its own ballot, once it has voted for a
-/// larger one. That ballot may wrongly count as dead, so this invariant is slightly weaker than the source's.
+/// larger one. That ballot may wrongly count as dead, so this invariant is slightly weaker than the source's. It is
+/// weaker still on a network that does not retain messages.
 pub fn key_invariant<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums: Q) -> System<A, Decisions> {
-    // It compares ballots, and each has a proposal.
-    let several = history(|d: &Decisions| d.proposed.len() >= 2);
-    system.always("key invariant").given(several).everything(move |view| holds_key_invariant(view, &quorums))
-}
-
-/// Adds the invariant that a decided value has been chosen: the last votes of a write quorum are for it. This stays
-/// true because later ballots have the same value.
-pub fn decisions_are_chosen<A: Synod, Q: Quorums>(system: System<A, Decisions>, quorums: Q) -> System<A, Decisions> {
-    let decided = |p: Processes<'_, A>| p.states().filter_map(|(_, state)| state.decided).collect::<Vec<_>>();
-    let claim = system.always("what is decided is chosen").given(processes(move |p| !decided(p).is_empty()));
-    claim.processes(move |p| {
-        decided(p).into_iter().all(|value| {
-            let is_for_it = |storage: &Acceptor<Value>| storage.vote.as_ref().is_some_and(|vote| vote.value == value);
-            let voters = p.stored().filter(|(_, storage)| is_for_it(storage)).map(|(id, _)| id);
-            quorums.is_write_quorum(voters.collect())
-        })
-    })
+    system.always("key invariant").everything(move |view| holds_key_invariant(view, &quorums))
 }
 
 /// What a state tells about ballots.
@@ -62,6 +47,8 @@ fn holds_key_invariant<A: Synod>(view: View<'_, A, Decisions>, quorums: &impl Qu
             Some(_) if *smaller == ballot => false,
             // Another entry tells its value.
             None if ballots.values.iter().any(|(b, v)| b == smaller && v.is_some()) => true,
+            // It has a value, which was in messages that are gone.
+            None if ballots.votes.iter().any(|(_, b)| b == smaller) => true,
             _ => *smaller >= ballot || is_dead(*smaller, &ballots, quorums),
         })
     })
