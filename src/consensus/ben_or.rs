@@ -21,9 +21,8 @@
 //! **Deviations.** A process that decides announces its decision and stops voting. An application's second proposal is
 //! ignored.
 //!
-//! **Checked by** systems of two and three processes over a few rounds, with crashes, including the exact probability
-//! of a decision; conformance of their requests and indications to `tla/consensus/Consensus.tla`; and mutation testing.
-//! `docs/runs/ben_or.md` shows what it does not guarantee.
+//! **Checked by** systems of one to five processes over a few rounds, with crashes, including the exact probability of
+//! a decision; conformance to `tla/consensus/BenOr.tla`; and mutation testing. `docs/runs/ben_or.md` shows what it does not guarantee.
 
 #![doc(alias("randomized consensus"))]
 

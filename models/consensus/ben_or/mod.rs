@@ -1,8 +1,11 @@
 //! The systems of [`synod::consensus::ben_or`].
 
-use super::{Decisions, Value, spec, system};
+mod invariants;
+pub mod spec;
+
+use super::{Decisions, Value, terminating_fairly};
 use crate::Algorithm;
-use crate::conformance::Suite;
+use invariants::system;
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use synod::consensus::ben_or::{BenOr, Message, State};
@@ -16,10 +19,10 @@ pub fn algorithm() -> Algorithm {
         name: "ben_or",
         family: "consensus",
         summary: "Ben-Or's randomized binary consensus, without a leader or timeouts",
-        spec: "Consensus.tla",
+        spec: "BenOr.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
-        conformance: suite,
+        conformance: spec::suite,
     }
 }
 
@@ -38,14 +41,14 @@ systems! {
         terminating(proposing(system(group(2, 1)), &[1, 1])
             .replace_script(0, Script::at_any_time([Propose(1), Propose(2)]))),
     );
+    /// a single process decides its own proposal
+    one_process: verified(2, terminating(proposing(system(group(1, 1)), &[2])));
+    /// two of three processes propose the same value: every process eventually decides, also the third
+    live: verified(2_077, live());
+    /// five processes and one round, in which each hears only from the next two: a majority has more than two votes
+    five: verified(19_027, five());
     /// unbounded rounds: expects that the coins may differ forever
     unlucky: violated(83, "a decision eventually", 12, unlucky());
-}
-
-/// Returns the checks of conformance to the TLA+ specification.
-pub fn suite() -> Suite {
-    let held = |n, rounds, values| spec::conformance(proposing(System::new(group(n, rounds)), values).crash_stop(1));
-    Suite::of(held(2, 2, &[1, 2]).taking(44), held(3, 4, &[1, 2, 2]))
 }
 
 /// A process whose bits are the values 1 and 2, and whose votes and coins never come from some phase on. Its runs are
@@ -54,10 +57,12 @@ pub fn suite() -> Suite {
 struct Until {
     process: BenOr,
     phases: u64,
+    /// Whether the messages from the first process to the second ever arrive.
+    is_linked: fn(usize, usize) -> bool,
 }
 
 fn group(n: usize, rounds: u64) -> Vec<Until> {
-    vec![Until { process: BenOr::new(n), phases: rounds.saturating_mul(2) }; n]
+    vec![Until { process: BenOr::new(n), phases: rounds.saturating_mul(2), is_linked: |_, _| true }; n]
 }
 
 impl Actor for Until {
@@ -70,7 +75,7 @@ impl Actor for Until {
     fn on_start(&self, id: Id, storage: &Option<()>, out: &mut Out<Self>) -> Self::State {
         let mut commands = Out::new();
         let state = self.process.on_start(id, storage, &mut commands);
-        self.pass_on(&state, commands, out);
+        self.pass_on(id, &state, commands, out);
         state
     }
 
@@ -82,22 +87,23 @@ impl Actor for Until {
         };
         let mut commands = Out::new();
         self.process.on_msg(id, state, from, event, &mut commands);
-        self.pass_on(state, commands, out);
+        self.pass_on(id, state, commands, out);
     }
 
     fn on_random(&self, id: Id, state: &mut Cow<Self::State>, coin: &bool, out: &mut Out<Self>) {
         let mut commands = Out::new();
         self.process.on_random(id, state, coin, &mut commands);
-        self.pass_on(state, commands, out);
+        self.pass_on(id, state, commands, out);
     }
 }
 
 impl Until {
-    fn pass_on(&self, state: &Option<State>, commands: Out<BenOr>, out: &mut Out<Self>) {
+    fn pass_on(&self, id: Id, state: &Option<State>, commands: Out<BenOr>, out: &mut Out<Self>) {
         let is_over = state.as_ref().is_some_and(|state| state.phase >= self.phases);
         for command in commands {
             match command {
                 Command::Send(_, Event::Wire(Message::Vote(phase, _))) if phase >= self.phases => {}
+                Command::Send(to, Event::Wire(_)) if to != id && !(self.is_linked)(id.into(), to.into()) => {}
                 Command::ChooseRandom(..) if is_over => {}
                 Command::Send(to, Event::Wire(message)) => out.wire(to, message),
                 Command::Send(to, Event::Indication(Decide(bit))) => out.indicate(to, Decide(1 + Value::from(bit))),
@@ -129,6 +135,21 @@ fn likely(system: System<Until, Decisions>, probability: (u64, u64)) -> System<U
         .history(move |decisions| decisions.by.len() == processes)
         .sometimes("the first proposal wins")
         .history(|decisions| decisions.decided.contains(&1))
+}
+
+fn live() -> System<Until, Decisions> {
+    terminating_fairly(proposing(system(group(3, 1)), &[1, 1]))
+}
+
+/// Depending on the fourth proposal, one process or two get equal reports.
+fn five() -> System<Until, Decisions> {
+    let is_linked = |from, to| [1, 2].contains(&((5 + from - to) % 5));
+    let ring = group(5, 1).into_iter().map(|process| Until { is_linked, ..process });
+    proposing(system(ring.collect()), &[1, 1, 1, 1, 2])
+        .replace_script(3, Script::choosing([[Propose(1), Propose(2)]]))
+        .network(Network::fifo())
+        .sometimes("a process adopts a value")
+        .processes(|p| p.states().flat_map(|(_, state)| state).any(|state| state.phase == 2 && state.own.is_some()))
 }
 
 fn unlucky() -> System<Until, Decisions> {
