@@ -87,6 +87,12 @@ systems! {
     restarted_reader: verified(3_760, restarted_reader());
     /// a follower writes before and after a restart, and may learn the result from a snapshot
     restarted_writer: verified(4_530, restarted_writer());
+    /// a leader restarts, and promises and votes for its first ballot arrive during its second
+    late_votes: verified(261, leading_twice(majorities(2), ONE));
+    /// as `late_votes`, but with a read before and after the restart, and a read quorum of one server
+    late_confirmations: verified(812, leading_twice(quorums(2, &[0b01, 0b10], &[0b11]), &[&[Read, Read]]));
+    /// a leader needs the promises of all three servers, and a command only its own vote
+    large_reads: verified(747, settles(safe(servers(quorums(3, &[0b111], &[0b001, 0b010, 0b100]), 1), READS)));
     /// a client retries a command of its session at the other server, with snapshots and one restart
     sessions: verified(26_067, sessions());
     /// after three ballots, the highest votes for consecutive slots are at different servers; both start a ballot
@@ -236,6 +242,12 @@ fn restarted_reader() -> System<Server, Atomic> {
 fn restarted_writer() -> System<Server, Atomic> {
     let servers = each(servers(decided_by_either(), 1), |server| server.compacting(1, 0));
     safe(servers, &[&[], &[Write(1), Write(2)]]).network(any_network()).crash_recovery(Faults::at_most(1).among([1]))
+}
+
+fn leading_twice(quorums: Configuration, scripts: Scripts) -> System<Server, Atomic> {
+    guarantees(each(servers(quorums, 1), |server| Server { campaigns_once: true, ..server }), scripts)
+        .network(any_network())
+        .crash_recovery(Faults::at_most(1).among([0]))
 }
 
 /// The value 0 opens a session. Any other is the first command of the session that slot 1 opens.

@@ -113,6 +113,15 @@ fn a_candidate_repeats_a_fetch_once_when_its_source_answers_a_probe() {
 }
 
 #[test]
+fn proposals_that_were_held_back_are_forwarded_when_a_snapshot_covers_the_earlier_ones() {
+    let mut cluster = elected(limited().snapshots(Compaction { after: 6, keep: 0, ahead: 0 }));
+    cluster.request(2, commands(7));
+    cluster.settle_but(|_, to| to == 2);
+    let part = answers(&mut cluster, 0, 2, Body::Accepted(2)).remove(0);
+    assert!(matches!(answers(&mut cluster, 2, 0, part)[..], [Body::Propose(first, _), _] if first.serial == 7));
+}
+
+#[test]
 fn lost_proposals_are_repeated_after_an_election_timeout_while_others_are_applied() {
     let mut cluster = elected(limited());
     cluster.request(1, commands(10));
