@@ -94,3 +94,66 @@ const fn at_least(size: usize, processes: usize, answered: ProcessSet) -> bool {
 const fn checked_size(processes: usize) -> Result<usize, QuorumError> {
     if processes == 0 || processes > ProcessSet::LIMIT { Err(QuorumError::Size { processes }) } else { Ok(processes) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Compares a system of `n` processes with its definition, which gets the IDs of the members that have answered.
+    /// One process outside the system may answer too.
+    #[track_caller]
+    fn assert_defined_by(
+        system: impl Quorums,
+        n: usize,
+        read: impl Fn(&[usize]) -> bool,
+        write: impl Fn(&[usize]) -> bool,
+    ) {
+        assert_eq!(system.processes(), n);
+        for answered in (0..2 << n).map(ProcessSet::from_bits) {
+            let members = Vec::from_iter(answered.iter().map(usize::from).filter(|id| *id < n));
+            let actual = (system.is_read_quorum(answered), system.is_write_quorum(answered));
+            assert_eq!(actual, (read(&members), write(&members)), "{answered:?} in {system:?}");
+        }
+    }
+
+    #[test]
+    fn a_majority_is_more_than_half() {
+        for n in 1..=6 {
+            let is_quorum = |members: &[usize]| 2 * members.len() > n;
+            assert_defined_by(Majority::new(n), n, is_quorum, is_quorum);
+        }
+    }
+
+    #[test]
+    fn any_processes_count_towards_a_threshold() {
+        for (n, read, write) in [(5, 2, 4), (5, 4, 2), (4, 3, 3)] {
+            let system = ReadWrite::new(n, read, write).unwrap();
+            assert_defined_by(system, n, |members| members.len() >= read, |members| members.len() >= write);
+        }
+    }
+
+    #[test]
+    fn byzantine_quorums_share_a_correct_process_and_masking_quorums_outvote_the_faulty() {
+        for (n, faulty) in [(1, 0), (4, 0), (5, 1), (6, 1), (9, 2)] {
+            // Two sets of k processes share at least 2k - n.
+            let shares_more_than = |count: usize| move |members: &[usize]| 2 * members.len() > n + count;
+            let (byzantine, masking) = (Byzantine::new(n, faulty).unwrap(), Byzantine::masking(n, faulty).unwrap());
+            assert_eq!([byzantine.faulty(), masking.faulty()], [faulty; 2]);
+            assert_defined_by(byzantine, n, shares_more_than(faulty), shares_more_than(faulty));
+            assert_defined_by(masking, n, shares_more_than(2 * faulty), shares_more_than(2 * faulty));
+        }
+    }
+
+    #[test]
+    fn a_grid_and_a_configuration_need_one_of_their_sets() {
+        let (rows, columns): (&[&[usize]], &[&[usize]]) = (&[&[0, 1, 2], &[3, 4, 5]], &[&[0, 3], &[1, 4], &[2, 5]]);
+        let has_one_of = |sets: &'static [&[usize]]| {
+            move |members: &[usize]| sets.iter().any(|set| set.iter().all(|id| members.contains(id)))
+        };
+        assert_defined_by(Grid::new(2, 3).unwrap(), 6, has_one_of(rows), has_one_of(columns));
+        let listed =
+            |sets: &[&[usize]]| Vec::from_iter(sets.iter().map(|set| set.iter().map(|id| (*id).into()).collect()));
+        let configuration = Configuration::new(6, listed(rows), listed(columns)).unwrap();
+        assert_defined_by(configuration, 6, has_one_of(rows), has_one_of(columns));
+    }
+}
