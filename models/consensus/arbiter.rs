@@ -34,13 +34,17 @@ systems! {
     /// three processes propose, and any two may crash
     stops: verified(337, three_proposals(centralized(system(group(3))).crash_stop(2)));
     /// three proposals, with duplication and reordering
-    any_order: verified(183, three_proposals(centralized(terminating(group(3)))).network(Network::unordered().duplication(1)));
+    any_order: verified(
+        183,
+        three_proposals(centralized(terminating(group(3)))).network(Network::unordered().duplication(1)),
+    );
     /// process 1 proposes twice, process 2 proposes and may crash, and the arbiter never proposes: every correct
     /// process eventually decides
     live: verified(518, live());
     /// the arbiter crashes: expects that no process decides
     arbiter_stops: violated(
-        22, "a decision", 2, two_proposals(deciding(centralized(system(group(2)))).crash_stop(Faults::at_most(1).among([0]))),
+        22, "a decision", 2,
+        two_proposals(deciding(centralized(system(group(2)))).crash_stop(Faults::at_most(1).among([0]))),
     );
 }
 

@@ -51,7 +51,8 @@ Init ==
 (* The step of a process, as a function of its state. The outcome has the next state, the messages and the decision. *)
 
 Votes(p, k, vote) ==
-  IF k \in Phase THEN {[type |-> "vote", from |-> p, to |-> q, phase |-> k, vote |-> vote] : q \in Process \ {p}} ELSE {}
+  IF k \notin Phase THEN {}
+  ELSE {[type |-> "vote", from |-> p, to |-> q, phase |-> k, vote |-> vote] : q \in Process \ {p}}
 
 Continue(s, sent) == [state |-> s, sent |-> sent, decided |-> {}]
 
