@@ -6,6 +6,8 @@
 mod target;
 mod transplant;
 
+use std::collections::BTreeSet;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use synod_mutator::{Host, Source, write_if_changed};
@@ -79,6 +81,7 @@ impl Runner {
     /// Copies a module of the project into the directory `to`.
     fn copy(&self, parent: &Path, name: &str, to: &Path, adapt: fn(&str, &Target) -> String) -> Result<(), String> {
         let sources = Source::read_module(&self.project, parent, name)?;
+        remove_others(&to.join(name), &sources.iter().map(|it| to.join(nested(it))).collect());
         sources.iter().try_for_each(|it| write_if_changed(&to.join(nested(it)), &adapt(it.text(), &self.target)))
     }
 
@@ -95,6 +98,17 @@ fn nested(source: &Source) -> PathBuf {
     if name.iter().count() == 1 { name.with_extension("").join("mod.rs") } else { name.to_path_buf() }
 }
 
+/// Removes the copies of files that were moved or deleted: a stale `tests.rs` would conflict with `tests/mod.rs`.
+fn remove_others(directory: &Path, kept: &BTreeSet<PathBuf>) {
+    for path in fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path()) {
+        if path.is_dir() {
+            remove_others(&path, kept);
+        } else if !kept.contains(&path) {
+            let _ = fs::remove_file(path);
+        }
+    }
+}
+
 impl Host for Runner {
     fn directory(&self) -> PathBuf {
         self.directory.clone()
@@ -108,6 +122,7 @@ impl Host for Runner {
         let Target { family, algorithm, mutated, copied } = &self.target;
         let (altered, systems) = (self.altered(), self.directory.join("systems"));
         self.copy(&Path::new("models").join(family), algorithm, &systems, transplant::systems)?;
+        remove_others(&altered.join(&mutated.name), &self.sources.iter().map(|it| self.destination(it)).collect());
         for module in copied.iter().filter(|module| *module != mutated) {
             self.copy(&module.parent, &module.name, &altered, transplant::algorithm)?;
         }
@@ -134,6 +149,15 @@ impl Host for Runner {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn stale_copies_are_removed() {
+        let directory = tempfile::tempdir().unwrap();
+        let files = ["mod.rs", "tests.rs", "tests/mod.rs", "tests/old.rs"].map(|file| directory.path().join(file));
+        files.iter().for_each(|file| write_if_changed(file, "").unwrap());
+        remove_others(directory.path(), &[files[0].clone(), files[2].clone()].into());
+        assert_eq!(files.map(|file| file.exists()), [true, false, true, false]);
+    }
 
     #[test]
     fn whole_algorithms_and_shared_modules_are_mutated() {
