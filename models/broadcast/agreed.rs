@@ -3,15 +3,15 @@
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use crate::Algorithm;
 use crate::conformance::Suite;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use synod::broadcast::agreed::{Agreed, Indication, Order};
 use synod::broadcast::{Broadcast, Deliver};
-use synod::consensus::raft::{Role, StateOf};
+use synod::consensus::raft::{DurableOf, Role, StateOf};
 use synod::event::{Data, Module};
 use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
-use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, Timing};
+use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -41,6 +41,14 @@ systems! {
     forgotten: verified(2_509, recovers(misses(in_line(forgetting(2)))));
     /// one of three processes intermittently loses its incoming messages while the others compact a message away
     away: verified(18_731, away(misses(in_line(forgetting(3)))));
+    /// the follower broadcasts before and after it restarts, on lossy links
+    sender_restarts: verified(7_088, one_term(restarting(in_line(group(2)), 1)));
+    /// liveness: a single process broadcasts before and after it restarts
+    alone: verified(51, alone());
+    /// liveness: the follower broadcasts three times and the leader once; FIFO order holds
+    burst: verified(1_844, runs::burst(in_step(super::fifo_order(in_total_order(group(2)))).network(Network::fifo())));
+    /// as `two_senders`, checking causal order
+    replies: verified(474, happens::replies(two_senders(in_step(invariants(super::ordered_system(group(2)))))));
     /// a process restarts: expects that it delivers a message twice
     again: violated(186, "no duplication", 13, again(super::system(group(2))));
     /// one of two processes crashes, leaving no majority: expects that delivery stops
@@ -101,8 +109,8 @@ fn guarantees<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliv
     super::uniform_agreement_eventually(super::validity_eventually(system))
 }
 
-fn in_total_order<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
-    guarantees(super::totally_ordered_system(actors))
+fn in_total_order<A: Agreeing + Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
+    guarantees(invariants(super::totally_ordered_system(actors)))
 }
 
 /// The first two processes broadcast.
@@ -111,20 +119,31 @@ fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deli
 }
 
 /// Process 1 broadcasts, and process 0 may stop, which leads.
-fn leader_stops<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    let system = in_step(guarantees(system)).crash_stop(Faults::at_most(1).among([0]));
+fn leader_stops<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    let system = in_step(guarantees(invariants(system))).crash_stop(Faults::at_most(1).among([0]));
     happens::everything_arrives(broadcasting(system, 1, [1]), 1)
         .sometimes("the others deliver after the leader has stopped")
         .history(|d| d.crashed.contains(Id::from(0)) && d.by(Id::from(0)).is_empty() && !d.by(Id::from(2)).is_empty())
 }
 
 /// A process that is Raft in all but what its application sees.
-trait Agreeing: Module + Actor<State = StateOf<Order<Payload>>> {}
-impl<A: Module + Actor<State = StateOf<Order<Payload>>>> Agreeing for A {}
+trait Agreeing: Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>> {}
+impl<A: Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>>> Agreeing for A {}
+
+/// Adds the invariants that every system has.
+fn invariants<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
+    system
+        .durable(|state, saved| saved == Some(&state.durable))
+        .always("a committed message is delivered at once")
+        .processes(|p| p.states().all(|(_, state)| state.machine.news.is_empty()))
+}
 
 /// On a network that does what it likes, process 0 leads in the first term, if anybody does; then it is over.
 fn led_once<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
-    let system = system.network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited));
+    one_term(system.network(Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited)))
+}
+
+fn one_term<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
     system.explore_while("process 0 alone stands, and once").processes(|processes| {
         let may_stand = |id, term| id == Id::from(0) && term == 0;
         processes
@@ -134,23 +153,26 @@ fn led_once<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
 }
 
 fn on_any_network<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    happens::everything_arrives(broadcasting(led_once(system), 1, [1, 2]), 2)
+    happens::everything_arrives(broadcasting(led_once(invariants(system)), 1, [1, 2]), 2)
 }
 
 /// The line in which messages were delivered, whoever was first, and how far each process has come since it last
 /// started.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Line {
     messages: BTreeMap<u64, (Id, Payload)>,
     places: Vec<u64>,
     is_broken: bool,
     /// What each was told last that it has missed, since it last started.
     missed: Vec<Option<u64>>,
+    /// The messages that must be delivered: those whose sender has not crashed since it broadcast them.
+    owed: BTreeSet<(Id, Payload)>,
 }
 
 impl Line {
-    fn observe<A: Module<Indication: Into<Indication<Payload>>>>(&mut self, seen: &ObservationOf<A>) {
+    fn observe<I: Clone + Into<Indication<Payload>>>(&mut self, seen: &Observation<Broadcast<Payload>, I>) {
         match seen {
+            Observation::Request { process, request: Broadcast(payload) } => _ = self.owed.insert((*process, *payload)),
             Observation::Indication { process, indication } => {
                 let process = usize::from(*process);
                 let place = &mut self.places[process];
@@ -169,9 +191,14 @@ impl Line {
             }
             Observation::Crash { process } => {
                 (self.places[usize::from(*process)], self.missed[usize::from(*process)]) = (0, None);
+                self.owed.retain(|(sender, _)| sender != process);
             }
             _ => {}
         }
+    }
+
+    fn has(&self, message: &(Id, Payload)) -> bool {
+        self.messages.values().any(|delivered| delivered == message)
     }
 }
 
@@ -180,10 +207,17 @@ fn in_line<A: Agreeing + Module<Request = Broadcast<Payload>, Indication: Into<I
     actors: Vec<A>,
 ) -> System<A, Line> {
     let processes = actors.len();
-    let first =
-        Line { messages: BTreeMap::new(), places: vec![0; processes], is_broken: false, missed: vec![None; processes] };
-    System::new(actors)
-        .observing(first, |line: &mut Line, seen| line.observe::<A>(seen))
+    let first = Line { places: vec![0; processes], missed: vec![None; processes], ..Line::default() };
+    invariants(System::new(actors).observing(first, Line::observe))
+        .always("a message has one position")
+        .history(|line| BTreeSet::from_iter(line.messages.values()).len() == line.messages.len())
+        .always("a sender keeps its message until it is delivered")
+        .everything(|view| {
+            view.processes.states().all(|(id, state)| {
+                let undelivered = view.history.owed.iter().filter(|owed| owed.0 == id && !view.history.has(owed));
+                undelivered.count() <= state.proposals.len()
+            })
+        })
         .always("one line")
         .history(|line| !line.is_broken)
         .always("everyone knows its place")
@@ -199,6 +233,21 @@ fn recovers<A: Agreeing + Module<Request = Broadcast<Payload>>>(system: System<A
     led_once(system.script(0, Script::at_any_time([Broadcast(1), Broadcast(2)])))
         .sometimes("who has recovered comes to the end of the line")
         .everything(|view| view.spent.crashes > 0 && view.history.places == [2, 2])
+}
+
+/// A process broadcasts before and after it restarts.
+fn restarting(system: System<Agreed<Payload>, Line>, sender: usize) -> System<Agreed<Payload>, Line> {
+    let system = system.network(Network::fifo().fair_loss().copies(1));
+    let system = system.crash_recovery(Faults::at_most(1).among([sender])).fair_recovery();
+    in_step(system.script(sender, Script::at_any_time([Broadcast(1), Broadcast(2)])))
+        .sometimes("messages of both incarnations are delivered")
+        .history(|line| line.owed.len() == 1 && line.places.iter().all(|place| *place == 2))
+}
+
+fn alone() -> System<Agreed<Payload>, Line> {
+    restarting(in_line(group(1)), 0)
+        .eventually_always("every message of a live sender is eventually delivered")
+        .history(|line| line.owed.iter().all(|owed| line.has(owed)) && line.places == [line.messages.len() as u64])
 }
 
 /// Process 0 broadcasts, and process 1 crashes and recovers.

@@ -41,6 +41,10 @@ systems! {
     duplicating: verified(105, waits(three_messages(duplicating(guarantees(over(BestEffort::new(3), 3))))));
     /// over perfect links, with one lost message and one duplicate; either process may crash
     linked: verified(49_769, waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(45, waits(runs::burst(guarantees(over(BestEffort::new(2), 2)))));
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(21, runs::repeated(over(BestEffort::new(2), 2)));
     /// without the FIFO layer: expects that a message overtakes another
     without: violated(7, "FIFO order", 3, causal::in_order(super::system(vec![BestEffort::new(2); 2])));
     /// expects that a reply overtakes the original message, which only causal order prevents

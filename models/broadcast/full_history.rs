@@ -1,6 +1,8 @@
 //! The systems of [`synod::broadcast::full_history`].
 
-use super::{Broadcasting, Deliveries, Payload, agreement, broadcasting, delivery, happens, ordered_system, validity};
+use super::{
+    Broadcasting, Deliveries, Payload, agreement, broadcasting, delivery, happens, ordered_system, runs, validity,
+};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::broadcast::Message;
@@ -30,7 +32,13 @@ systems! {
     /// as `best_effort`, without crashes and with unlimited loss and duplication: causal order still holds
     any_network: verified(177, three_messages(ordered_system(best_effort(3))).network(any_network()));
     /// three processes over eager broadcast; two broadcast, and any two may crash: agreement is preserved
-    eager: verified(1_284, super::runs::two_senders(agreement(validity(ordered_system(eager(3)))), 2));
+    eager: verified(1_284, runs::two_senders(agreement(validity(ordered_system(eager(3)))), 2));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(127, runs::burst(validity(ordered_system(best_effort(2)))));
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(43, runs::repeated(best_effort(2)));
+    /// each of three processes broadcasts: a history passes on messages that its sender learned from a history
+    three_senders: verified(738, three_senders(validity(ordered_system(best_effort(3)))));
     /// a sender crashes during a best-effort broadcast: expects that only one of the others delivers the message
     sender_stops: violated(
         414, "agreement", 4, three_messages(agreement(ordered_system(best_effort(3)))).crash_stop(1),
@@ -59,4 +67,8 @@ fn any_network() -> Network {
 
 fn three_messages<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     happens::everything_arrives(broadcasting(broadcasting(system, 0, [1, 3]), 1, [2]), 3)
+}
+
+fn three_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    happens::everything_arrives(broadcasting(broadcasting(broadcasting(system, 0, [1]), 1, [2]), 2, [3]), 3)
 }

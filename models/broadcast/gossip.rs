@@ -48,6 +48,10 @@ systems! {
     duplicating: verified(
         8_740, happens::duplications(one_message(group(4, 2)).network(Network::unordered().duplication(1)), 1),
     );
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(936, runs::burst(guarantees(group(2, 1))));
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(105, runs::repeated(group(2, 1)));
     /// no process picks the third one: expects that it never receives the message
     agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
     /// four processes with a fanout of two: expects that a process is missed with a probability above 1/10

@@ -3,16 +3,19 @@
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, fifo_order, happens, in_total_order, runs};
 use crate::Algorithm;
 use crate::conformance::Suite;
+use std::ops::Range;
 use std::time::Duration;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::rounds::{Batch, Message, Rounds};
 use synod::consensus::arbiter::Arbiter;
 use synod::consensus::impatient::Impatient;
 use synod::consensus::paxos::Paxos;
-use synod::event::Data;
+use synod::consensus::{Decide, Propose};
+use synod::event::{Data, Module};
 use synod::quorum::Majority;
-use synod::stack::{Both, Forgetting, Linked, Many, Stack};
-use synod::system::{Faults, Network, System};
+use synod::received::Received;
+use synod::stack::{Both, Either, Forgetting, Instance, Linked, Many, Stack};
+use synod::system::{Faults, Network, System, Timing};
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -31,22 +34,30 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes over `arbiter`; the two that are not the arbiter broadcast, and one of them may crash
-    two_senders: verified(16_206, senders(in_total_order(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
+    two_senders: verified(16_206, senders(guarantees(group(3)), [1, 2]).crash_stop(Faults::at_most(1).among([1])));
     /// one of two processes broadcasts three times: a round may decide several messages
-    batches: verified(422, three_messages(in_total_order(group(2))));
+    batches: verified(422, three_messages(guarantees(group(2))));
     /// as `batches`, on FIFO links, where the underlying broadcast preserves order too
-    fifo: verified(58, three_messages(fifo_order(in_total_order(group(2)))).network(Network::fifo()));
+    fifo: verified(58, three_messages(fifo_order(guarantees(group(2)))).network(Network::fifo()));
     /// as `fifo`, with at most one message per round
     small_batches: verified(58, small_batches());
     /// two processes that report their progress after each round
     forgetting: verified(762, forgetting());
     /// two processes over Paxos; both broadcast, and neither times out
-    on_paxos: verified(115, senders(in_total_order(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
+    on_paxos: verified(115, senders(guarantees(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
+    /// liveness: one of two processes broadcasts three times and the other once; they report after every second round
+    burst: verified(1_097, burst());
+    /// liveness with a consensus that repeats proposals; the two processes report at different periods
+    retries: verified(3_560, retries());
+    /// liveness over Paxos in a synchronous system: both processes broadcast, and a message may be lost
+    lossy_paxos: verified(862, lossy_paxos());
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(769, invariants(runs::repeated(group(2))));
     /// the underlying broadcast reorders: expects that a message is decided before an earlier one from the same sender
-    not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(in_total_order(group(2)))));
+    not_fifo: violated(24, "FIFO order", 3, three_messages(fifo_order(guarantees(group(2)))));
     /// the arbiter crashes, so consensus does not terminate: expects that nothing is delivered
     undecided: violated(
-        42, "validity", 2, senders(in_total_order(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
+        42, "validity", 2, senders(guarantees(group(2)), [0, 1]).crash_stop(Faults::at_most(1).among([0])),
     );
 }
 
@@ -70,8 +81,11 @@ pub type OnPaxos<P> = On<P, Stack<Impatient<Batch<P>>, Paxos<Batch<P>, Majority>
 
 /// Creates one process of a group of `processes`, over Paxos.
 pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
-    let patience = Duration::from_millis(100)..Duration::from_millis(300);
-    let consensus = Stack::new(Impatient::new(patience), Paxos::new(Majority::new(processes)));
+    on_paxos(processes, Duration::from_millis(100)..Duration::from_millis(300))
+}
+
+fn on_paxos<P: Data>(processes: usize, timeout: Range<Duration>) -> OnPaxos<P> {
+    let consensus = Stack::new(Impatient::new(timeout), Paxos::new(Majority::new(processes)));
     Stack::new(Rounds::new(processes), Both::new(Eager::new(processes), Many::new(consensus).forgetting()))
 }
 
@@ -79,6 +93,9 @@ pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
 pub fn over_links<P: Data>(processes: usize) -> Linked<OnPaxos<P>> {
     runs::over_perfect_links(process(processes))
 }
+
+/// The longest delay of a message in a synchronous system.
+const DELAY: Duration = Duration::from_millis(1);
 
 fn group(n: usize) -> Vec<On<Payload, Arbiter<Batch<Payload>>>> {
     on_an_arbiter(Rounds::new(n), n)
@@ -90,13 +107,82 @@ fn on_an_arbiter(layer: Rounds<Payload>, n: usize) -> Vec<On<Payload, Arbiter<Ba
 
 fn small_batches() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
     let actors = on_an_arbiter(Rounds::new(2).batch_bytes(0), 2);
-    three_messages(fifo_order(in_total_order(actors))).network(Network::fifo())
+    three_messages(fifo_order(guarantees(actors)))
+        .network(Network::fifo())
+        .always("a proposal has one message")
+        .messages(|all| all.iter().all(|sent| !matches!(&sent.message, Either::Second(it) if it.what.len() != 1)))
 }
 
 fn forgetting() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
-    senders(in_total_order(on_an_arbiter(Rounds::new(2).period(1), 2)), [0, 1])
-        .finally("every round is forgotten")
-        .processes(|p| p.states().all(|(_, state)| state.below.second.0.awake.is_empty()))
+    collected(senders(guarantees(on_an_arbiter(Rounds::new(2).period(1), 2)), [0, 1]), 1)
+}
+
+fn burst() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
+    collected(runs::burst(guarantees(on_an_arbiter(Rounds::new(2).period(2), 2))), 2).network(Network::fifo())
+}
+
+fn retries() -> System<On<Payload, impl Consensus>, Deliveries> {
+    let consensus = Stack::new(Impatient::new(DELAY..DELAY), Arbiter::new(2));
+    let below = Both::new(Eager::new(2), Many::new(consensus).forgetting());
+    let actors = [1, 2].map(|period| Stack::new(Rounds::new(2).period(period), below.clone()));
+    eventually(senders(guarantees(actors.to_vec()), [0, 1]).network(Network::unordered().copies(1)))
+}
+
+/// The timeouts differ, so that the two proposers do not preempt each other forever.
+fn lossy_paxos() -> System<OnPaxos<Payload>, Deliveries> {
+    let actors = [2, 3].map(|units| on_paxos(2, units * DELAY..units * DELAY));
+    let system = senders(guarantees(actors.to_vec()), [0, 1]).network(Network::fifo().loss(1));
+    eventually(happens::losses(system, 2).timing(Timing::Synchronous { unit: DELAY }))
+}
+
+fn eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    super::everything_arrives_eventually(system, [(0, 1), (1, 1)])
+}
+
+/// A consensus that the layer can run on.
+trait Consensus: Instance + Module<Request = Propose<Batch<Payload>>, Indication = Decide<Batch<Payload>>> {}
+impl<C: Instance + Module<Request = Propose<Batch<Payload>>, Indication = Decide<Batch<Payload>>>> Consensus for C {}
+
+fn guarantees<C: Consensus>(actors: Vec<On<Payload, C>>) -> System<On<Payload, C>, Deliveries> {
+    invariants(in_total_order(actors))
+}
+
+/// Adds the invariants that every system has.
+fn invariants<C: Consensus>(system: System<On<Payload, C>, Deliveries>) -> System<On<Payload, C>, Deliveries> {
+    system
+        .durable(|state, saved| state.saved == saved.cloned().unwrap_or_default())
+        .always("every round orders a message")
+        .processes(|p| {
+            let count = |received: &Received| (0..received.end()).filter(|it| received.contains(*it)).count() as u64;
+            p.states().all(|(_, state)| state.layer.rounds.next() <= state.layer.delivered.values().map(count).sum())
+        })
+        .always("a process has proposed exactly if a message is unordered")
+        .processes(|p| p.states().all(|(_, state)| state.layer.has_proposed != state.layer.unordered.is_empty()))
+        .always("reported rounds are true")
+        .processes(|p| {
+            let is_true = |id, next| p.states().all(|(_, state)| state.layer.reached[usize::from(id)] <= next);
+            p.states().all(|(id, state)| is_true(id, state.layer.rounds.next()))
+        })
+}
+
+/// Adds the properties of garbage collection, for processes that all report with this period and do not crash.
+fn collected<C: Consensus>(
+    system: System<On<Payload, C>, Deliveries>,
+    period: u64,
+) -> System<On<Payload, C>, Deliveries> {
+    system
+        .always("a round is forgotten only after all processes have delivered it")
+        .processes(|p| {
+            let mut floors = p.states().flat_map(|(_, state)| state.below.second.1.values());
+            floors.all(|floor| p.states().all(|(_, state)| *floor <= state.layer.rounds.next()))
+        })
+        .finally("exactly the reported rounds are forgotten")
+        .processes(move |p| {
+            p.states().all(|(_, state)| {
+                let next = state.layer.rounds.next();
+                state.below.second.0.awake.keys().copied().eq(next - next % period..next)
+            })
+        })
 }
 
 fn senders<A: Broadcasting>(system: System<A, Deliveries>, [one, other]: [usize; 2]) -> System<A, Deliveries> {

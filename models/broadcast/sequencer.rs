@@ -1,6 +1,6 @@
 //! The systems of [`synod::broadcast::sequencer`].
 
-use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens};
+use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use crate::Algorithm;
 use crate::conformance::Suite;
 use synod::broadcast::sequencer::{Message, Sequencer};
@@ -37,6 +37,14 @@ systems! {
     any_links: verified(521, happens::overtaking(three_messages(super::in_total_order(group(3)))));
     /// over FIFO perfect links, with one lost message and one duplicate
     linked: verified(1_624_016, over_lossy_links(guarantees(vec![over_links(3); 3])));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(611, runs::burst(super::in_total_order(group(2))));
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(52, runs::repeated(group(2)));
+    /// the last of three processes is the sequencer, and either of the others may crash
+    last_orders: verified(375, three_messages(guarantees(ordered_by(2)).crash_stop(Faults::at_most(1).among([0, 1]))));
+    /// three processes broadcast on FIFO links: causal order holds
+    replies: verified(277, happens::replies(three_senders(super::ordered_system(group(3)).network(Network::fifo()))));
     /// links reorder messages: expects that a message overtakes an earlier one from the same sender
     not_fifo: violated(40, "FIFO order", 3, three_messages(guarantees(group(3)).network(Network::unordered())));
     /// the sequencer crashes: expects that delivery stops
@@ -74,6 +82,10 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Sequencer<P>, OrderedLink
 
 fn group(n: usize) -> Vec<Sequencer<Payload>> {
     vec![process(n); n]
+}
+
+fn ordered_by(sequencer: usize) -> Vec<Sequencer<Payload>> {
+    vec![process(3).sequencer(Id::from(sequencer)); 3]
 }
 
 /// Three processes, of which the last takes process 1 for the sequencer.

@@ -1,9 +1,9 @@
 //! The systems of [`synod::broadcast::stamped`].
 
-use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens};
+use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use crate::Algorithm;
 use crate::conformance::Suite;
-use synod::broadcast::stamped::{Message, Stamped};
+use synod::broadcast::stamped::{Message, Stamped, State};
 use synod::event::Data;
 use synod::link::ordered::OrderedLinks;
 use synod::link::perfect::PerfectLinks;
@@ -27,17 +27,21 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// three processes; two broadcast and one only acknowledges
-    two_senders: verified(5_163, two_senders(guarantees(group(3))));
+    two_senders: verified(5_163, clocks(two_senders(guarantees(group(3)))));
     /// two processes broadcast twice each
-    four_messages: verified(463, four_messages(super::fifo_order(guarantees(group(2)))));
+    four_messages: verified(463, clocks(four_messages(super::fifo_order(guarantees(group(2))))));
     /// as `four_messages`, checking causal order: no process delivers a reply before the original message
-    replies: verified(463, four_messages(happens::replies(super::ordered_system(group(2)).network(Network::fifo()))));
+    replies: verified(463, clocks(four_messages(happens::replies(super::ordered_system(group(2))))));
     /// two processes over FIFO perfect links, with one lost message and one duplicate
-    linked: verified(66_477, over_lossy_links(guarantees(vec![over_links(2); 2])));
+    linked: verified(66_477, invariants(over_lossy_links(guarantees(vec![over_links(2); 2])), |state| &state.layer));
     /// any one of three processes may crash: the delivered messages stay totally ordered
-    order_survives: verified(
-        17_928, two_senders(super::totally_ordered_system(group(3)).network(Network::fifo()).crash_stop(1)),
-    );
+    order_survives: verified(17_928, clocks(two_senders(super::totally_ordered_system(group(3)).crash_stop(1))));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(343, clocks(runs::burst(super::fifo_order(guarantees(group(2))))));
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(93, clocks(runs::repeated(group(2))));
+    /// a single process waits for no acknowledgement
+    alone: verified(3, clocks(alone()));
     /// links reorder messages: expects that a message arrives after its place in the order has passed
     not_fifo: violated(132, "total order", 4, four_messages(guarantees(group(2)).network(Network::unordered())));
     /// a process crashes: expects that delivery stops
@@ -73,6 +77,31 @@ fn group(n: usize) -> Vec<Stamped<Payload>> {
 /// What it guarantees while everyone is up.
 fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
     super::in_total_order(actors).network(Network::fifo())
+}
+
+/// Uses FIFO links, and adds the invariants.
+fn clocks(system: System<Stamped<Payload>, Deliveries>) -> System<Stamped<Payload>, Deliveries> {
+    invariants(system.network(Network::fifo()), |state| state)
+}
+
+/// Adds the invariants of the clocks. `part` finds the algorithm's state in that of a process.
+fn invariants<A: Broadcasting>(
+    system: System<A, Deliveries>,
+    part: fn(&A::State) -> &State<Payload>,
+) -> System<A, Deliveries> {
+    system
+        .always("a clock is later than every timestamp received")
+        .processes(move |p| {
+            p.states().all(|(_, state)| part(state).heard.iter().all(|time| *time == 0 || *time < part(state).clock))
+        })
+        .always("no process knows a later time of a peer than the peer's clock")
+        .processes(move |p| {
+            p.states().all(|(id, peer)| p.states().all(|(_, it)| part(it).heard[usize::from(id)] <= part(peer).clock))
+        })
+}
+
+fn alone() -> System<Stamped<Payload>, Deliveries> {
+    happens::everything_arrives(broadcasting(super::validity(super::system(group(1))), 0, [1, 2]), 2)
 }
 
 fn two_senders<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {

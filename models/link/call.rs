@@ -4,7 +4,7 @@ use crate::Algorithm;
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Instance, Suite};
 use std::collections::{BTreeMap, BTreeSet};
-use synod::link::call::{Answer, Call, Calls};
+use synod::link::call::{Answer, Call, Calls, Saved};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, View, everything, history};
 
@@ -42,6 +42,14 @@ systems! {
     at_most_once: verified(3 * AGAIN_OR_LATE, given_up(two_callers(once(system(at_most_once(3))), 1)));
     /// at-least-once: every call that got a response was applied
     at_least_once: verified(3 * AGAIN_OR_LATE, answered(two_callers(system(at_least_once(3)), 1)));
+    /// liveness of exactly-once calls: one client has two calls pending, and either process may restart
+    restarts: verified(1_318, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()));
+    /// exactly-once: a client makes three calls at a time, and either process may restart
+    three_calls: verified(841, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
+    /// exactly-once with a window of one call: a client calls two servers, one of them twice, and any process may restart
+    two_servers: verified(345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)));
+    /// at-most-once with a window of one call: a client calls a server twice and itself once, and abandons calls
+    abandoned: verified(28, given_up(ended(three_calls(windowed(at_most_once(2), 1), [0, 1, 0]))));
     /// at-least-once: expects that a command is applied twice
     twice: violated(19, "applied once", 3, two_callers(once(system(at_least_once(3))), 0));
     /// at-most-once: expects that a command is never applied
@@ -72,12 +80,13 @@ type Number = u64;
 /// How often each command was applied: the machine of the processes. Twice is enough to know.
 type Applied = BTreeMap<Number, u8>;
 
-type Process = Calls<Applied, Number, u8>;
+type Process = Calls<Applied, Number, Number>;
 
-fn count(applied: &mut Applied, command: &Number) -> u8 {
+/// The output is the command, so that a reply to another call shows.
+fn count(applied: &mut Applied, command: &Number) -> Number {
     let times = applied.entry(*command).or_default();
     *times = 2.min(*times + 1);
-    *times
+    *command
 }
 
 fn exactly_once(processes: usize) -> Vec<Process> {
@@ -95,38 +104,86 @@ fn at_least_once(processes: usize) -> Vec<Process> {
 /// The history that callers observe: the calls that were made, that returned, and that were abandoned.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Seen {
-    made: BTreeSet<Number>,
+    /// The caller and the callee of each call.
+    made: BTreeMap<Number, (Id, Id)>,
     returned: BTreeSet<Number>,
     given_up: BTreeSet<Number>,
+    /// The calls that have no answer yet, and whose caller has not crashed since.
+    pending: BTreeSet<Number>,
+    /// Whether an answer had the output of another call, or was for a call that was not pending.
+    is_misanswered: bool,
 }
 
 impl Seen {
     fn observe(&mut self, seen: &ObservationOf<Process>) {
-        match seen {
-            Observation::Request { request: Call { number, .. }, .. } => self.made.insert(*number),
-            Observation::Indication { indication: Answer::Returned { number, .. }, .. } => {
-                self.returned.insert(*number)
+        match *seen {
+            Observation::Request { process, request: Call { to, number, .. } } => {
+                self.made.insert(number, (process, to));
+                self.pending.insert(number);
             }
-            Observation::Indication { indication: Answer::Unknown { number }, .. } => self.given_up.insert(*number),
-            _ => false,
-        };
+            Observation::Indication { indication: Answer::Returned { number, output }, .. } => {
+                self.returned.insert(number);
+                self.is_misanswered |= !self.pending.remove(&number) || output != number;
+            }
+            Observation::Indication { indication: Answer::Unknown { number }, .. } => {
+                self.given_up.insert(number);
+                self.is_misanswered |= !self.pending.remove(&number);
+            }
+            Observation::Crash { process } => self.pending.retain(|number| self.made[number].0 != process),
+            Observation::Recovery { .. } | Observation::Corruption { .. } => {}
+        }
+    }
+
+    fn is_answered(&self) -> bool {
+        self.pending.is_empty() && self.given_up.is_empty()
     }
 }
 
-/// What the first process has applied, which is called by the others.
+/// What the callees have applied and saved.
 fn applied(view: &View<'_, Process, Seen>) -> Applied {
-    let storage = view.processes.get(Id::from(0)).storage.as_ref();
-    storage.map(|saved| saved.machine.clone()).unwrap_or_default()
+    let at_callee = |(number, (_, callee)): (&Number, &(Id, Id))| {
+        Some((*number, *view.processes.get(*callee).storage.as_ref()?.machine.get(number)?))
+    };
+    view.history.made.iter().filter_map(at_callee).collect()
 }
 
 /// Closes processes off, on links that lose and duplicate as they like, and states what calls promise always.
 fn system(actors: Vec<Process>) -> System<Process, Seen> {
+    with_window(actors, usize::MAX)
+}
+
+/// Builds a system whose processes have this window, and apply no command twice.
+fn windowed(actors: Vec<Process>, window: usize) -> System<Process, Seen> {
+    once(with_window(actors.into_iter().map(|process| process.window(window)).collect(), window))
+}
+
+fn with_window(actors: Vec<Process>, window: usize) -> System<Process, Seen> {
     System::new(actors)
         .network(Network::unordered().fair_loss().duplication(Limit::Unlimited))
         .observing(Seen::default(), |all: &mut Seen, seen| all.observe(seen))
         .always("what has returned was applied")
         .given(history(|seen: &Seen| !seen.returned.is_empty()))
         .everything(|view| view.history.returned.iter().all(|number| applied(&view).contains_key(number)))
+        .always("a call has one answer, with its own output")
+        .history(|seen| !seen.is_misanswered)
+        .durable(|state, saved| saved.is_some_and(|saved| is_saved(&state.saved, saved)))
+        .always("a timer runs for each call in the window")
+        .processes(move |p| {
+            p.states().all(|(id, state)| {
+                let calls_to = |callee| state.open.values().filter(|call| call.to == callee).count();
+                p.get(id).timers.len() == p.iter().map(|(callee, _)| calls_to(callee).min(window)).sum::<usize>()
+            })
+        })
+}
+
+/// A callee may postpone saving that it has discarded replies.
+fn is_saved(now: &Saved<Applied, Number>, saved: &Saved<Applied, Number>) -> bool {
+    (now.incarnation, &now.machine) == (saved.incarnation, &saved.machine)
+        && now.callers.iter().all(|(id, caller)| {
+            saved.callers.get(id).is_some_and(|saved| {
+                saved.incarnation == caller.incarnation && saved.answers.range(caller.base..).eq(&caller.answers)
+            })
+        })
 }
 
 /// Claims: no command is applied twice.
@@ -137,12 +194,36 @@ fn once(system: System<Process, Seen>) -> System<Process, Seen> {
 
 /// Claims: every call returns in the end.
 fn answered(system: System<Process, Seen>) -> System<Process, Seen> {
-    system.fair_recovery().finally("everything is answered").history(|seen| seen.returned == seen.made)
+    system.fair_recovery().finally("everything is answered").history(Seen::is_answered)
 }
 
 /// Claims the same of whole runs.
 fn answered_eventually(system: System<Process, Seen>) -> System<Process, Seen> {
-    system.eventually_always("everything is answered eventually").history(|seen| seen.returned == seen.made)
+    system.eventually_always("everything is answered eventually").history(Seen::is_answered)
+}
+
+fn falls_silent(system: System<Process, Seen>) -> System<Process, Seen> {
+    super::silence_eventually(answered_eventually(crate::live::over_fair_links(system)))
+}
+
+fn ended(system: System<Process, Seen>) -> System<Process, Seen> {
+    system.finally("every call returns or is abandoned").history(|seen| seen.pending.is_empty())
+}
+
+/// With a window of one call, each call lets the callee discard the previous reply.
+fn one_reply(system: System<Process, Seen>) -> System<Process, Seen> {
+    system.always("a callee caches one reply for each caller").processes(|p| {
+        p.states().flat_map(|(_, state)| state.saved.callers.values()).all(|caller| caller.answers.len() <= 1)
+    })
+}
+
+/// Process 1 calls these processes.
+fn three_calls(system: System<Process, Seen>, callees: [usize; 3]) -> System<Process, Seen> {
+    let call = |(number, to): (Number, usize)| Call { to: Id::from(to), number, command: number };
+    system
+        .script(1, Script::at_any_time((0..).zip(callees).map(call)))
+        .sometimes("all calls return")
+        .history(|seen| seen.returned.len() == 3)
 }
 
 /// It happens that a command is applied whose caller has given up.
@@ -177,10 +258,10 @@ fn returns(system: System<Process, Seen>) -> System<Process, Seen> {
 /// Holds a system against the specification, with the promises of this run.
 fn conformance(run: &'static str, system: System<Process, Seen>) -> Conformance {
     Conformance::new("Call", run, system, |view| {
-        let (applied, Seen { made, returned, given_up }) = (applied(&view), view.history);
+        let (applied, Seen { made, returned, given_up, .. }) = (applied(&view), view.history);
         let times = [0, 1].map(|call| number(applied.get(&call).copied().unwrap_or(0)));
         variables([
-            ("made", set(made.iter().copied().map(number))),
+            ("made", set(made.keys().copied().map(number))),
             // A function on the calls, which are 0 and 1 as if they were processes.
             ("applied", by_process(times)),
             ("over", set(returned.union(given_up).copied().map(number))),

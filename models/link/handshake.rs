@@ -4,7 +4,7 @@ use crate::Algorithm;
 use crate::conformance::value::*;
 use crate::conformance::{Conformance, Suite};
 use std::collections::{BTreeMap, BTreeSet};
-use synod::link::handshake::{Connection, Handshake, Open, Opened};
+use synod::link::handshake::{Connection, Handshake, Open, Opened, Unanswered};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, Observation, ObservationOf, Processes, Script, System, history, processes};
 
@@ -32,6 +32,10 @@ systems! {
     asking_recovers: verified(62_166, opened(asking(recovering(0), 0, 2), 2));
     /// one request, and the responder restarts
     asked_recovers: verified(245, opened(asking(recovering(1), 0, 1), 1));
+    /// liveness of `asked_recovers`
+    eventually: verified(372, eventually(opened(asking(recovering(1), 0, 1), 1)));
+    /// one process connects to both others, and one is asked by both others with the same number; no timer fires
+    three_processes: verified(5_420, opened(three_processes(), 3));
     /// the responder crashes: expects that the initiator never finds out
     alone: violated(54, "nobody is alone", 5, not_alone(asking(recovering(1), 0, 1)));
 }
@@ -115,14 +119,31 @@ fn network() -> Network {
 }
 
 fn system(network: Network) -> System<Handshake, Seen> {
-    System::new([Handshake::new(), Handshake::new()])
+    among(2, network)
+}
+
+fn among(processes: usize, network: Network) -> System<Handshake, Seen> {
+    System::new(vec![Handshake::new(); processes])
         .network(network)
         .observing(Seen::default(), |all: &mut Seen, seen| all.observe(seen))
 }
 
 /// What a handshake guarantees.
 fn guarantees(network: Network) -> System<Handshake, Seen> {
-    system(network)
+    properties(system(network))
+}
+
+fn properties(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
+    system
+        .durable(|state, saved| state.numbers == saved.copied().unwrap_or(0))
+        .always("a timer runs for each unanswered message, and for nothing else")
+        .processes(|p| {
+            p.states().all(|(id, state)| {
+                let asked = state.asked.iter().filter(|(_, asked)| asked.open.is_none());
+                let agreed = state.agreed.iter().map(|(from, connection)| Unanswered::Agreed(*from, *connection));
+                asked.map(|(to, _)| Unanswered::Asked(*to)).chain(agreed).eq(p.get(id).timers.keys().copied())
+            })
+        })
         .always("no end is opened twice")
         .given(history(|seen: &Seen| !seen.opened.is_empty()))
         .history(|seen| !seen.twice)
@@ -146,6 +167,19 @@ fn guarantees(network: Network) -> System<Handshake, Seen> {
 /// The same, where this process crashes once, and recovers.
 fn recovering(process: usize) -> System<Handshake, Seen> {
     guarantees(network().fair_loss()).crash_recovery(Faults::at_most(1).among([process])).fair_recovery()
+}
+
+fn eventually(system: System<Handshake, Seen>) -> System<Handshake, Seen> {
+    super::silence_eventually(
+        system.eventually_always("requested connections eventually open").history(Seen::is_connected),
+    )
+}
+
+fn three_processes() -> System<Handshake, Seen> {
+    let open = |to: usize| Open { to: Id::from(to) };
+    properties(among(3, network().duplication(1)).firings(0))
+        .script(0, Script::at_any_time([open(1), open(2)]))
+        .script(2, Script::at_any_time([open(1)]))
 }
 
 /// A process asks the other so often for a connection.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use synod::link::mailbox::Mailboxes;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
-use synod::system::{Faults, System, View};
+use synod::system::{Faults, Network, System, View};
 
 /// Returns the registry entry for links over shared memory.
 pub fn algorithm() -> Algorithm {
@@ -30,6 +30,10 @@ systems! {
     pair: verified(280, happens::everything_arrives(both_send(guarantees(2, 1)), 4));
     /// two of three processes may crash, including the sender; the receiver hosts the cells
     majority_stops: verified(2_613, majority_stops());
+    /// three messages on one link, two of them equal
+    burst: verified(114, happens::everything_arrives(sending(guarantees(2, 1), 0, [(1, 1), (1, 2), (1, 2)]), 3));
+    /// one process sends to both others, and one process receives from both others
+    two_peers: verified(44_956, two_peers());
     /// the host of the cells crashes: expects that a message between the other two is never delivered
     memory_stops: violated(
         1_080, RELIABLE, 6,
@@ -53,7 +57,7 @@ fn links(n: usize, host: usize) -> Links {
 
 /// Polling never ends, so no state is quiescent, and delivery is a liveness property.
 fn reliable(system: Links) -> Links {
-    system.eventually_always(RELIABLE).history(Traffic::is_reliable)
+    super::reliable_delivery_eventually(system)
 }
 
 fn guarantees(n: usize, host: usize) -> Links {
@@ -62,6 +66,11 @@ fn guarantees(n: usize, host: usize) -> Links {
 
 fn both_send(system: Links) -> Links {
     sending(sending(system, 0, [(1, 1), (1, 2), (0, 3)]), 1, [(0, 4)])
+}
+
+fn two_peers() -> Links {
+    let system = sending(sending(reliable(links(3, 1)), 0, [(1, 1), (2, 2)]), 2, [(1, 3)]);
+    happens::everything_arrives(system.network(Network::fifo()), 3)
 }
 
 fn majority_stops() -> Links {

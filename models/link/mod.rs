@@ -2,7 +2,7 @@
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;
-use synod::event::Module;
+use synod::event::{Data, Module};
 use synod::link::{Deliver, Send};
 use synod::quorum::ProcessSet;
 use synod::system::{Observation, ObservationOf, Script, System, history};
@@ -170,6 +170,18 @@ pub fn no_creation<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic>
 /// Adds the reliable delivery property: a message is delivered unless its sender or receiver crashes after it is sent.
 pub fn reliable_delivery<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.finally("reliable delivery").history(Traffic::is_reliable)
+}
+
+/// Adds reliable delivery as a liveness property, which a livelock violates too.
+pub fn reliable_delivery_eventually<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
+    system.eventually_always("reliable delivery eventually").history(Traffic::is_reliable)
+}
+
+/// Adds the liveness property that from some point on no message is in flight and no timer runs.
+pub fn silence_eventually<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {
+    system.eventually_always("the processes eventually fall silent").everything(|view| {
+        view.messages.count() == 0 && view.processes.iter().all(|(_, process)| process.timers.is_empty())
+    })
 }
 
 /// Adds the FIFO order property: the messages on each link are delivered in the order sent.

@@ -41,6 +41,8 @@ systems! {
     equal_messages: verified(TWO_MESSAGES, happens::everything_arrives(sending(guarantees(2), 0, [(1, 1), (1, 1)]), 2));
     /// each link has its own sequence numbers, and a process crashes
     three_processes: verified(THREE_PROCESSES, happens::stops(three_processes(guarantees(3).crash_stop(1))));
+    /// liveness: three messages over fair-loss links
+    eventually: verified(85, eventually());
     /// the sender restarts: expects that the receiver mistakes its next message for a duplicate
     sender_recovers: violated(
         38, "reliable delivery", 5, two_messages(guarantees(2).crash_recovery(Faults::at_most(1).among([0]))),
@@ -82,4 +84,9 @@ fn both_send(system: System<Process, Traffic>) -> System<Process, Traffic> {
 /// One process sends to another, to the third, and to itself; the second sends to the third, too.
 fn three_processes(system: System<Process, Traffic>) -> System<Process, Traffic> {
     happens::everything_arrives(sending(sending(system, 0, [(1, 1), (2, 2), (0, 3)]), 1, [(2, 4)]), 4)
+}
+
+fn eventually() -> System<Process, Traffic> {
+    let system = sending(crate::live::over_fair_links(guarantees(2)), 0, [(1, 1), (1, 2), (1, 3)]);
+    super::reliable_delivery_eventually(happens::everything_arrives(system, 3))
 }

@@ -3,9 +3,9 @@
 use super::{Linking, Payload, Traffic, delivery, happens, sending};
 use crate::Algorithm;
 use crate::conformance::Suite;
-use crate::live::any_links;
+use crate::live::{any_links, over_fair_links};
 use synod::link::ordered::{Incoming, OrderedLinks};
-use synod::link::perfect::PerfectLinks;
+use synod::link::perfect::{Outgoing, PerfectLinks};
 use synod::system::{Faults, Network, Processes, System, processes};
 
 /// Returns the registry entry for FIFO perfect links.
@@ -32,6 +32,12 @@ systems! {
     receiver_recovers: verified(256, waits(recovering(Faults::at_most(1).among([1]))));
     /// any two restarts
     both_recover: verified(1_379, waits(recovering(Faults::at_most(2))));
+    /// liveness: two messages over fair-loss links
+    eventually: verified(111, eventually(waits(two_messages(guarantees(pair())))));
+    /// four messages, and the sender restarts: buffered messages of its first incarnation are dropped
+    sender_recovers: verified(2_438, waits(sender_recovers()));
+    /// two processes send to the third, which has a smaller window and buffers one message of each
+    narrow_receiver: verified(1_710, waits(narrow_receiver()));
     /// unordered links: expects that a message overtakes another
     without: violated(27, "order", 3, two_messages(super::in_order(super::system([links(), links()]))));
 }
@@ -61,8 +67,42 @@ fn windowed(messages: u64) -> OrderedLinks<Payload> {
 }
 
 /// What links that keep the order guarantee.
-fn guarantees<A: Linking>(actors: impl IntoIterator<Item = A>) -> System<A, Traffic> {
+fn guarantees(actors: impl IntoIterator<Item = OrderedLinks<Payload>>) -> System<OrderedLinks<Payload>, Traffic> {
     super::in_order(super::reliable_delivery(super::system(actors)))
+        .durable(|state, saved| saved == Some(&state.incarnation))
+        .always("the timer runs exactly while a message is unacknowledged")
+        .processes(|p| {
+            p.states().all(|(id, state)| {
+                state.outgoing.values().all(Outgoing::is_acknowledged) == p.get(id).timers.is_empty()
+            })
+        })
+        .finally("every message is acknowledged")
+        .processes(|p| p.states().all(|(_, state)| state.outgoing.values().all(Outgoing::is_acknowledged)))
+}
+
+fn eventually(system: System<OrderedLinks<Payload>, Traffic>) -> System<OrderedLinks<Payload>, Traffic> {
+    super::silence_eventually(super::reliable_delivery_eventually(over_fair_links(system)))
+}
+
+fn sender_recovers() -> System<OrderedLinks<Payload>, Traffic> {
+    let system = guarantees(pair()).network(any_links()).crash_recovery(Faults::at_most(1).among([0])).fair_recovery();
+    happens::recoveries(sending(system, 0, [(1, 1), (1, 2), (1, 3), (1, 4)]))
+        .always("a crash of the sender leaves no gap")
+        .history(|traffic| {
+            let is_delivered = |payload| traffic.delivered.contains_key(&(0.into(), 1.into(), payload));
+            let mut lost = traffic.sent.keys().filter(|message| !traffic.owed.contains_key(message));
+            lost.all(|(_, _, payload)| *payload == 1 || !is_delivered(*payload) || is_delivered(payload - 1))
+        })
+}
+
+fn narrow_receiver() -> System<OrderedLinks<Payload>, Traffic> {
+    let system = guarantees([windowed(3), windowed(2), windowed(3)]).network(any_links());
+    happens::everything_arrives(sending(sending(system, 0, [(1, 1), (1, 2), (1, 3)]), 2, [(1, 4), (1, 5)]), 5)
+        .always("the buffer fits into the receiver's window")
+        .processes(|p| {
+            let mut received = p.states().flat_map(|(_, state)| state.incoming.values());
+            received.all(|Incoming { messages, .. }| messages.early().all(|(number, _)| number < messages.next() + 2))
+        })
 }
 
 /// A message that comes early waits for those that were sent before it, and no longer.

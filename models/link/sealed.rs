@@ -29,6 +29,8 @@ pub fn algorithm() -> Algorithm {
 systems! {
     /// a process sends to another process and to Eve, who intercepts both messages and injects her own
     once: verified(520, inserted(happens::everything_arrives(two_messages(reliable_delivery(system(sealed()))), 2)));
+    /// liveness: a process and Eve send to the same process, and Eve replays her message in the other's name
+    two_senders: verified(512, two_senders());
     /// without sequence numbers: expects that a replayed message is delivered
     copied: violated(82, "no duplication", 5, two_messages(system(without_numbers())));
     /// the sequence number is not authenticated: expects that a replay with another number is delivered
@@ -176,6 +178,11 @@ fn numbered_below() -> Vec<impl Linking + Clone> {
 
 fn two_messages<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     sending(system, 0, [(1, 1), (EVE, 2)])
+}
+
+fn two_senders() -> System<Process, Traffic> {
+    let system = sending(sending(system(sealed()), 0, [(1, 1)]), EVE, [(1, 2)]);
+    super::reliable_delivery_eventually(inserted(happens::everything_arrives(system, 2)))
 }
 
 /// It happens that Eve inserts a message in the name of another.

@@ -40,6 +40,8 @@ systems! {
         happens::everything_arrives(sending(counting(1).network(any_links())
             .crash_recovery(1), 0, [(1, 1), (1, 2)]), 2),
     );
+    /// a process sends the same payload to both processes, and then another; either process may restart
+    two_receivers: verified(376, two_receivers());
     /// links may lose every retransmission: expects that a message never arrives
     unfair_loss: violated(TWO_MESSAGES, "1 arrives", 6, two_messages(live::over_unfair_links(pair())));
     /// expects that a message is delivered twice
@@ -95,4 +97,9 @@ fn again_and_again(
     system
         .leads_to(odd, history(move |t| is_owed(t) && !is_odd(t)), history(move |t| !is_owed(t) || is_odd(t)))
         .leads_to(even, history(move |t| is_owed(t) && is_odd(t)), history(move |t| !is_owed(t) || !is_odd(t)))
+}
+
+fn two_receivers() -> System<StubbornLinks<Payload>, Traffic> {
+    let system = live::over_fair_links(counting(1)).crash_recovery(1).fair_recovery();
+    super::reliable_delivery_eventually(happens::recoveries(sending(system, 0, [(1, 1), (0, 1), (1, 2)])))
 }

@@ -84,7 +84,7 @@ impl<M: Data, K: Keys<M>> Layer for Sealed<M, K> {
 
     fn on_indication(&self, me: Id, _state: &mut (), below: Self::IndicationBelow, out: &mut Outputs<Self>) {
         let Deliver { from, message: Letter { message, code } } = below;
-        // Without this: mutants believes_everybody, either_way, to_anybody.
+        // Without this: mutants believes_everybody, either_way, from_anybody, to_anybody.
         if self.keys.is_authentic(from, me, &message, &code) {
             out.indicate(Deliver { from, message });
         }

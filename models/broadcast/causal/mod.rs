@@ -75,6 +75,12 @@ systems! {
     duplicating: verified(509, happening::comes_again(duplicating(best_effort(3))));
     /// over eager broadcast and perfect links, with loss and duplication
     linked: verified(49_769, happening::waits(over_lossy_links(guarantees(vec![over_links(2); 2]))));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(79, happening::waits(runs::burst(best_effort(2))));
+    /// the same payload is broadcast three times, and is delivered three times
+    equal_payloads: verified(31, runs::repeated(over(BestEffort::new(2), 2)));
+    /// four processes over best-effort broadcast, of which three broadcast: messages of two senders wait for a third
+    four: verified(3_459, happening::waits(three_senders(best_effort(4))));
     /// the textbook run without the causal layer: expects that a reply overtakes the original message
     without: violated(579, "causal order", 4, reply(without(Eager::new(3), 3), 2));
     /// as `without`, on FIFO channels: FIFO channels do not provide causal order

@@ -76,6 +76,8 @@ systems! {
     });
     /// perfect links over fair-loss links: every process eventually delivers
     fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(160, runs::burst(among(2)));
     /// a process crashes after delivering: expects that the correct processes may never deliver that message
     uniform: violated(129, "uniform agreement", 2, not_uniform(among(4)));
     /// links may lose every retransmission: expects that correct processes disagree forever

@@ -73,6 +73,7 @@ pub fn busy() -> System<Busy, ()> {
     System::new([process(4), process(0)])
         .network(Network::unordered().loss(1).copies(1))
         .timing(Timing::Synchronous { unit: SECOND })
+        .durable(|state, saved| saved.and_then(|saved| saved.below.as_deref()) == Some(&state.below.incarnation))
         .always("what is lost is sent again while others are sent")
         .given(processes(|p: Processes<'_, Busy>| sent(p) > PATIENCE + 1))
         .processes(|p: Processes<'_, Busy>| received(p) + u64::from(PATIENCE) + 1 >= sent(p).into())

@@ -9,7 +9,7 @@ use self::properties::Links;
 use super::happens as link;
 use super::{Traffic, sending};
 use crate::Algorithm;
-use crate::live::any_links;
+use crate::live::{any_links, over_fair_links};
 use synod::link::perfect::{Incoming, PerfectLinks};
 use synod::system::{Faults, Limit, Network, System, history, processes};
 
@@ -100,6 +100,14 @@ systems! {
     partition: verified(147, partition(pair(2)));
     /// a process keeps sending in a synchronous system, and a lost message is retransmitted meanwhile
     busy: verified(BUSY, busy::busy());
+    /// liveness: two messages over fair-loss links, with a probe of one message
+    eventually: verified(133, eventually(sending(guarantees([narrow(), narrow()], 3), 0, [(1, 1), (1, 2)]), 2));
+    /// liveness: two messages over fair-loss links, and either process may restart
+    restarts_eventually: verified(709, eventually(sending(recovering(pair(1), 1, 1.into()), 0, [(1, 1), (1, 2)]), 2));
+    /// four messages, and a probe that holds two of them
+    probe_of_two: verified(1_031, probe_of_two());
+    /// one process sends to both others, one receives from both others, and any one may restart
+    two_peers_recover: verified(4_464, two_peers_recover(vec![links(1); 3]));
     /// links may lose every retransmission: expects a violation of reliable delivery
     unfair_loss: violated(3, "reliable delivery", 1, unfair_loss(pair(1)));
     /// a permanent partition: expects a violation of reliable delivery
@@ -195,6 +203,28 @@ pub fn probing(actors: [Links; 2]) -> System<Links, Traffic> {
     happens::held_back(happens::overtaking(link::everything_arrives(system, 4)))
 }
 
+/// A message weighs 33 bytes, and a probe is 1/512 of the window.
+fn probe_of_two() -> System<Links, Traffic> {
+    let actors = vec![links(4).window_bytes(512 * 2 * 33); 2];
+    let system = sending(guarantees(actors, 4).network(any_links()), 0, [(1, 1), (1, 2), (1, 3), (1, 4)]);
+    happens::held_back(link::everything_arrives(system, 4))
+        .always("a message is held back only behind a full probe")
+        .processes(|p| {
+            let mut outgoing = p.states().flat_map(|(_, state)| state.outgoing.values());
+            outgoing.all(|sent| sent.unacknowledged.range(..sent.next).count() >= sent.unacknowledged.len().min(2))
+        })
+}
+
+fn eventually(system: System<Links, Traffic>, messages: u8) -> System<Links, Traffic> {
+    let system = link::everything_arrives(over_fair_links(system), messages);
+    super::silence_eventually(super::reliable_delivery_eventually(system))
+}
+
+fn two_peers_recover(actors: Vec<Links>) -> System<Links, Traffic> {
+    let system = recovering(actors, 1, Faults::at_most(1));
+    sending(sending(system, 0, [(1, 1), (2, 2), (1, 3)]), 2, [(1, 4)])
+}
+
 /// Returns a system in which the same payload is sent twice.
 pub fn equal_messages(actors: [Links; 2]) -> System<Links, Traffic> {
     let system = guarantees(actors, 2).network(finite(Network::unordered().loss(1).duplication(1)));
@@ -221,7 +251,7 @@ pub fn stops(actors: Vec<Links>) -> System<Links, Traffic> {
 }
 
 /// Where processes recover, and recovery is fair.
-fn recovering(actors: [Links; 2], window: u64, crashes: Faults) -> System<Links, Traffic> {
+fn recovering(actors: impl IntoIterator<Item = Links>, window: u64, crashes: Faults) -> System<Links, Traffic> {
     let system = guarantees(actors, window).network(any_links()).crash_recovery(crashes).fair_recovery();
     link::recoveries(system)
 }

@@ -2,7 +2,7 @@
 
 use super::super::{Payload, Traffic};
 use stateright::actor::Id;
-use synod::link::perfect::{Frame, PerfectLinks};
+use synod::link::perfect::{Frame, PerfectLinks, State};
 use synod::system::{Messages, Process, Processes, System, View, messages, processes};
 
 /// Perfect links that carry the payloads of the systems.
@@ -12,12 +12,21 @@ pub type Links = PerfectLinks<Payload>;
 /// reused, and `window` bounds both the messages in flight and the receiver's memory.
 pub fn invariants(system: System<Links, Traffic>, window: u64) -> System<Links, Traffic> {
     system
+        .durable(|state, saved| saved == Some(&state.incarnation))
         .always("the timer runs while something is not acknowledged, and only then")
         .processes(|p| p.iter().all(|(_, process)| waits(process) != process.timers.is_empty()))
         .always("no incarnation is used again")
         .everything(|view: View<'_, Links, Traffic>| {
             let recoveries = |id: Id| u64::from(view.history.recoveries[usize::from(id)]);
             view.processes.states().all(|(id, state)| state.incarnation == recoveries(id))
+        })
+        .always("an acknowledged message was received")
+        .everything(|view: View<'_, Links, Traffic>| {
+            let mut receivers =
+                view.processes.states().filter(|(id, _)| view.history.recoveries[usize::from(*id)] == 0);
+            receivers.all(|(to, receiver)| {
+                view.processes.states().all(|(from, sender)| has_all_acknowledged((from, sender), (to, receiver)))
+            })
         })
         .always("what is in flight fits into the window")
         .given(messages(|m: Messages<'_, Links>| {
@@ -35,6 +44,13 @@ pub fn invariants(system: System<Links, Traffic>, window: u64) -> System<Links, 
             let mut incoming = p.states().flat_map(|(_, state)| state.incoming.values());
             incoming.all(|link| link.received.end() <= link.received.first_gap() + window)
         })
+}
+
+fn has_all_acknowledged((from, sender): (Id, &State<Payload>), (to, receiver): (Id, &State<Payload>)) -> bool {
+    let Some(sent) = sender.outgoing.get(&to) else { return true };
+    let incoming = receiver.incoming.get(&from).filter(|incoming| incoming.incarnation == sender.incarnation);
+    let is_received = |number| incoming.is_some_and(|incoming| incoming.received.contains(number));
+    (0..sent.next).all(|number| sent.unacknowledged.contains_key(&number) || is_received(number))
 }
 
 /// Returns `true` if any process has received a message.

@@ -122,16 +122,17 @@ impl Connections {
         self.ends.values().filter(|end| end.outcome == Some(outcome)).count()
     }
 
-    /// Returns `true` if every requested connection has opened and, unless a process has crashed, all messages and FINs
-    /// have arrived and every connection that both ends have closed is released.
+    /// Returns `true` if every requested connection has opened and, on the connections that no crash has ended, all
+    /// messages and FINs have arrived and those that both ends have closed are released.
     pub fn is_settled(&self) -> bool {
-        let has_opposite = |(me, socket): &(Id, Socket)| self.ends.contains_key(&(socket.peer(), socket.opposite(*me)));
         self.connecting.is_empty()
-            && (!self.crashed.is_empty()
-                || self.ends.keys().all(has_opposite)
-                    && self.all(|end, opposite, _| {
-                        (&end.received, end.has_fin) == (&opposite.sent, opposite.has_closed)
-                            && end.outcome.is_some() == (end.has_closed && end.has_fin)
-                    }))
+            && self.ends.iter().all(|((me, socket), end)| {
+                let Some(opposite) = self.ends.get(&(socket.peer(), socket.opposite(*me))) else {
+                    return !self.crashed.is_empty();
+                };
+                [end.outcome, opposite.outcome].contains(&Some(Outcome::Crashed))
+                    || (&end.received, end.has_fin) == (&opposite.sent, opposite.has_closed)
+                        && end.outcome.is_some() == (end.has_closed && end.has_fin)
+            })
     }
 }

@@ -7,8 +7,8 @@ use self::history::{Connections, Outcome};
 use crate::Algorithm;
 use stateright::actor::Id;
 use std::time::Duration;
-use synod::link::tcp::{Request, Role, Socket, Tcp};
-use synod::system::{Faults, Network, Script, System};
+use synod::link::tcp::{Message, Request, Role, Socket, Tcp, Timer};
+use synod::system::{Faults, Network, Script, System, Timing};
 
 /// Returns the registry entry for TCP.
 pub fn algorithm() -> Algorithm {
@@ -36,6 +36,12 @@ systems! {
     server_restarts: verified(30_872, quiet(resetting(session(restarting(1, Network::fifo()), &[1], &[]))));
     /// the client restarts, connects again and sends on the new connection; no timer fires
     client_restarts: verified(4_608, resetting(reconnecting(restarting(0, Network::unordered()).firings(0))));
+    /// liveness in a synchronous system: either process may restart between two connections, which each carry a message
+    reconnects: verified(23_107, eventually(resetting(reconnects())));
+    /// liveness in a synchronous system: three messages in a window of two, over fair-loss links
+    full_window: verified(12_342, full_window());
+    /// one of three processes is a client and a server, with equal connection numbers; no timer fires
+    three_processes: verified(6_699, three_processes());
     /// the server restarts while the connection is idle: expects that the client's end stays open forever
     half_open: violated(63, "no connection is half-open", 6, never_half_open(restarting(1, Network::fifo())));
 }
@@ -46,12 +52,36 @@ fn reordering() -> Network {
     Network::unordered().copies(1)
 }
 
-/// Returns two processes with the guarantees of TCP. Process 0 is the client of all connections.
+/// The retransmission timeout.
+const TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Returns two processes with the guarantees of TCP.
 fn system(window: usize, network: Network) -> Processes {
-    let timeout = Duration::from_secs(1);
-    System::new(vec![Tcp::new().window(window).timeout(timeout, timeout); 2])
+    among(2, window, network)
+}
+
+fn among(processes: usize, window: usize, network: Network) -> Processes {
+    System::new(vec![Tcp::new().window(window).timeout(TIMEOUT, TIMEOUT); processes])
         .network(network)
         .observing(Connections::default(), Connections::observe)
+        .durable(|state, saved| state.handshake().numbers == saved.copied().unwrap_or(0))
+        .always("only an open socket has a timer")
+        .processes(|p| {
+            p.states().all(|(id, state)| {
+                let is_stale =
+                    |timer: &Timer| matches!(timer, Timer::Segment(it) if !state.sockets().any(|open| open == *it));
+                !p.get(id).timers.keys().any(is_stale)
+            })
+        })
+        .always("the segments in flight fit into the window")
+        .everything(move |view| {
+            view.messages.iter().all(|sent| {
+                let Message::Segment { connection, from, sequence, .. } = sent.message else { return true };
+                let socket = Socket::new(sent.to, from, connection.asking).opposite(sent.from);
+                let received = view.history.ends.get(&(sent.to, socket)).map_or(0, |end| end.received.len());
+                view.history.crashed.contains(sent.to) || (sequence as usize) < received + window
+            })
+        })
         .always("indications are in order, and exactly the invalid requests are refused")
         .history(|seen| !seen.is_disordered && !seen.owes_refusal)
         .always("an end receives a prefix of what its peer has sent")
@@ -105,7 +135,9 @@ fn closing(system: Processes) -> Processes {
 }
 
 fn eventually(system: Processes) -> Processes {
-    system.eventually_always("everything is eventually settled").history(Connections::is_settled)
+    super::silence_eventually(
+        system.eventually_always("everything is eventually settled").history(Connections::is_settled),
+    )
 }
 
 /// The client also tries to send after it has closed.
@@ -127,6 +159,38 @@ fn reconnecting(system: Processes) -> Processes {
     system
         .script(0, Script::at_any_time([connect(), send(0), connect(), send(1)]))
         .script(1, Script::at_any_time([Request::Send(socket(1, 0), 2)]))
+}
+
+fn in_step(system: Processes) -> Processes {
+    system.timing(Timing::Synchronous { unit: TIMEOUT })
+}
+
+/// A synchronous system looks quiescent while a message that may be lost is in flight, so only liveness applies.
+fn full_window() -> Processes {
+    let system = session(in_step(system(2, reordering().fair_loss())), &[1, 2, 3], &[]);
+    eventually(closing(system)).without_property("everything is settled")
+}
+
+fn reconnects() -> Processes {
+    let send = |number| Request::Send(socket(0, number), number as u8);
+    in_step(system(2, reordering().fair_loss()).crash_recovery(1).fair_recovery())
+        .script(0, Script::at_any_time([connect(), send(0), connect(), send(1)]))
+        .sometimes("a message arrives on a connection that follows a lost one")
+        .history(|seen| seen.count(Outcome::Crashed) > 0 && !seen.all(|end, _, _| end.received != [1]))
+}
+
+/// Processes 0 and 2 connect to process 1, which connects to process 0. Each client sends one message.
+fn three_processes() -> Processes {
+    let client = |to: usize, message| {
+        let send = Request::Send(Socket::new(Id::from(to), Role::Client, 0), message);
+        Script::at_any_time([Request::Connect(Id::from(to)), send])
+    };
+    settling(among(3, 1, Network::fifo()).firings(0))
+        .script(0, client(1, 1))
+        .script(1, client(0, 2))
+        .script(2, client(1, 3))
+        .sometimes("all three connections carry a message")
+        .history(|seen| seen.ends.values().filter(|end| !end.received.is_empty()).count() == 3)
 }
 
 fn resetting(system: Processes) -> Processes {

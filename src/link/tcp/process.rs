@@ -22,6 +22,11 @@ impl<M> State<M> {
     pub fn sockets(&self) -> impl Iterator<Item = Socket> {
         self.ends.keys().copied()
     }
+
+    /// Returns the state of the handshake, which has the connections that are being opened.
+    pub fn handshake(&self) -> &handshake::State {
+        &self.handshake
+    }
 }
 
 impl<M: Data> Actor for Tcp<M> {
