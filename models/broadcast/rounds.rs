@@ -136,7 +136,7 @@ fn lossy_paxos() -> System<OnPaxos<Payload>, Deliveries> {
 }
 
 fn eventually<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
-    super::everything_arrives_eventually(system, [(0, 1), (1, 1)])
+    runs::live(system, [(0, 1), (1, 1)])
 }
 
 /// A consensus that the layer can run on.

@@ -1,7 +1,7 @@
 //! The [workloads](synod_problems::broadcast::workloads) of broadcast.
 
 use super::{Broadcasting, Deliveries, broadcasting, everything_arrives_eventually, happens, system, validity};
-use synod::system::System;
+use synod::system::{Kind, System};
 
 pub use synod_problems::broadcast::workloads::*;
 
@@ -9,7 +9,15 @@ pub use synod_problems::broadcast::workloads::*;
 /// eventually delivered. The third message shows a counter that stops at 1, or a gap that is filled only in part.
 pub fn burst<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
     let system = broadcasting(broadcasting(system, 0, [4]), 1, [1, 2, 3]);
-    everything_arrives_eventually(happens::everything_arrives(system, 4), [(0, 1), (1, 3)])
+    live(happens::everything_arrives(system, 4), [(0, 1), (1, 3)])
+}
+
+/// Replaces the `finally` properties of a system without crashes with the liveness property that every process delivers
+/// every message. `senders` pairs each process with its number of messages.
+pub fn live<A: Broadcasting>(system: System<A, Deliveries>, senders: [(usize, u8); 2]) -> System<A, Deliveries> {
+    let quiescent = system.properties().iter().filter(|property| property.kind == Kind::Finally);
+    let names = Vec::from_iter(quiescent.map(|property| property.name));
+    everything_arrives_eventually(names.into_iter().fold(system, System::without_property), senders)
 }
 
 /// Builds a system in which process 1 broadcasts the same payload twice, and process 0 once more. All three messages

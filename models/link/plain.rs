@@ -35,7 +35,7 @@ systems! {
     /// every network fault, and a restart: no message is created
     any_faults: verified(527, three_messages(any_faults()));
     /// liveness of `reliable`
-    eventually: verified(RELIABLE, super::reliable_delivery_eventually(three_messages(guarantees())));
+    eventually: verified(RELIABLE, super::reliable_delivery_eventually(three_messages(super::system(pair()))));
     /// expects that a message lost by the network is not delivered
     loses: violated(4, "reliable delivery", 2, one_message(guarantees().network(Network::unordered().loss(1))));
     /// expects that a message duplicated by the network is delivered twice

@@ -28,10 +28,10 @@ pub fn suite() -> Suite {
     let offers = vec![actor(one_per_message(2, NEVER), 0); 2];
     let three = vec![actor(Logged::new(3).period(NEVER), 0); 3];
     let instances = [
-        (check("MCLogged", snapshots(), &[&[1, 2], &[]], one_asks), 1),
-        (check("MCLoggedOneUpdate", snapshots(), &[&[1], &[]], |system| one_asks(system).crash_recovery(1)), 1),
-        (check("MCLoggedOffers", offers, &[&[1, 2], &[]], one_asks), 1),
-        (check("MCLoggedThree", three, &[&[1], &[2], &[]], |system| system.firings(0)), 1),
+        (check("MCLogged", snapshots(), &[&[1, 2], &[]], one_asks), 865),
+        (check("MCLoggedOneUpdate", snapshots(), &[&[1], &[]], |system| one_asks(system).crash_recovery(1)), 182),
+        (check("MCLoggedOffers", offers, &[&[1, 2], &[]], one_asks), 139),
+        (check("MCLoggedThree", three, &[&[1], &[2], &[]], |system| one_asks(system).firings(0)), 1),
     ];
     let instances = instances.map(|(check, steps)| check.taking(steps).besides("repeated and ignored messages"));
     Suite { instances: instances.into(), walks: 10, ..Suite::new().sample(everything()) }
@@ -57,10 +57,11 @@ fn actor(logged: Logged<Payload, Part>, padding: u8) -> Process {
 }
 
 fn one_asks(system: System<Process, Incarnations>) -> System<Process, Incarnations> {
+    let ends = [1, 2].map(|back| Id::from(system.process_count() - back));
     system
         .firings(1)
-        .explore_while("only process 1 asks")
-        .messages(|all| all.iter().all(|sent| sent.from == 1.into() || !matches!(sent.message.body, Body::Ask(_))))
+        .explore_while("only the last process asks, and only its predecessor")
+        .messages(move |all| all.iter().all(|it| [it.from, it.to] == ends || !matches!(it.message.body, Body::Ask(_))))
 }
 
 fn check(

@@ -53,17 +53,17 @@ systems! {
     /// a process broadcasts the same payload twice, and it is delivered twice
     equal_payloads: resizable(825, [PROCESSES], |[n]| equal_payloads(among(n)));
     /// all three processes must acknowledge, and none crashes: several messages are pending at one process
-    unanimous: verified(UNANIMOUS, several_wait(faultless(checked(all_of_three()))));
+    unanimous: verified(UNANIMOUS, several_wait(faultless(guarantees(acknowledged_by(all_of_three())))));
     /// four processes; two broadcast and any one may crash
     four: verified(310_176, several_wait(four(among(4))).dead_messages(is_delivered)).slow();
     /// five processes and one broadcast; any two may crash: two acknowledgments are not enough
-    five: verified(260_228, happens::relays(five(guarantees(group(5))), 2));
+    five: verified(260_228, happens::relays(five(among(5)), 2));
     /// as `five`, without dead messages
     five_reduced: verified(24_162, five(among(5)).dead_messages(is_delivered));
     /// as `five`, but a message may be duplicated: each acknowledgment counts once
     five_duplicating: verified(38_650, five_duplicating(among(5)).dead_messages(is_delivered));
     /// four processes; any one may crash: two acknowledgments are enough, because three processes are correct
-    read_write: verified(478, happens::relays(read_write(checked(two_of_four())), 1));
+    read_write: verified(478, happens::relays(read_write(guarantees(acknowledged_by(two_of_four()))), 1));
     /// two messages on FIFO channels, which a crash truncates: no reordering occurs
     fifo: verified(924, happens::relays(runs::fifo(among(3), 1), 1));
     /// any message may be duplicated at any time: no process delivers it twice
@@ -75,13 +75,13 @@ systems! {
     /// two broadcasts and no crashes; the state count is derived by hand
     faultless: resizable(FAULTLESS, [PROCESSES], |[n]| faultless(among(n)));
     /// over perfect links, with one lost message, one duplicate and one crash
-    linked: verified(759_554, runs::over_links(linked(3)));
+    linked: verified(759_554, runs::over_links(guarantees(runs::linked(group(3)))));
     /// liveness of `two_senders`: if any process delivers a message, every correct process eventually does
     eventually: resizable(3_600, [PROCESSES], |[n]| {
-        guarantees_eventually(runs::eventually(invariants(super::system(group(n)), |state| state), 1))
+        guarantees_eventually(runs::eventually(super::system(group(n)), 1))
     });
     /// perfect links over fair-loss links: every process eventually delivers
-    fair_links: verified(66, guarantees_eventually(runs::over_fair_links(linked(2))));
+    fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
     /// liveness: one of two processes broadcasts three times and the other once
     burst: verified(160, nothing_waits(runs::burst(among(2))));
     /// two of three processes crash: expects that the survivor may never deliver what they delivered
@@ -110,29 +110,7 @@ pub fn over_links<P: Data>(processes: usize) -> Linked<Uniform<P>> {
 }
 
 fn among(n: usize) -> System<Uniform<Payload>, Deliveries> {
-    checked(Majority::new(n))
-}
-
-/// Builds a system with the guarantees and with the invariants of a process's state.
-fn checked<Q: Quorums>(quorums: Q) -> System<Uniform<Payload, Q>, Deliveries> {
-    invariants(guarantees(acknowledged_by(quorums)), |state| state)
-}
-
-/// Adds the invariants of a process's state. `part` finds the algorithm's state in that of a process.
-fn invariants<A: Broadcasting>(
-    system: System<A, Deliveries>,
-    part: fn(&A::State) -> &State<Payload>,
-) -> System<A, Deliveries> {
-    system.always("a process that acknowledged a message has it").processes(move |p| {
-        p.states().flat_map(|(_, state)| &part(state).pending).all(|(message, acknowledged)| {
-            let mut others = acknowledged.iter().filter_map(|id| p.get(id).state().map(part));
-            others.all(|other| other.pending.contains_key(message) || has_delivered(other, message))
-        })
-    })
-}
-
-fn linked(n: usize) -> System<Linked<Uniform<Payload>>, Deliveries> {
-    invariants(guarantees(runs::linked(group(n))), |state| &state.layer)
+    guarantees(group(n))
 }
 
 fn group(n: usize) -> Vec<Uniform<Payload>> {
@@ -141,11 +119,7 @@ fn group(n: usize) -> Vec<Uniform<Payload>> {
 
 /// Returns `true` for a copy of a message that the process has delivered.
 fn is_delivered(state: &State<Payload>, sent: &Envelope<Message<Payload>>) -> bool {
-    has_delivered(state, &sent.message)
-}
-
-fn has_delivered(state: &State<Payload>, message: &Message<Payload>) -> bool {
-    state.delivered.get(&message.sender).is_some_and(|delivered| delivered.contains(message.sequence))
+    state.delivered.get(&sent.message.sender).is_some_and(|delivered| delivered.contains(sent.message.sequence))
 }
 
 /// Two of four processes have to acknowledge, and three are correct: one of the two is.

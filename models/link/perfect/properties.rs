@@ -12,7 +12,7 @@ pub type Links = PerfectLinks<Payload>;
 /// reused, and `window` bounds both the messages in flight and the receiver's memory.
 pub fn invariants(system: System<Links, Traffic>, window: u64) -> System<Links, Traffic> {
     system
-        .durable(|state, saved| saved == Some(&state.incarnation))
+        .durable(|state, saved| state.incarnation == saved.copied().unwrap_or(0))
         .always("the timer runs while something is not acknowledged, and only then")
         .processes(|p| p.iter().all(|(_, process)| waits(process) != process.timers.is_empty()))
         .always("no incarnation is used again")
