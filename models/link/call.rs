@@ -44,8 +44,10 @@ systems! {
     at_least_once: verified(3 * AGAIN_OR_LATE, answered(two_callers(system(at_least_once(3)), 1)));
     /// liveness of exactly-once calls: one client has two calls pending, and either process may restart
     restarts: verified(1_318, falls_silent(two_calls(once(system(exactly_once(2)))).crash_recovery(1).fair_recovery()));
-    /// exactly-once: a client makes three calls at a time, and either process may restart
+    /// exactly-once: a client makes three calls with a window of two, and either process may restart
     three_calls: verified(841, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
+    /// exactly-once: three calls are in flight, and a late duplicate of the third carries an outdated base
+    three_in_flight: verified(232, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
     /// exactly-once with a window of one call: a client calls two servers, one of them twice, and any process may restart
     two_servers: verified(345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)));
     /// at-most-once with a window of one call: a client calls a server twice and itself once, and abandons calls

@@ -5,7 +5,7 @@ use crate::Algorithm;
 use crate::conformance::Suite;
 use crate::live::{any_links, over_fair_links};
 use synod::link::ordered::{Incoming, OrderedLinks};
-use synod::link::perfect::{Outgoing, PerfectLinks};
+use synod::link::perfect::{Frame, Outgoing, PerfectLinks};
 use synod::system::{Faults, Network, Processes, System, processes};
 
 /// Returns the registry entry for FIFO perfect links.
@@ -98,6 +98,12 @@ fn sender_recovers() -> System<OrderedLinks<Payload>, Traffic> {
 fn narrow_receiver() -> System<OrderedLinks<Payload>, Traffic> {
     let system = guarantees([windowed(3), windowed(2), windowed(3)]).network(any_links());
     happens::everything_arrives(sending(sending(system, 0, [(1, 1), (1, 2), (1, 3)]), 2, [(1, 4), (1, 5)]), 5)
+        .always("a delivered message is acknowledged at once")
+        .everything(|view| {
+            let acknowledgements =
+                view.messages.iter().filter(|it| matches!(it.message, Frame::Acknowledgement { .. }));
+            acknowledgements.count() == view.history.delivered.len()
+        })
         .always("the buffer fits into the receiver's window")
         .processes(|p| {
             let mut received = p.states().flat_map(|(_, state)| state.incoming.values());

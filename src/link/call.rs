@@ -524,6 +524,15 @@ mod tests {
     }
 
     #[test]
+    fn a_call_is_applied_although_a_later_one_with_a_higher_base_has_overtaken_it() {
+        let mut cluster = Cluster::new(vec![Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by)); 2]);
+        for (base, sequence) in [(1, 2), (0, 1)] {
+            cluster.processes[0].receive(1, Message::Call { incarnation: 0, base, sequence, command: 1 });
+        }
+        assert_eq!(cluster.processes[0].state.saved.machine, 2);
+    }
+
+    #[test]
     fn answers_that_the_caller_has_are_forgotten() {
         let mut caller = Caller::of(1, 0);
         caller.answers.extend([(0, 'a'), (1, 'b'), (2, 'c')]);

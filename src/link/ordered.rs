@@ -157,7 +157,8 @@ mod tests {
 
     /// What process 0 puts out when these messages of its peer arrive one after the other: the numbers that it
     /// acknowledges, and what it delivers.
-    fn hear(links: OrderedLinks<char>, messages: &[(u64, u64, u64, char)]) -> Vec<(Vec<u64>, String)> {
+    fn hear(links: PerfectLinks<char>, messages: &[(u64, u64, u64, char)]) -> Vec<(Vec<u64>, String)> {
+        let links = OrderedLinks::new(links);
         let (mut state, _) = start(&links, 0.into(), 2, &None).expect("no misuse");
         let step = |&(incarnation, base, sequence, message): &(u64, u64, u64, char)| {
             let message = Frame::Data { incarnation, base, sequence, message };
@@ -181,27 +182,26 @@ mod tests {
 
     #[test]
     fn what_comes_early_is_acknowledged_when_it_is_delivered() {
-        let heard = hear(PerfectLinks::new().in_order(), &[(0, 0, 1, 'b'), (0, 0, 0, 'a'), (0, 0, 1, 'b')]);
+        let heard = hear(PerfectLinks::new(), &[(0, 0, 1, 'b'), (0, 0, 0, 'a'), (0, 0, 1, 'b')]);
         assert_eq!(heard, [told(&[], ""), told(&[0, 1], "ab"), told(&[1], "")]);
     }
 
     #[test]
     fn what_was_acknowledged_before_is_not_waited_for() {
-        let heard = hear(PerfectLinks::new().in_order(), &[(0, 0, 5, 'f'), (0, 5, 6, 'g')]);
+        let heard = hear(PerfectLinks::new(), &[(0, 0, 5, 'f'), (0, 5, 6, 'g')]);
         assert_eq!(heard, [told(&[], ""), told(&[5, 6], "fg")]);
     }
 
     #[test]
     fn what_waits_is_forgotten_when_the_next_incarnation_speaks() {
-        let heard =
-            hear(PerfectLinks::new().in_order(), &[(0, 0, 1, 'b'), (1, 0, 0, 'x'), (0, 0, 0, 'a'), (1, 0, 1, 'y')]);
+        let heard = hear(PerfectLinks::new(), &[(0, 0, 1, 'b'), (1, 0, 0, 'x'), (0, 0, 0, 'a'), (1, 0, 1, 'y')]);
         assert_eq!(heard, [told(&[], ""), told(&[0], "x"), told(&[], ""), told(&[1], "y")]);
     }
 
     #[test]
     fn what_is_beyond_the_window_is_not_kept() {
         let messages = [(0, 0, 2, 'c'), (0, 0, 1, 'b'), (0, 0, 0, 'a')];
-        assert_eq!(hear(PerfectLinks::new().window(2).in_order(), &messages)[2], told(&[0, 1], "ab"));
-        assert_eq!(hear(PerfectLinks::new().window(u64::MAX).in_order(), &messages)[2], told(&[0, 1, 2], "abc"));
+        assert_eq!(hear(PerfectLinks::new().window(2), &messages)[2], told(&[0, 1], "ab"));
+        assert_eq!(hear(PerfectLinks::new().window(u64::MAX), &messages)[2], told(&[0, 1, 2], "abc"));
     }
 }

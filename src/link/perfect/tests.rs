@@ -143,8 +143,10 @@ fn an_absent_peer_gets_probes_and_catches_up_after_one_timeout() {
 
 #[test]
 fn a_message_larger_than_the_window_is_sent_alone() {
-    let mut cluster = backlog(PerfectLinks::new().window_bytes(100), 3, 1_000);
-    assert_eq!((cluster.in_flight.len(), cluster.settle()), (1, 6));
+    for bytes in [0, 100] {
+        let mut cluster = backlog(PerfectLinks::new().window_bytes(bytes), 3, 1_000);
+        assert_eq!((cluster.in_flight.len(), cluster.settle()), (1, 6));
+    }
 }
 
 #[test]

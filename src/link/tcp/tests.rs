@@ -3,7 +3,7 @@
 use super::*;
 use crate::by_hand::Cluster;
 use crate::random::Random;
-use crate::step::Input;
+use crate::step::{Change, Input};
 
 /// Returns two processes with an open connection, and the client's socket.
 fn connected(tcp: Tcp<u32>) -> (Cluster<Tcp<u32>>, Socket) {
@@ -99,6 +99,29 @@ fn a_restarted_client_recognizes_a_connection_by_its_own_number() {
     cluster.request(1, Request::Send(socket, 7));
     cluster.settle();
     assert_eq!(cluster.told[1], [Indication::Opened(socket), Indication::Reset(socket)]);
+}
+
+#[test]
+fn a_restarted_server_recognizes_a_connection_by_its_own_number() {
+    let mut cluster = Cluster::new(vec![Tcp::new(); 3]);
+    // The client uses up a number, so that the numbers of the two ends differ.
+    cluster.request(0, Request::Connect(2.into()));
+    cluster.in_flight.clear();
+    cluster.request(0, Request::Connect(1.into()));
+    cluster.settle();
+    cluster.restart(1);
+    let socket = Socket::new(1.into(), Role::Client, 1);
+    (7..9).for_each(|message| cluster.request(0, Request::Send(socket, message)));
+    cluster.settle();
+    assert_eq!(cluster.told[0], [Indication::Opened(socket), Indication::Reset(socket)], "two resets count once");
+}
+
+#[test]
+fn the_handshake_retransmits_after_the_first_timeout() {
+    let second = Duration::from_secs(1);
+    let mut cluster = Cluster::new(vec![Tcp::<u32>::new().timeout(second, 5 * second); 2]);
+    let changes = cluster.processes[0].request(Request::Connect(1.into())).changes;
+    assert!(matches!(&changes[..], [Change::SetTimer(_, after)] if *after == (second..second)), "{changes:?}");
 }
 
 #[test]
