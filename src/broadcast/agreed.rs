@@ -24,7 +24,7 @@
 //! ones. A process that needs discarded messages, after an outage or a restart, gets the number of messages that it has
 //! missed.
 //!
-//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! **Checked by** systems of one to three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/agreed.md` has counterexamples for
 //! the properties that it does not guarantee.
 

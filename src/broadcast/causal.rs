@@ -25,7 +25,7 @@
 //! is dropped. The second source writes the sender's sequence number into the sender's own clock instead of the
 //! message's, and delivers only one message when several are ready. Here both follow the first source.
 //!
-//! **Checked by** systems of two and three processes over other broadcasts, with crashes, losses and duplicates;
+//! **Checked by** systems of two to four processes over other broadcasts, with crashes, losses and duplicates;
 //! conformance of its steps to `tla/broadcast/Causal.tla`; the harness `proofs/broadcast/causal.rs`; and mutation
 //! testing. `docs/runs/causal.md` has counterexamples for the properties that it does not guarantee.
 

@@ -18,7 +18,7 @@
 //! **Deviations.** The source leaves open how peers are chosen. Here they are chosen one at a time, so that each random
 //! choice has fewer than n outcomes.
 //!
-//! **Checked by** systems of three and four processes, with crashes, losses and duplicates; conformance of its steps to
+//! **Checked by** systems of two to four processes, with crashes, losses and duplicates; conformance of its steps to
 //! `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/gossip.md` has counterexamples for the properties
 //! that it does not guarantee.
 

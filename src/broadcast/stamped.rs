@@ -20,7 +20,7 @@
 //! **Deviations.** The source waits for a later message from every process, so delivery blocks forever if one process
 //! has nothing to broadcast. Here every process acknowledges each message.
 //!
-//! **Checked by** systems of two and three processes, with losses and duplicates below the links; conformance of the
+//! **Checked by** systems of one to three processes, with losses and duplicates below the links; conformance of the
 //! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/stamped.md` has counterexamples for the
 //! properties that it does not guarantee.
 

@@ -26,8 +26,8 @@
 //! **Deviations.** The source starts from arbitrary numbers; here a number is never reused. The source leaves open how
 //! to treat the reply to an old request; here it is refused. Closing a connection is not implemented.
 //!
-//! **Checked by** systems of two processes, with crashes, recoveries, losses and duplicates; conformance of the
-//! requested, opened and accepted connections to `tla/link/Handshake.tla`; and mutation testing.
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! the requested, opened and accepted connections to `tla/link/Handshake.tla`; and mutation testing.
 //! `docs/runs/handshake.md` has counterexamples for the properties that it does not guarantee.
 
 use crate::event::{Emit, Event};

@@ -25,8 +25,8 @@
 //! Only the receiver does the ordering. So the two ends of a link need not agree on it, and a process may switch
 //! between ordered and unordered links at any restart.
 //!
-//! **Checked by** systems of two processes, with crashes, recoveries, losses and duplicates; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
+//! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
+//! the deliveries to `tla/broadcast/Delivery.tla`; the harness `proofs/in_order.rs`; and mutation testing.
 //! `docs/runs/ordered.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("FIFO links", "FIFO channels"))]

@@ -258,6 +258,44 @@ fn probes_that_have_piled_up_bring_one_answer() {
     );
 }
 
+#[test]
+fn a_small_lost_update_takes_one_round_trip_after_a_gap_or_a_probe() {
+    let mut cluster = Cluster::new(vec![Logged::<u8>::new(2); 2]);
+    (0..3).for_each(|update| cluster.request(0, Request::Broadcast(update)));
+    cluster.in_flight.remove(1);
+    assert_eq!(cluster.settle(), 2 + 2);
+    cluster.request(0, Request::Broadcast(3));
+    cluster.in_flight.clear();
+    cluster.timeout(1, ());
+    assert_eq!((cluster.settle(), cluster.processes[1].state.log.version.events()), (2, 4));
+}
+
+#[test]
+fn an_accepted_offer_is_forgotten_with_the_next_probe() {
+    let mut process = Process::new(Logged::new(2), 0, 2);
+    process.receive(1, message(&[0, 5], Body::Part { of: vec![0, 1].into(), number: PROBE, count: 0, part: None }));
+    process.step(Input::Timeout(()));
+    assert_eq!(process.state.peers[&1.into()].arriving, None);
+}
+
+#[test]
+fn a_large_answer_postpones_the_probes_by_its_size_and_at_most_two_seconds() {
+    for (bytes, pause) in [(BYTES / 4, 512), (4 * BYTES, 2_048)] {
+        let body = Body::Updates(vec![Update::last_of(1.into(), &vec![0, 1].into(), Ballast(bytes))]);
+        let answer = Message { format: 0, version: vec![0, 1].into(), body };
+        let changes = Process::new(Logged::<Ballast>::new(2), 0, 2).receive(1, answer).changes;
+        let expected = INTERVAL + Duration::from_millis(pause);
+        assert!(matches!(&changes[..], [Change::SetTimer((), after)] if after.start == expected), "{changes:?}");
+    }
+}
+
+#[test]
+fn large_new_updates_do_not_postpone_the_probes() {
+    let mut cluster = Cluster::new(vec![Logged::<Ballast>::new(2); 2]);
+    let (_, new) = cluster.processes[0].request(Request::Broadcast(Ballast(BYTES))).sent.remove(0);
+    assert!(cluster.processes[1].receive(0, new).changes.is_empty());
+}
+
 /// An earlier release answers a probe for a snapshot with the part of that number, which it does not have.
 #[test]
 fn a_snapshot_of_an_earlier_release_is_resumed_after_a_loss() {

@@ -91,3 +91,79 @@ impl<P: Data, S: Data> Process<'_, P, S> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Logged, Message, Request};
+    use super::*;
+    use crate::by_hand;
+
+    type Peer = by_hand::Process<Logged<Vec<u8>>>;
+    type Content = Body<Vec<u8>, Vec<u8>>;
+
+    fn large() -> Vec<u8> {
+        vec![0; LARGE as usize]
+    }
+
+    /// Returns the bodies of the replies to a message.
+    fn receive(process: &mut Peer, from: usize, version: &[u64], body: Content) -> Vec<Content> {
+        let sent = process.receive(from, Message { format: 0, version: version.to_vec().into(), body }).sent;
+        sent.into_iter().map(|(_, message)| message.body).collect()
+    }
+
+    fn part(of: &[u64], number: usize, count: usize, part: Option<Vec<u8>>) -> Content {
+        Body::Part { of: of.to_vec().into(), number, count, part }
+    }
+
+    fn ask(of: &[u64], parts: usize) -> Content {
+        Body::Ask(Some((of.to_vec().into(), parts)))
+    }
+
+    #[test]
+    fn a_question_about_a_replaced_snapshot_gets_the_first_part_of_the_new_one() {
+        let mut process = Peer::new(Logged::new(2), 0, 2);
+        for updates in 1..=2 {
+            process.request(Request::Broadcast(vec![]));
+            let snapshot = Snapshot { version: vec![updates].into(), parts: vec![large(); 2].into() };
+            process.request(Request::Snapshot(snapshot));
+        }
+        assert!(receive(&mut process, 1, &[], ask(&[1], 1)) == [part(&[2], 0, 2, Some(large()))]);
+    }
+
+    #[test]
+    fn a_probe_gets_a_small_part_instead_of_an_offer() {
+        let mut process = Peer::new(Logged::new(3), 0, 3);
+        receive(&mut process, 1, &[0, 1], part(&[0, 1], 0, 1, Some(vec![7])));
+        assert_eq!(receive(&mut process, 2, &[], ask(&[], PROBE)), [part(&[0, 1], 0, 1, Some(vec![7]))]);
+    }
+
+    #[test]
+    fn a_snapshot_of_delivered_updates_is_not_fetched() {
+        let mut process = Peer::new(Logged::new(2), 0, 2);
+        receive(&mut process, 1, &[0, 1], Body::New(vec![]));
+        assert_eq!(receive(&mut process, 1, &[0, 1], part(&[0, 1], 0, 2, Some(vec![]))), []);
+    }
+
+    #[test]
+    fn a_peer_gets_the_snapshot_that_it_lacks() {
+        let mut process = Peer::new(Logged::new(3), 0, 3);
+        for (from, of) in [(1, &[0, 1][..]), (2, &[0, 0, 1])] {
+            receive(&mut process, from, of, part(of, 0, 0, None));
+        }
+        assert_eq!(receive(&mut process, 1, &[0, 1], Body::Ask(None)), [part(&[0, 0, 1], 0, 0, None)]);
+    }
+
+    #[test]
+    fn a_large_transfer_waits_only_for_one_that_another_peer_has_begun() {
+        let mut process = Peer::new(Logged::new(3), 0, 3);
+        // Both peers are known to be ahead, so that only a part or an offer causes a question.
+        (1..3).for_each(|from| _ = receive(&mut process, from, &[0, 9], Body::Ask(None)));
+        let mut next = |from, body| receive(&mut process, from, &[0, 9], body);
+        assert_eq!(next(2, part(&[0, 5], PROBE, 3, None)), [Body::Ask(None)]);
+        assert_eq!(next(1, part(&[0, 5], 0, 3, Some(large()))), [ask(&[0, 5], 1)], "process 2 has only offered");
+        assert_eq!(next(1, part(&[0, 6], 0, 3, Some(large()))), [ask(&[0, 6], 1)], "a later snapshot replaces it");
+        assert_eq!(next(2, part(&[0, 5], 0, 3, Some(large()))), []);
+        assert_eq!(next(2, part(&[0, 5], 1, 3, Some(large()))), [ask(&[0, 5], 2)], "an accepted transfer goes on");
+        assert_eq!(next(2, part(&[0, 7], 0, 3, Some(vec![]))), [ask(&[0, 7], 1)], "a small part does not wait");
+    }
+}

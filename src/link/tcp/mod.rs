@@ -28,8 +28,8 @@
 //! reused, so a process recognizes a connection that it has closed. There are no keepalives, no receiver-advertised
 //! window and no round-trip estimate.
 //!
-//! **Checked by** systems of two processes, with restarts, losses and duplicates; conformance of the requests and
-//! indications to `tla/link/Stream.tla`; and mutation testing. `docs/runs/tcp.md` has counterexamples for the
+//! **Checked by** systems of two and three processes, with restarts, losses and duplicates; conformance of the requests
+//! and indications to `tla/link/Stream.tla`; and mutation testing. `docs/runs/tcp.md` has counterexamples for the
 //! properties that it does not guarantee.
 
 #![doc(alias("Transmission Control Protocol", "FIN", "sliding window"))]
