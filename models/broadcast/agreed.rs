@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use synod::broadcast::agreed::{Agreed, Indication, Order};
 use synod::broadcast::{Broadcast, Deliver};
-use synod::consensus::raft::{DurableOf, Role, StateOf};
+use synod::consensus::raft::{DurableOf, Role, StateOf, Timer};
 use synod::event::{Data, Module};
 use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
@@ -127,13 +127,24 @@ fn leader_stops<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> Sy
 }
 
 /// A process that is Raft in all but what its application sees.
-trait Agreeing: Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>> {}
-impl<A: Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>>> Agreeing for A {}
+trait Agreeing:
+    Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>, Timer = Timer>
+{
+}
+impl<A: Module + Actor<State = StateOf<Order<Payload>>, Storage = DurableOf<Order<Payload>>, Timer = Timer>> Agreeing
+    for A
+{
+}
 
 /// Adds the invariants that every system has.
 fn invariants<A: Agreeing, H: Data>(system: System<A, H>) -> System<A, H> {
     system
         .durable(|state, saved| saved == Some(&state.durable))
+        .always("a proposal is retransmitted only until it is applied")
+        .processes(|p| {
+            let mut idle = p.states().filter(|(_, state)| state.proposals.is_empty());
+            idle.all(|(id, _)| !p.get(id).timers.contains_key(&Timer::Propose))
+        })
         .always("a committed message is delivered at once")
         .processes(|p| p.states().all(|(_, state)| state.machine.news.is_empty()))
 }
@@ -260,6 +271,10 @@ fn away<A: Agreeing + Module<Request = Broadcast<Payload>>>(system: System<A, Li
     in_step(system.omission(Faults::unlimited().among([2])).script(0, Script::at_any_time([Broadcast(1)])))
 }
 
-fn misses<A: Module>(system: System<A, Line>) -> System<A, Line> {
-    system.sometimes("somebody misses a message").history(|line| line.missed.contains(&Some(1)))
+fn misses<A: Agreeing>(system: System<A, Line>) -> System<A, Line> {
+    system
+        .always("the log keeps no committed entry")
+        .processes(|p| p.states().all(|(_, state)| state.durable.log.base().index == state.commit))
+        .sometimes("somebody misses a message")
+        .history(|line| line.missed.contains(&Some(1)))
 }

@@ -3,6 +3,7 @@
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
 use crate::Algorithm;
 use crate::conformance::{Conformance, Suite};
+use std::collections::BTreeSet;
 use synod::broadcast::gossip::Gossip;
 use synod::event::Data;
 use synod::stack::Linked;
@@ -51,7 +52,7 @@ systems! {
     /// liveness: one of two processes broadcasts three times and the other once
     burst: verified(936, runs::burst(guarantees(group(2, 1))));
     /// the same payload is broadcast three times, and is delivered three times
-    equal_payloads: verified(105, runs::repeated(group(2, 1)));
+    equal_payloads: verified(105, invariant(runs::repeated(group(2, 1))));
     /// no process picks the third one: expects that it never receives the message
     agreement: violated(UP_TO_THE_THIRD, "agreement", 4, super::agreement(one_message(group(3, 1))));
     /// four processes with a fanout of two: expects that a process is missed with a probability above 1/10
@@ -86,14 +87,21 @@ fn group(processes: usize, listeners: usize) -> Vec<Gossip<Payload>> {
     vec![Gossip::new(processes, listeners); processes]
 }
 
+/// Adds the invariant that every system has.
+fn invariant<A: Broadcasting>(system: System<A, Deliveries>) -> System<A, Deliveries> {
+    system
+        .always("a process forwards a message to a peer only once")
+        .messages(|all| BTreeSet::from_iter(all.iter()).len() == all.count())
+}
+
 /// What it guarantees where each process tells all others.
 fn guarantees<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
-    super::agreement(super::validity(super::system(actors)))
+    super::agreement(super::validity(invariant(super::system(actors))))
 }
 
 /// Process 0 broadcasts, and it may be that everyone delivers that.
 fn one_message<A: Broadcasting>(actors: Vec<A>) -> System<A, Deliveries> {
-    happens::everything_arrives(broadcasting(super::system(actors), 0, [1]), 1)
+    happens::everything_arrives(broadcasting(invariant(super::system(actors)), 0, [1]), 1)
 }
 
 /// Two of the processes broadcast.

@@ -45,8 +45,8 @@ systems! {
     forgetting: verified(762, forgetting());
     /// two processes over Paxos; both broadcast, and neither times out
     on_paxos: verified(115, senders(guarantees(vec![process(2); 2]), [0, 1]).network(Network::fifo()).firings(0));
-    /// liveness: one of two processes broadcasts three times and the other once; they report after every second round
-    burst: verified(1_097, burst());
+    /// liveness: one of two processes broadcasts three times and the other once; they report after every third round
+    burst: verified(672, burst());
     /// liveness with a consensus that repeats proposals; the two processes report at different periods
     retries: verified(3_560, retries());
     /// liveness over Paxos in a synchronous system: both processes broadcast, and a message may be lost
@@ -118,7 +118,7 @@ fn forgetting() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
 }
 
 fn burst() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
-    collected(runs::burst(guarantees(on_an_arbiter(Rounds::new(2).period(2), 2))), 2).network(Network::fifo())
+    collected(runs::burst(guarantees(on_an_arbiter(Rounds::new(2).period(3), 2))), 3).network(Network::fifo())
 }
 
 fn retries() -> System<On<Payload, impl Consensus>, Deliveries> {

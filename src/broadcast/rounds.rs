@@ -197,6 +197,16 @@ mod tests {
     use crate::stack::{Both, Many, Stack};
 
     #[test]
+    fn a_process_proposes_once_per_round_and_later_messages_share_the_next() {
+        let below = Both::new(Eager::new(2), Many::new(Arbiter::new(2)).forgetting());
+        let mut cluster = Cluster::new(vec![Stack::new(Rounds::new(2), below); 2]);
+        (0..5).for_each(|payload| cluster.request(1, Broadcast(payload)));
+        cluster.in_flight.retain(|(_, _, message)| matches!(message, Either::Second(_)));
+        assert_eq!(cluster.settle(), 2 * 2, "two proposals and their decisions");
+        assert_eq!(cluster.told[0].len(), 5);
+    }
+
+    #[test]
     fn a_backlog_is_ordered_in_bounded_batches_and_no_sender_starves() {
         let below = Both::new(Eager::new(3), Many::new(Arbiter::new(3)).forgetting());
         let mut cluster = Cluster::new(vec![Stack::new(Rounds::new(3), below); 3]);

@@ -31,7 +31,7 @@ pub fn suite() -> Suite {
         (check("MCLogged", snapshots(), &[&[1, 2], &[]], one_asks), 865),
         (check("MCLoggedOneUpdate", snapshots(), &[&[1], &[]], |system| one_asks(system).crash_recovery(1)), 182),
         (check("MCLoggedOffers", offers, &[&[1, 2], &[]], one_asks), 139),
-        (check("MCLoggedThree", three, &[&[1], &[2], &[]], |system| one_asks(system).firings(0)), 1),
+        (check("MCLoggedThree", three, &[&[1], &[2], &[]], |system| one_asks(system).firings(0)), 93),
     ];
     let instances = instances.map(|(check, steps)| check.taking(steps).besides("repeated and ignored messages"));
     Suite { instances: instances.into(), walks: 10, ..Suite::new().sample(everything()) }

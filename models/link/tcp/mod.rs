@@ -7,7 +7,8 @@ use self::history::{Connections, Outcome};
 use crate::Algorithm;
 use stateright::actor::Id;
 use std::time::Duration;
-use synod::link::tcp::{Message, Request, Role, Socket, Tcp, Timer};
+use synod::link::handshake::Unanswered;
+use synod::link::tcp::{Message, Request, Role, Socket, State, Tcp, Timer};
 use synod::system::{Faults, Network, Script, System, Timing};
 
 /// Returns the registry entry for TCP.
@@ -65,14 +66,8 @@ fn among(processes: usize, window: usize, network: Network) -> Processes {
         .network(network)
         .observing(Connections::default(), Connections::observe)
         .durable(|state, saved| state.handshake().numbers == saved.copied().unwrap_or(0))
-        .always("only an open socket has a timer")
-        .processes(|p| {
-            p.states().all(|(id, state)| {
-                let is_stale =
-                    |timer: &Timer| matches!(timer, Timer::Segment(it) if !state.sockets().any(|open| open == *it));
-                !p.get(id).timers.keys().any(is_stale)
-            })
-        })
+        .always("a timer belongs to an open socket or to an unanswered handshake")
+        .processes(|p| p.states().all(|(id, state)| p.get(id).timers.keys().all(|timer| is_needed(timer, state))))
         .always("the segments in flight fit into the window")
         .everything(move |view| {
             view.messages.iter().all(|sent| {
@@ -98,6 +93,13 @@ fn among(processes: usize, window: usize, network: Network) -> Processes {
         })
         .always("only a restart resets a connection")
         .history(|seen| seen.all(|end, _, id| end.outcome != Some(Outcome::Reset) || seen.crashed.contains(id)))
+}
+
+fn is_needed(timer: &Timer, state: &State<u8>) -> bool {
+    let handshake = state.handshake();
+    let asked = handshake.asked.iter().filter(|(_, asked)| asked.open.is_none()).map(|(to, _)| Unanswered::Asked(*to));
+    let agreed = handshake.agreed.iter().map(|(from, connection)| Unanswered::Agreed(*from, *connection));
+    asked.chain(agreed).map(Timer::Handshake).chain(state.sockets().map(Timer::Segment)).any(|needed| needed == *timer)
 }
 
 fn socket(process: usize, number: u64) -> Socket {
