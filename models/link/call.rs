@@ -48,8 +48,10 @@ systems! {
     three_calls: verified(841, answered(three_calls(windowed(exactly_once(2), 2), [0, 0, 0])).crash_recovery(1));
     /// exactly-once: three calls are in flight, and a late duplicate of the third carries an outdated base
     three_in_flight: verified(232, answered(three_calls(windowed(exactly_once(2), 3), [0, 0, 0])));
-    /// exactly-once with a window of one call: a client calls two servers, one of them twice, and any process may restart
-    two_servers: verified(345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)));
+    /// exactly-once with a window of one call: a client calls two servers, one twice, and any process may restart
+    two_servers: verified(
+        345, one_reply(answered(three_calls(windowed(exactly_once(3), 1), [0, 2, 0])).crash_recovery(1)),
+    );
     /// at-most-once with a window of one call: a client calls a server twice and itself once, and abandons calls
     abandoned: verified(28, given_up(ended(three_calls(windowed(at_most_once(2), 1), [0, 1, 0]))));
     /// at-least-once: expects that a command is applied twice
