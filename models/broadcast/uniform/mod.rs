@@ -82,6 +82,8 @@ systems! {
     });
     /// perfect links over fair-loss links: every process eventually delivers
     fair_links: verified(66, guarantees_eventually(runs::over_fair_links(guarantees(runs::linked(group(2))))));
+    /// liveness: one of two processes broadcasts three times and the other once
+    burst: verified(160, nothing_waits(runs::burst(among(2))));
     /// two of three processes crash: expects that the survivor may never deliver what they delivered
     two_stops: violated(114, "uniform agreement", 4, two_stops(group(3)));
     /// two of four processes, which form a quorum, crash: expects that the survivors may never deliver what they
