@@ -36,8 +36,8 @@ fn main() -> std::process::ExitCode {
 
 #[allow(dead_code)]
 fn double(number: u32) -> u32 {
-    let mut sum = number;
-    sum += number;
+    let mut sum = 0;
+    sum += 2 * number;
     sum
 }
 

@@ -16,6 +16,12 @@ fn system([processes, crashes]: [usize; 2]) -> System<Arbiter, Decisions> {
     let system = consensus::system(vec![Arbiter; processes])
         .network(Network::unordered().fair_loss().copies(1))
         .crash_recovery(crashes as u8)
+        .always("a timer runs exactly while a proposer waits")
+        .processes(|all| {
+            all.states().all(|(id, state)| {
+                all.get(id).timers.is_empty() == (state.proposal.is_none() || state.decision.is_some())
+            })
+        })
         .sometimes("a process decides")
         .history(|decisions| !decisions.decided.is_empty())
         .finally("every proposer decides, unless a process is down")
