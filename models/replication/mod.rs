@@ -8,6 +8,7 @@ pub mod group;
 pub mod nondeterminism;
 pub mod primary_backup;
 pub mod restarts;
+pub mod scenarios;
 pub mod views;
 
 /// Returns the algorithms of this family.

@@ -28,6 +28,35 @@ impl<A: Module<Request = view::Request<Option<Value>>, Indication = view::Indica
 {
 }
 
+/// A process that contains the replication layer.
+pub trait Host: Module {
+    /// The state of that layer.
+    type Member;
+
+    /// Returns the layer's state.
+    fn member(state: &Self::State) -> &Self::Member;
+    /// Returns the layer's storage.
+    fn saved(storage: &Self::Storage) -> Option<&(u64, View)>;
+}
+
+impl<L, X, P, B> Host for Stack<L, Both<X, Stack<P, B>>>
+where
+    L: Layer<RequestBelow = Either<X::Request, P::Request>, IndicationBelow = Either<X::Indication, P::Indication>>,
+    X: Module,
+    P: Layer<Storage = (u64, View)>,
+    B: Module<Request = P::RequestBelow, Indication = P::IndicationBelow>,
+{
+    type Member = P::State;
+
+    fn member(state: &Self::State) -> &P::State {
+        &state.below.second.layer
+    }
+
+    fn saved(storage: &Self::Storage) -> Option<&(u64, View)> {
+        storage.below.as_ref()?.1.as_ref()?.layer.as_deref()
+    }
+}
+
 /// An actor with its application.
 pub type Used<A> = Stack<User, Both<Oracle, A>>;
 

@@ -17,9 +17,9 @@
 //! **Deviations.** The source links the neighbors of a crashed member, and loses the commands that were passing through
 //! it. Here each view starts with the head's state, which is sent down the chain, so no acknowledgments are needed.
 //!
-//! **Checked by** systems of two and three members and a client, with crashes and view changes; conformance to
-//! `tla/replication/Chain.tla`; mutation testing. `docs/runs/chain.md` has counterexamples for what it does not
-//! guarantee.
+//! **Checked by** systems of up to three members and a client, with crashes, restarts and overlapping view changes;
+//! conformance to `tla/replication/Chain.tla`; mutation testing. `docs/runs/chain.md` has counterexamples for what it
+//! does not guarantee.
 
 use crate::consensus::replicated_log::StateMachine;
 use crate::replication::primary_backup::{Body, Call, InViews, Member, Scheme};

@@ -2,16 +2,20 @@
 
 pub mod spec;
 
+use super::primary_backup::properties::{Member, in_views, members, served, settling};
 use super::restarts::restarting;
-use super::views::{READERS, THREE, TWO, changing, stopping};
+use super::scenarios;
+use super::views::{Host, READERS, THREE, TWO, changing, stopping};
 use crate::Algorithm;
 use crate::register::journal::Journal;
 use stateright::actor::Actor;
+use synod::event::Data;
 use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
-use synod::replication::chain::Chain;
-use synod::replication::primary_backup::MessageOf;
+use synod::replication::chain::{Chain, Link};
+use synod::replication::primary_backup::{MessageOf, State};
 use synod::replication::view::View;
 use synod::stack::Stack;
+use synod::system::System;
 
 /// Returns the registry entry for chain replication.
 pub fn algorithm() -> Algorithm {
@@ -28,20 +32,54 @@ pub fn algorithm() -> Algorithm {
 
 systems! {
     /// two members, either of which may crash; two writes and two reads
-    two: verified(5_483, stopping(process, copy, TWO));
+    two: verified(5_483, settled(stopping(process, copy, TWO)));
     /// three members, any two of which may crash; one write and two reads
-    three: verified(28_101, stopping(process, copy, THREE));
+    three: verified(28_101, settled(stopping(process, copy, THREE)));
     /// two live members swap roles, and the client joins as a third
-    regrouped: verified(18_682, changing(process, &[&[1, 0, 2]], TWO));
+    regrouped: verified(18_682, settled(changing(process, &[&[1, 0, 2]], TWO)));
     /// a live member that serves no reads is removed from the view, and rejoins
-    returns: verified(6_904, changing(process, &[&[1], &[1, 0]], READERS));
+    returns: verified(6_904, settled(changing(process, &[&[1], &[1, 0]], READERS)));
     /// the tail restarts, is removed, and joins an older view through a retransmission
-    restarts: verified(17_580, restarting(over_links(), &[&[0, 1]]));
+    restarts: verified(17_580, safe(restarting(over_links(), &[&[0, 1]])));
+    /// a client has two open writes while the members swap roles
+    pipelined: verified(5_209, settled(scenarios::pipelined(process)));
+    /// the members swap roles and swap back, so that one view change overtakes another
+    overtaken: verified(5_149, settled(scenarios::overtaken(process)));
+    /// a new member gets up to three chunks, in a transfer that the next view may interrupt; then it leads
+    transfer: verified(421, settled(scenarios::transfer(process)));
+    /// a client restarts twice with an open call, and its next call completes
+    client_restarts: verified(940, settled(scenarios::client_restarts(process)));
+    /// the head restarts, gets its replica back and leads again, and all calls complete
+    member_restarts: verified(419, settled(scenarios::member_restarts(process)));
+    /// a view whose head has lost its replica does not begin, and the next view completes all calls
+    empty_leader: verified(236, settled(scenarios::empty_leader(process)));
+    /// a restarted tail of three members is removed before it learns of that, and serves no stale read
+    removed_reader: verified(288, settled(scenarios::removed_reader(process, &[0, 1, 2])));
     /// a live tail is removed from the view: expects that it serves a stale read
-    live_tail: violated(423, "atomicity", 6, changing(process, &[&[0]], READERS));
+    live_tail: violated(423, "atomicity", 6, safe(changing(process, &[&[0]], READERS)));
 }
 
 type Process = Stack<Chain<Journal>, PlainLinks<MessageOf<Journal>>>;
+
+/// Adds all invariants of chain replication.
+fn safe<A: Host<Member = State<Journal, Link>>, H: Data>(system: System<A, H>) -> System<A, H> {
+    in_views(system)
+        .always("the members of its view and of all later ones have what a tail has")
+        .processes(|all| tails_are_propagated(&members(all)))
+}
+
+fn tails_are_propagated(all: &[Member<Link>]) -> bool {
+    all.iter().filter(|(id, state)| state.view.members.last() == Some(id)).all(|(_, tail)| {
+        let later = all.iter().filter(|(_, other)| other.view.number >= tail.view.number);
+        served(tail).is_none_or(|commands| {
+            later.filter_map(|(_, other)| served(other)).all(|theirs| theirs.starts_with(commands))
+        })
+    })
+}
+
+fn settled<A: Host<Member = State<Journal, Link>>, H: Data>(system: System<A, H>) -> System<A, H> {
+    settling(safe(system))
+}
 
 fn copy(state: &<Process as Actor>::State) -> Option<&Journal> {
     state.layer.replica.as_ref().map(|replica| &replica.machine)

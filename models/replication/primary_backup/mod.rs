@@ -1,19 +1,22 @@
 //! The systems of [`synod::replication::primary_backup`].
 
 mod failover;
+pub mod properties;
+pub mod spec;
 
 use super::restarts::restarting;
-use super::views::{READERS, THREE, TWO, changing, group, stopping};
+use super::scenarios;
+use super::views::{Host, READERS, THREE, TWO, changing, stopping};
 use crate::Algorithm;
-use crate::conformance::Suite;
 use crate::register::journal::Journal;
-use crate::register::spec::{ATOMIC, held, recording};
+use properties::{safe, settling};
 use stateright::actor::Actor;
+use synod::event::Data;
 use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
-use synod::replication::primary_backup::{MessageOf, PrimaryBackup};
+use synod::replication::primary_backup::{MessageOf, Primary, PrimaryBackup, State};
 use synod::replication::view::View;
 use synod::stack::Stack;
-use synod::system::Network;
+use synod::system::System;
 
 /// Returns the registry entry for primary-backup replication.
 pub fn algorithm() -> Algorithm {
@@ -22,41 +25,53 @@ pub fn algorithm() -> Algorithm {
         family: "replication",
         summary: "primary-backup replication: the primary responds once all backups have a command; views are \
                   external",
-        spec: "Histories.tla",
+        spec: "PrimaryBackup.tla",
         systems: Systems::all(),
         mutants: Vec::new(),
-        conformance: suite,
+        conformance: spec::suite,
     }
 }
 
 systems! {
     /// two members, either of which may crash; two writes and two reads
-    two: verified(4_438, stopping(process, copy, TWO));
+    two: verified(4_438, settled(stopping(process, copy, TWO)));
     /// three members, any two of which may crash; one write and two reads
-    three: verified(39_180, stopping(process, copy, THREE));
+    three: verified(39_180, settled(stopping(process, copy, THREE)));
     /// two live members swap roles, and the client joins as a third
-    regrouped: verified(93_531, changing(process, &[&[1, 0, 2]], TWO));
+    regrouped: verified(93_531, settled(changing(process, &[&[1, 0, 2]], TWO)));
     /// a live member that serves no reads is removed from the view, and rejoins
-    returns: verified(10_111, changing(process, &[&[0], &[0, 1]], READERS));
+    returns: verified(10_111, settled(changing(process, &[&[0], &[0, 1]], READERS)));
     /// the next primary restarts, is removed, and joins an older view through a retransmission
-    restarts: verified(191_654, restarting(over_links(), &[&[0, 1], &[1, 0]]));
+    restarts: verified(191_654, safe(restarting(over_links(), &[&[0, 1], &[1, 0]])));
+    /// a client has two open writes while the members swap roles
+    pipelined: verified(7_580, settled(scenarios::pipelined(process)));
+    /// the members swap roles and swap back, so that one view change overtakes another
+    overtaken: verified(8_732, settled(scenarios::overtaken(process)));
+    /// a new member gets up to three chunks, in a transfer that the next view may interrupt; then it leads
+    transfer: verified(632, settled(scenarios::transfer(process)));
+    /// a client restarts twice with an open call, and its next call completes
+    client_restarts: verified(1_347, settled(scenarios::client_restarts(process)));
+    /// the primary restarts, gets its replica back and leads again, and all calls complete
+    member_restarts: verified(745, settled(scenarios::member_restarts(process)));
+    /// a view whose primary has lost its replica does not begin, and the next view completes all calls
+    empty_leader: verified(343, settled(scenarios::empty_leader(process)));
+    /// a restarted primary of three members is removed before it learns of that, and serves no stale read
+    removed_reader: verified(1_334, settled(scenarios::removed_reader(process, &[2, 0, 1])));
     /// a live primary is removed from the view: expects that it serves a stale read
-    live_primary: violated(446, "atomicity", 6, changing(process, &[&[1]], READERS));
+    live_primary: violated(446, "atomicity", 6, safe(changing(process, &[&[1]], READERS)));
     /// the primary of three members crashes, and both backups ask an arbitration server to take its place
-    arbitrated: verified(3_159, failover::arbitrated());
+    arbitrated: verified(3_159, settled(failover::arbitrated()));
     /// an arbitration server lets a readmitted backup become the primary only after it has the current state
-    readmitted: verified(65_051, failover::readmitted());
+    readmitted: verified(65_051, settled(failover::readmitted()));
     /// an arbitration server promotes a backup that falsely suspects the primary: expects a stale read (split brain)
-    split_brain: violated(115, "atomicity", 5, failover::split_brain());
-}
-
-/// Returns the checks of conformance to the TLA+ specification.
-pub fn suite() -> Suite {
-    let held = |planned, scripts| held(ATOMIC, recording(group(process, 2, planned), scripts).network(Network::fifo()));
-    Suite::of(held(&[&[1, 0]], READERS).taking(357), held(&[&[1, 0, 2], &[0, 1]], TWO))
+    split_brain: violated(115, "atomicity", 5, safe(failover::split_brain()));
 }
 
 type Process = Stack<PrimaryBackup<Journal>, PlainLinks<MessageOf<Journal>>>;
+
+fn settled<A: Host<Member = State<Journal, Primary<Journal>>>, H: Data>(system: System<A, H>) -> System<A, H> {
+    settling(safe(system))
+}
 
 fn copy(state: &<Process as Actor>::State) -> Option<&Journal> {
     state.layer.replica.as_ref().map(|replica| &replica.machine)

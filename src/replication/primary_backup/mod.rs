@@ -23,9 +23,9 @@
 //! **Bad input**: an invalid view is [reported](super::view::BadView). A process rejects requests beyond [`WINDOW`]
 //! pending ones as busy.
 //!
-//! **Checked by** systems of two and three members and a client, with crashes and view changes; conformance of their
-//! histories to `tla/register/Histories.tla`; mutation testing. `docs/runs/primary_backup.md` has counterexamples for
-//! what it does not guarantee.
+//! **Checked by** systems of up to three members and a client, with crashes, restarts and overlapping view changes;
+//! conformance to `tla/replication/PrimaryBackup.tla`, which has no restarts; mutation testing.
+//! `docs/runs/primary_backup.md` has counterexamples for what it does not guarantee.
 
 #![doc(alias = "passive replication")]
 

@@ -198,7 +198,7 @@ impl<M: StateMachine, S: Scheme<M>> State<M, S> {
     /// left the view. No later view can begin without one of them.
     fn read(&mut self, me: Id, call: Call<M::Command>, out: &mut Outputs<InViews<M, S>>) {
         let has_restarted = self.next.incarnation > 0;
-        // Without this: mutant restarted_reader_trusts_its_view.
+        // Without this: mutants relays_forever, restarted_reader_trusts_its_view.
         let must_relay = if call.is_relayed() { me != S::reader(&self.view) } else { has_restarted };
         if must_relay {
             let to = member_after(&self.view, me);
