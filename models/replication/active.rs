@@ -12,7 +12,7 @@ use synod::broadcast::{Broadcast, Deliver};
 use synod::consensus::raft::Role;
 use synod::replication::active::Active;
 use synod::stack::Stack;
-use synod::system::{Faults, Limit, Network, Processes, Script, System};
+use synod::system::{Faults, Limit, Network, Observation, Processes, Script, System};
 
 /// Returns the registry entry for state machine replication.
 pub fn algorithm() -> Algorithm {
@@ -36,6 +36,8 @@ systems! {
     sums_in_agreement: verified(1_828, two_commands(copies(sum, Eager::new(3))));
     /// list appends over Raft; a process restarts and rebuilds its replica in the same order
     restarts: verified(1_271, restarts());
+    /// a command is given twice, at a replica that is not empty at first; each output has its sender
+    outputs: verified(322, outputs());
     /// list appends in causal (or any weaker) order: expects that two replicas have the same elements in different
     /// orders
     appends_in_causal_order: violated(
@@ -136,6 +138,36 @@ fn restarts() -> System<Replica<Agreed<Payload>>> {
         .everything(|view| {
             view.spent.crashes > 0 && view.processes.states().filter(|(_, state)| state.layer.len() == 2).count() == 2
         })
+}
+
+/// Process 1 adds 1 twice, and process 2 adds 4. Each command outputs the new sum.
+fn outputs() -> System<Replica<Sequencer<Payload>>, [Vec<Deliver<Payload>>; 3]> {
+    const FIRST: Payload = 8;
+    let add: Machine = |list, command| {
+        list[0] += command;
+        list[0]
+    };
+    let is_correct = |outputs: &Vec<Deliver<Payload>>| {
+        let before = [FIRST].into_iter().chain(outputs.iter().map(|output| output.payload));
+        outputs.iter().zip(before).all(|(output, sum)| output.payload == sum + [0, 1, 4][usize::from(output.sender)])
+    };
+    let are_complete = |all: &[Vec<Deliver<Payload>>; 3]| all.iter().all(|outputs| outputs.len() == 3);
+    System::new(vec![Stack::new(Active::new(vec![FIRST], add), Sequencer::new(3)); 3])
+        .script(1, Script::at_any_time([Broadcast(1), Broadcast(1)]))
+        .script(2, Script::at_any_time([Broadcast(4)]))
+        .observing(Default::default(), |outputs: &mut [Vec<_>; 3], seen| {
+            if let Observation::Indication { process, indication } = seen {
+                outputs[usize::from(*process)].push(indication.clone());
+            }
+        })
+        .always("each output is that of its sender's command")
+        .history(move |all| all.iter().all(is_correct))
+        .always("the replicas have the same outputs in the same order")
+        .history(|all| all.iter().all(|one| all.iter().all(|other| one.starts_with(other) || other.starts_with(one))))
+        .eventually_always("every command has an output at every replica")
+        .history(are_complete)
+        .sometimes("all commands are applied")
+        .history(are_complete)
 }
 
 /// The table of [`synod::replication`], cell by cell.
