@@ -4,6 +4,7 @@
 //! bounded delays. The endless systems have real logs and all faults, and are meant for the simulation.
 
 pub mod ideal;
+pub mod invariants;
 pub mod probe;
 pub mod properties;
 pub mod protocols;
@@ -12,6 +13,7 @@ pub mod spec;
 use crate::Algorithm;
 use crate::live::any_network;
 use ideal::{Ideal, crashing};
+use invariants::Durable;
 use probe::Request::{self, Cancel, Ping, Set, SetBoth, Toss, Withdraw};
 use probe::{Input, Probe, Timer, UNIT};
 use properties::{Probed, Properties, safe};
@@ -70,6 +72,12 @@ systems! {
             .live(2)
             .handling(Input::Message(Id::from(1), probe::Message::Ping)),
     );
+    /// Raft with a window of one, bounded delays; a follower's requests wait in a backlog of two, or are refused
+    backlog: verified(230, refusing(timely(on_raft(2, narrow, &[&[], &[Cancel, Withdraw, Cancel, Withdraw]])).live(2)));
+    /// Raft, bounded delays; a learner's request sets a timer at the only voter
+    learner: verified(44, timely(with_a_learner(&[&[], &[Set]])).live(2).handling(TIMEOUT));
+    /// the lock server and its client are two groups on Raft, of one and two replicas; bounded delays
+    two_groups: verified(1_314, two_groups());
     /// two-phase commit on Raft, bounded delays; any of the coordinator's three replicas crashes, and nothing blocks
     two_phase: verified(119_914, deciding(Layout::new().group(3).single()));
     /// the lock server on Raft, bounded delays; the server releases the lock to a client; its leader may crash
@@ -111,7 +119,11 @@ const EVERYTHING: &[&[Request]] =
     &[&[Set, Toss, Cancel, SetBoth], &[Toss, Withdraw, Set, Toss], &[SetBoth, Toss, Cancel, Set], &[Ping, Ping]];
 
 /// Returns a system with a script for each node.
-fn scripted<L: Log<Probe>>(nodes: Vec<Group<Probe, L>>, replicas: usize, scripts: &[&[Request]]) -> Probed<L> {
+fn scripted<L: Log<Probe> + Durable>(
+    nodes: Vec<Group<Probe, L>>,
+    replicas: usize,
+    scripts: &[&[Request]],
+) -> Probed<L> {
     let add = |system: Probed<L>, (node, script): (usize, &&[Request])| {
         system.script(node, Script::at_any_time(script.to_vec()))
     };
@@ -174,6 +186,22 @@ fn timed_compacting(group: Group<Probe>, node: Id) -> Group<Probe> {
     compacting(timed(group, node), node)
 }
 
+fn narrow(group: Group<Probe>, node: Id) -> Group<Probe> {
+    timed(group, node).backlog(2).configure(|raft| raft.window(1))
+}
+
+fn with_a_learner(scripts: &[&[Request]]) -> Probed<Raft<Machine<Probe>>> {
+    let create = |actor, layout: &Layout, node| timed(Group::raft(actor, layout, node), node);
+    scripted(Layout::new().group_with_learners(1, 1).replicate([Probe], create), 2, scripts)
+}
+
+/// The IDs of the second group's nodes differ from their IDs in its log.
+fn two_groups() -> System<Group<Lock>, protocols::Visits> {
+    let create = |actor, layout: &Layout, node| timed(Group::raft(actor, layout, node), node);
+    let nodes = Layout::new().group(1).group(2).replicate(protocols::locks(2), create);
+    granting(protocols::lock(nodes, [(0, 2), (2, 1)])).crash_stop(Faults::none())
+}
+
 /// Returns a lock server with three replicas on Raft, and its clients.
 fn locks(clients: usize, tune: fn(Group<Lock>, Id) -> Group<Lock>) -> Vec<Group<Lock>> {
     let create = |actor, layout: &Layout, node| tune(Group::raft(actor, layout, node), node);
@@ -209,6 +237,10 @@ fn restarting<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
 
 fn skipping<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
     system.sometimes("a replica loads a snapshot").history(|history| history.has_skipped)
+}
+
+fn refusing<L: Log<Probe>>(system: Probed<L>) -> Probed<L> {
+    system.sometimes("a request is refused").history(|history| history.has_refusal)
 }
 
 fn hostile<A: Module, H: Data>(system: System<A, H>) -> System<A, H> {

@@ -1,5 +1,6 @@
 //! The properties of a group that runs the [`Probe`]: it behaves as the actor does alone.
 
+use super::invariants::{Durable, invariants};
 use super::probe::{Input, Message, Probe, Request, Timer};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +16,8 @@ pub type Probed<L> = System<Group<Probe, L>, History>;
 pub struct History {
     /// The requests of each node.
     requests: BTreeMap<Id, Vec<Request>>,
-    crashed: BTreeSet<Id>,
+    /// The number of requests that each node had made at its last crash.
+    crashed: BTreeMap<Id, usize>,
     /// The indications of the group, by number.
     indicated: BTreeMap<u64, Input>,
     /// The number of each replica's next indication.
@@ -24,6 +26,8 @@ pub struct History {
     has_gap: bool,
     /// Whether a replica has loaded a snapshot.
     pub has_skipped: bool,
+    /// Whether a request was refused. It then does not count as made.
+    pub has_refusal: bool,
     /// The number of pongs that the unreplicated process has received.
     pub pongs: u8,
 }
@@ -42,8 +46,12 @@ fn observe(history: &mut History, seen: &Observation<Request, Indication<Request
         Observation::Indication { indication: Indication::Local(Input::Message(_, Message::Pong)), .. } => {
             history.pongs = history.pongs.saturating_add(1);
         }
+        Observation::Indication { process, indication: Indication::Refused { request, .. } } => {
+            history.has_conflict |= history.requests.entry(process).or_default().pop() != Some(request);
+            history.has_refusal = true;
+        }
         Observation::Crash { process } => {
-            history.crashed.insert(process);
+            history.crashed.insert(process, history.requests.get(&process).map_or(0, Vec::len));
             history.next.remove(&process);
         }
         _ => {}
@@ -107,19 +115,21 @@ impl History {
         })
     }
 
-    /// Returns whether `inputs` has the requests of each replica that has never crashed, in their order.
+    /// Returns whether `inputs` has the requests of each replica since its last crash, in their order.
     fn is_served_by(&self, inputs: &[Input], replicas: usize) -> bool {
-        let mut correct = self.requests.range(..Id::from(replicas)).filter(|(node, _)| !self.crashed.contains(node));
-        correct.all(|(_, made)| {
+        self.requests.range(..Id::from(replicas)).all(|(node, made)| {
             let mut applied = requests(inputs);
-            made.iter().all(|request| applied.any(|other| other == *request))
+            made[self.crashed.get(node).copied().unwrap_or(0)..]
+                .iter()
+                .all(|request| applied.any(|other| other == *request))
         })
     }
 }
 
 /// Returns a system of `nodes`, the first `replicas` of which run the group, with the safety properties.
-pub fn safe<L: Log<Probe>>(nodes: Vec<Group<Probe, L>>, replicas: usize) -> Probed<L> {
-    System::new(nodes)
+pub fn safe<L: Log<Probe> + Durable>(nodes: Vec<Group<Probe, L>>, replicas: usize) -> Probed<L> {
+    let layout = nodes[0].layout().clone();
+    let system = System::new(nodes)
         .observing(History::default(), observe)
         .always("the replicas apply the same inputs")
         .everything(move |View { processes, history, .. }| {
@@ -130,7 +140,8 @@ pub fn safe<L: Log<Probe>>(nodes: Vec<Group<Probe, L>>, replicas: usize) -> Prob
             applied(processes, replicas).all(|inputs| alone(inputs).is_some() && history.explains(inputs))
         })
         .always("only a snapshot skips indications")
-        .history(|history| !history.has_gap)
+        .history(|history| !history.has_gap);
+    invariants(system, &layout)
 }
 
 /// Further properties.

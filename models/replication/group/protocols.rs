@@ -1,5 +1,6 @@
 //! Two protocols of the library, each with its single point of failure replaced by a group.
 
+use super::invariants::{Durable, invariants};
 use super::probe::UNIT;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
@@ -31,7 +32,7 @@ pub fn commit(layout: Layout, tune: fn(Group<TwoPhase>, Id) -> Group<TwoPhase>) 
     let transaction = Transaction { coordinator: Id::from(0), number: 1 };
     let vote = || Script::at_any_time([commit::Request::Vote { transaction, vote: Vote::Yes }]);
     let system = System::new(nodes).script(0, Script::at_any_time([begin]));
-    (replicas..layout.nodes())
+    let system = (replicas..layout.nodes())
         .fold(system, |system, node| system.script(node, vote()))
         .observing(Outcomes::default(), |outcomes, seen| match seen {
             Observation::Request { process, request: commit::Request::Vote { .. } } => {
@@ -52,7 +53,8 @@ pub fn commit(layout: Layout, tune: fn(Group<TwoPhase>, Id) -> Group<TwoPhase>) 
             !outcomes.decisions.contains(&Decision::Commit) || outcomes.willing.len() == participants
         })
         .sometimes("the transaction commits")
-        .history(|outcomes| outcomes.decisions.contains(&Decision::Commit))
+        .history(|outcomes| outcomes.decisions.contains(&Decision::Commit));
+    invariants(system, &layout)
 }
 
 /// Returns whether no participant is in doubt.
@@ -78,11 +80,15 @@ pub struct Visits {
 
 /// Returns a system in which two nodes enter and leave in turn. Each is given with its number of requests. A replica
 /// enters on behalf of the server.
-pub fn lock<L: Log<Lock>>(nodes: Vec<Group<Lock, L>>, clients: [(usize, usize); 2]) -> System<Group<Lock, L>, Visits> {
+pub fn lock<L: Log<Lock> + Durable>(
+    nodes: Vec<Group<Lock, L>>,
+    clients: [(usize, usize); 2],
+) -> System<Group<Lock, L>, Visits> {
     let visits = [mutex::Request::Enter, mutex::Request::Leave].into_iter().cycle();
     let script = |requests| Script::in_turn(visits.clone().take(requests), |_, _| true);
     let is_client = move |node| clients.iter().any(|(client, _)| Id::from(*client) == node);
-    clients
+    let layout = nodes[0].layout().clone();
+    let system = clients
         .iter()
         .fold(System::new(nodes), |system, &(node, requests)| system.script(node, script(requests)))
         .observing(Visits::default(), move |visits, seen| match seen {
@@ -102,7 +108,8 @@ pub fn lock<L: Log<Lock>>(nodes: Vec<Group<Lock, L>>, clients: [(usize, usize); 
         .always("each grant has the next fencing token")
         .history(|visits| visits.tokens.iter().copied().eq(0..visits.tokens.len() as u64))
         .sometimes("the lock changes hands")
-        .history(|visits| visits.tokens.len() == 2)
+        .history(|visits| visits.tokens.len() == 2);
+    invariants(system, &layout)
 }
 
 /// Returns whether no client waits for a free lock.

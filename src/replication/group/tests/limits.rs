@@ -18,6 +18,14 @@ fn requests_wait_for_a_leader_and_for_the_window_until_the_backlog_is_full() {
 }
 
 #[test]
+fn the_backlog_also_bounds_the_requests_that_wait_for_a_leader_of_multi_paxos() {
+    let replica = Group::multi_paxos(Archive::default(), &Layout::new().group(3), Id::from(1)).backlog(1);
+    let mut replica = Process::new(replica, 1, 3);
+    let responses = ["a", "b"].map(|value| replica.request(keep(value)).indications);
+    assert_eq!(responses, [vec![], vec![refused("b", Refusal::Full)]]);
+}
+
+#[test]
 fn ten_thousand_open_requests_are_applied_in_order_and_in_batches() {
     let mut nodes = start(Layout::new().group(3), |group| group);
     elect(&mut nodes, 0);

@@ -44,6 +44,19 @@ fn a_value_counts_only_for_the_choice_that_it_answers() {
     assert!(machine.choices().is_empty());
 }
 
+/// Stored logs name timers by these serial numbers.
+#[test]
+fn a_timeout_counts_only_for_the_last_setting_of_its_timer() {
+    let mut machine = machine();
+    // Each of these requests takes two serial numbers, the first for its timer.
+    [true, true].into_iter().for_each(|waits| machine.apply(&Command::Request(Request::Wait(waits))));
+    let timeouts = [1, 2, 3, 3].map(|serial| {
+        machine.apply(&Command::Timeout(serial, ()));
+        machine.actor().len()
+    });
+    assert_eq!(timeouts, [0, 0, 1, 1]);
+}
+
 #[test]
 fn the_state_is_measured_whenever_it_may_have_doubled_and_after_a_snapshot() {
     let (mut grown, mut restored, mut sizes) = (machine(), machine(), BTreeSet::new());

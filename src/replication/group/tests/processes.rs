@@ -3,6 +3,7 @@
 use super::*;
 use crate::by_hand::Process;
 use crate::consensus::multi_paxos;
+use crate::replication::group::Choice;
 use crate::step::{Change, Input};
 
 #[test]
@@ -80,6 +81,35 @@ fn a_leader_drops_the_timers_and_choices_that_the_actor_cancels() {
     nodes.request(0, Request::Wait(true));
     let changes = nodes.processes[0].request(Request::Wait(false)).changes;
     assert_eq!(changes, [Change::CancelTimer(Timer::Actor(())), Change::Choose("byte".into(), Vec::new())]);
+}
+
+#[test]
+fn a_new_leader_drops_the_timer_and_the_choice_that_its_predecessor_has_answered() {
+    let mut nodes = start(Layout::new().group(2), |group| group);
+    elect(&mut nodes, 0);
+    nodes.request(0, Request::Wait(true));
+    spread(&mut nodes, 0);
+    nodes.timeout(0, Timer::Actor(()));
+    nodes.act(0, |leader| leader.step(Input::Random(Choice { serial: 2, value: 1 })));
+    // Node 1 gets both entries, but its acknowledgments are lost.
+    while !nodes.in_flight.is_empty() {
+        nodes.deliver(0);
+        nodes.in_flight.retain(|(_, to, _)| *to == 1);
+    }
+    nodes.restart(0);
+    nodes.timeout(1, Timer::Log(raft::Timer::Election));
+    let mut changes = Vec::new();
+    while let Some((from, to, message)) = nodes.in_flight.pop_front() {
+        nodes.act(to, |node| {
+            let effects = node.receive(from, message);
+            changes.extend(effects.changes.clone());
+            effects
+        });
+    }
+    assert_eq!(values(&nodes, 1).len(), 2);
+    assert!(changes.contains(&Change::CancelTimer(Timer::Actor(()))), "{changes:?}");
+    assert!(changes.contains(&Change::Choose("byte".into(), Vec::new())), "{changes:?}");
+    assert!(changes.contains(&Change::CancelTimer(Timer::Log(raft::Timer::Election))), "{changes:?}");
 }
 
 #[test]
