@@ -41,6 +41,18 @@ pub enum Operation {
     Leave(usize),
 }
 
+impl Operation {
+    /// Returns the key, or the first key if the operation has none. It serves as the request ID too, so a client can
+    /// have one open operation for each key.
+    pub fn key(self) -> u8 {
+        match self {
+            Operation::Get(key) => key,
+            Operation::Put(write) | Operation::AddItem(write) | Operation::RemoveItem(write) => key_of(write),
+            Operation::Delete | Operation::Join(_) | Operation::Leave(_) => 0,
+        }
+    }
+}
+
 /// What a node has done in the past. Only the specification reads it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Log {
@@ -60,7 +72,8 @@ pub type Saved = (store::Storage<u8, Cart>, Log);
 /// The state of a [`Node`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
-    node: store::State<u8, Cart>,
+    /// The state of the node.
+    pub node: store::State<u8, Cart>,
     saved: Saved,
     /// The context of the last read, and whether any of its carts has the item.
     read: (Context, bool),
@@ -110,16 +123,17 @@ impl Actor for Node {
 }
 
 fn request(operation: Operation, (context, has_item): (Context, bool)) -> Request<u8, Cart> {
-    let (number, value) = match operation {
-        Operation::Get(key) => return Request::Get { number: 0, key },
-        Operation::Delete => return Request::Delete { number: 0, key: 0, context },
-        Operation::Join(node) => return Request::Join { number: 0, node: node.into() },
-        Operation::Leave(node) => return Request::Leave { number: 0, node: node.into() },
-        Operation::Put(write) => (0, Cart { write, has_item }),
-        Operation::AddItem(write) => (0, Cart { write, has_item: true }),
-        Operation::RemoveItem(write) => (0, Cart { write, has_item: false }),
+    let (number, key) = (operation.key().into(), operation.key());
+    let value = match operation {
+        Operation::Get(_) => return Request::Get { number, key },
+        Operation::Delete => return Request::Delete { number, key, context },
+        Operation::Join(node) => return Request::Join { number, node: node.into() },
+        Operation::Leave(node) => return Request::Leave { number, node: node.into() },
+        Operation::Put(write) => Cart { write, has_item },
+        Operation::AddItem(write) => Cart { write, has_item: true },
+        Operation::RemoveItem(write) => Cart { write, has_item: false },
     };
-    Request::Put { number, key: key_of(value.write), value, context }
+    Request::Put { number, key, value, context }
 }
 
 type Input = <Dynamo<u8, Cart> as Actor>::Msg;

@@ -104,7 +104,7 @@ systems! {
         timely(cluster(&[&[Put('a'), Put('e')], &[Put('b')]], nodes(2, 0..2, (2, 1, 1), 1).anti_entropy(PERIOD)))
             .network(Network::unordered().loss(1).copies(1))
             .converging_on(&[0, 1]),
-    ).slow();
+    );
     /// one replica pulls from the other, without bounds on delays, on fair-loss links that duplicate
     fair_loss: verified(
         76_051,
@@ -118,9 +118,9 @@ systems! {
     leaves: verified(
         20_806,
         timely(changing(&[&[Join(0), Leave(0)], &[Put('a'), Put('b')]], 1..2, 1)).converging_on(&[1]),
-    ).slow();
+    );
     /// a node joins, and a delayed write reaches the former replica during the transfer; each timer fires once
-    late_write: verified(18_076, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1)).slow();
+    late_write: verified(18_076, changing(&[&[Put('b')], &[Put('a'), Join(0)]], 1..2, 1).firings(1));
     /// a node joins and leaves, and each node takes the other for the replica; each timer fires twice
     crossing: verified(
         30_298,
@@ -129,7 +129,49 @@ systems! {
         })
         .network(Network::fifo())
         .firings(2),
-    ).slow();
+    );
+    /// one client has open writes to two keys, and another reads one of them; no timeout expires
+    pipelined: verified(82, pipelined(nodes(2, 0..2, (2, 1, 2), 1)));
+    /// as `pipelined`, but the second write waits for room in the window
+    window: verified(46, pipelined(nodes(2, 0..2, (2, 1, 2), 1).window(NonZeroUsize::MIN, u64::MAX)));
+    /// a key may have one sibling; a client replaces the value that it has read, and no request fails
+    sibling_limit: verified(
+        18,
+        cluster(&[&[Put('a'), Get(0), Put('b')], &[]], nodes(2, 0..2, (2, 1, 2), 1).max_siblings(NonZeroUsize::MIN))
+            .firings(0)
+            .available(),
+    );
+    /// strict quorums, N = W = 2; a replica crashes, and requests fail after their last attempt
+    unavailable: verified(
+        26,
+        timely(cluster(&[&[Put('a'), Get(0)], &[]], nodes(2, 0..2, (2, 2, 2), 2).strict()))
+            .network(Network::unordered().copies(1))
+            .crash_stop(Faults::at_most(1).among([1]))
+            .fresh()
+            .sometimes("a request fails")
+            .history(|history| history.has_failure),
+    );
+    /// sloppy quorums, N = W = 2; both replicas are cut off, and two different fallbacks stand in for them
+    two_fallbacks: verified(
+        74,
+        timely(cluster(&[&[], &[], &[Put('a')], &[]], nodes(4, 0..4, (2, 1, 2), 4)))
+            .network(Network::unordered().partition([0, 1], [2, 3]).copies(1))
+            .available(),
+    );
+    /// on fair-loss links, a fallback restarts with a hint, and hands it off
+    fallback_restarts: verified(
+        308,
+        restarting(1, &[&[], &[Put('a')]], |id| nodes(2, 0..2, (1, 1, 1), 2).gossip(PERIOD.filter(|_| id == 1)))
+            .converging_on(&[0]),
+    );
+    /// on fair-loss links, a replica restarts between two writes, and the other pulls both from it
+    replica_restarts: verified(
+        4_949,
+        restarting(0, &[&[Put('a'), Put('e')], &[]], |id| {
+            nodes(2, 0..2, (2, 1, 1), 1).anti_entropy(PERIOD.filter(|_| id == 1))
+        })
+        .converging_on(&[0, 1]),
+    );
     /// sloppy quorums, R + W > N: expects that a read misses a write that went to a fallback
     stale_read: violated(
         18,
@@ -195,7 +237,7 @@ fn cluster(scripts: &[&[Operation]], dynamo: Dynamo<u8, Cart>) -> Cluster {
 
 /// Like [`cluster`], with other settings for each node.
 fn mixed(scripts: &[&[Operation]], dynamo: impl Fn(usize) -> Dynamo<u8, Cart>) -> Cluster {
-    scripted(scripts, |id| Node { dynamo: dynamo(id), keeps_log: false }).without_lost_writes()
+    scripted(scripts, |id| Node { dynamo: dynamo(id), keeps_log: false }).correct(dynamo(0).quorums().2)
 }
 
 fn scripted(scripts: &[&[Operation]], node: impl Fn(usize) -> Node) -> Cluster {
@@ -204,6 +246,19 @@ fn scripted(scripts: &[&[Operation]], node: impl Fn(usize) -> Node) -> Cluster {
         system.script(id, Script::in_turn(script.to_vec(), |_, _| true))
     };
     scripts.iter().enumerate().fold(system, add)
+}
+
+/// Returns two nodes, the first of which makes its second write without waiting for the first.
+fn pipelined(dynamo: Dynamo<u8, Cart>) -> Cluster {
+    let system = cluster(&[&[], &[Get(1)]], dynamo).script(0, Script::at_any_time([Put('a'), Put('e')]));
+    system.firings(0).fresh().available().converging_on(&[0, 1])
+}
+
+fn restarting(node: usize, scripts: &[&[Operation]], dynamo: impl Fn(usize) -> Dynamo<u8, Cart>) -> Cluster {
+    timely(mixed(scripts, dynamo))
+        .network(Network::unordered().fair_loss().copies(1))
+        .crash_recovery(Faults::at_most(1).among([node]))
+        .fair_recovery()
 }
 
 /// Lets timers expire only when no message can be delivered.

@@ -1,8 +1,9 @@
 //! The history of the clients, and the properties.
 
 use super::client::{Cart, Node, Operation, key_of};
+use stateright::actor::Id;
 use std::collections::BTreeSet;
-use synod::replication::dynamo::{Indication, Versions};
+use synod::replication::dynamo::{Indication, Storage, Versions};
 use synod::system::{Life, Observation, ObservationOf, Processes, System};
 
 /// A system of nodes with their clients.
@@ -20,12 +21,14 @@ pub struct History {
     /// The writes whose replacement was acknowledged.
     obsolete: Writes,
     is_item_removed: bool,
-    clients: [Client; 4],
+    /// The client of each node and key.
+    clients: [[Client; 2]; 4],
     has_stale_read: bool,
     has_obsolete_read: bool,
     has_removed_item: bool,
     has_siblings: bool,
-    has_failure: bool,
+    /// Whether a request has failed.
+    pub has_failure: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -41,7 +44,7 @@ struct Client {
 pub fn observe(history: &mut History, observation: &ObservationOf<Node>) {
     match observation {
         Observation::Request { process, request } => {
-            let client = &mut history.clients[usize::from(*process)];
+            let client = &mut history.clients[usize::from(*process)][usize::from(request.key())];
             client.open = Some(*request);
             if let Operation::Get(key) = *request {
                 let of_key = history.acknowledged.iter().copied().filter(|write| key_of(*write) == key);
@@ -51,15 +54,18 @@ pub fn observe(history: &mut History, observation: &ObservationOf<Node>) {
             history.replaced.extend(&client.read);
         }
         Observation::Indication { process, indication } => history.on_response(usize::from(*process), indication),
-        Observation::Crash { process } => history.clients[usize::from(*process)] = Client::default(),
+        Observation::Crash { process } => history.clients[usize::from(*process)] = Default::default(),
         Observation::Recovery { .. } | Observation::Corruption { .. } => {}
     }
 }
 
 impl History {
     fn on_response(&mut self, client: usize, response: &Indication<Cart>) {
-        let Client { open, read, at_start: (acknowledged, obsolete, is_removed) } =
-            std::mem::take(&mut self.clients[client]);
+        let (Indication::Values(key, ..) | Indication::Done(key) | Indication::Failed(key, _)) = response else {
+            unreachable!("no client asks for the status")
+        };
+        let client = &mut self.clients[client][*key as usize];
+        let Client { open, read, at_start: (acknowledged, obsolete, is_removed) } = std::mem::take(client);
         match (open.expect("a response has a request"), response) {
             (Operation::Get(_), Indication::Values(_, carts, _)) => {
                 let read = Writes::from_iter(carts.iter().map(|cart| cart.write));
@@ -67,7 +73,7 @@ impl History {
                 self.has_obsolete_read |= !obsolete.is_disjoint(&read);
                 self.has_removed_item |= is_removed && carts.iter().any(|cart| cart.has_item);
                 self.has_siblings |= read.len() > 1;
-                self.clients[client].read = read;
+                client.read = read;
             }
             (operation, Indication::Done(_)) => {
                 if let Operation::Put(write) | Operation::AddItem(write) | Operation::RemoveItem(write) = operation {
@@ -81,20 +87,51 @@ impl History {
     }
 }
 
+/// Returns the storage of each node that has not stopped.
+fn disks<'a>(processes: Processes<'a, Node>) -> impl Iterator<Item = (Id, &'a Storage<u8, Cart>)> {
+    let disks = processes.stored().map(|(id, (storage, _))| (id, storage));
+    disks.filter(move |(id, _)| processes.get(*id).life != Life::Stopped)
+}
+
+/// Returns the data and the hints of a node, with their keys.
+fn entries(storage: &Storage<u8, Cart>) -> impl Iterator<Item = (u8, &Versions<Cart>)> {
+    let hints = storage.hints.iter().filter_map(|((_, key), hint)| Some((key.as_ref()?, hint)));
+    storage.data.iter().chain(hints).map(|(key, versions)| (*key, &**versions))
+}
+
+/// Returns the number of nodes that store a write, or may have stored it before they stopped.
+fn holders(processes: Processes<'_, Node>, write: char) -> usize {
+    let lacks = |storage| entries(storage).flat_map(|(_, all)| all.siblings()).all(|(_, cart)| cart.write != write);
+    processes.count() - disks(processes).filter(|(_, storage)| lacks(*storage)).count()
+}
+
+/// Otherwise the node would give its next write a dot that another write has.
+fn counters_cover_all_dots(processes: Processes<'_, Node>) -> bool {
+    let last = |id: Id, versions: &Versions<Cart>| {
+        versions.clock().runs().iter().filter(|(author, ..)| *author == id).map(|(.., last)| *last).max()
+    };
+    disks(processes).all(|(id, own)| {
+        disks(processes).flat_map(|(_, storage)| entries(storage)).all(|(key, versions)| {
+            let stored = own.data.get(&key).and_then(|data| last(id, data));
+            last(id, versions) <= stored.max(own.counters.get(&key).copied())
+        })
+    })
+}
+
 /// Returns the writes that would remain if all data and hints were merged, without those of stopped nodes.
 fn surviving(processes: Processes<'_, Node>) -> Writes {
     let mut keys: [Versions<Cart>; 2] = Default::default();
-    for (_, (storage, _)) in processes.stored().filter(|(id, _)| processes.get(*id).life != Life::Stopped) {
-        let hints = storage.hints.iter().filter_map(|((_, key), hint)| Some((key.as_ref()?, hint)));
-        storage.data.iter().chain(hints).for_each(|(key, versions)| keys[usize::from(*key)].merge(versions));
+    for (key, versions) in disks(processes).flat_map(|(_, storage)| entries(storage)) {
+        keys[usize::from(key)].merge(versions);
     }
     keys.iter().flat_map(Versions::siblings).map(|(_, cart)| cart.write).collect()
 }
 
 /// The properties, as methods of a system.
 pub trait Properties {
-    /// Only a write that has seen an acknowledged write replaces it, and every request gets a response.
-    fn without_lost_writes(self) -> Self;
+    /// The properties of every system. An acknowledged write is on `write_quorum` nodes until a write that has seen it
+    /// replaces it, and every request gets a response.
+    fn correct(self, write_quorum: usize) -> Self;
     /// A read sees every write that was acknowledged before it began.
     fn fresh(self) -> Self;
     /// A read returns no value whose replacement was acknowledged before it began.
@@ -110,15 +147,23 @@ pub trait Properties {
 }
 
 impl Properties for Cluster {
-    fn without_lost_writes(self) -> Self {
+    fn correct(self, write_quorum: usize) -> Self {
         self.always("no acknowledged write is lost")
             .everything(|view| {
                 view.history.acknowledged.is_subset(&(&surviving(view.processes) | &view.history.replaced))
             })
+            .always("an acknowledged write is on W nodes")
+            .everything(move |view| {
+                let mut current = view.history.acknowledged.difference(&view.history.replaced);
+                current.all(|write| holders(view.processes, *write) >= write_quorum)
+            })
+            .always("a node's counter covers every dot that it has issued")
+            .processes(counters_cover_all_dots)
+            .durable(|state, saved| saved.is_some_and(|(storage, _)| state.node.storage() == storage))
             .sometimes("a write is acknowledged")
             .history(|history| !history.acknowledged.is_empty())
             .eventually_always("every request gets a response")
-            .history(|history| history.clients.iter().all(|client| client.open.is_none()))
+            .history(|history| history.clients.iter().flatten().all(|client| client.open.is_none()))
     }
 
     fn fresh(self) -> Self {
@@ -144,7 +189,7 @@ impl Properties for Cluster {
     fn converging_on(self, replicas: &'static [usize]) -> Self {
         self.eventually_always("the replicas converge").processes(move |processes| {
             let first = processes.get(replicas[0].into()).storage.as_ref().map(|(storage, _)| &storage.data);
-            processes.stored().filter(|(id, _)| processes.get(*id).life != Life::Stopped).all(|(id, (storage, _))| {
+            disks(processes).all(|(id, storage)| {
                 let is_replica = replicas.contains(&id.into());
                 storage.hints.is_empty()
                     && if is_replica { Some(&storage.data) == first } else { storage.data.is_empty() }

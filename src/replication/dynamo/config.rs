@@ -81,6 +81,11 @@ impl<K, V> Dynamo<K, V> {
         Ok(node.virtual_nodes(const { NonZeroU16::new(128).expect("it is positive") }))
     }
 
+    /// Returns N, R and W.
+    pub fn quorums(&self) -> (usize, usize, usize) {
+        (self.replicas, self.read_quorum, self.write_quorum)
+    }
+
     /// Uses strict quorums: only the N replicas of a key serve it, and no hints are written. A request fails if too
     /// few of them are reachable. The default is sloppy quorums.
     pub fn strict(self) -> Self {

@@ -49,7 +49,7 @@
 //! Any replica may coordinate. The ring has 64 bits, not 128. Gossip visits the peers in turn, not at random, and each
 //! node detects failures by its own timeouts.
 //!
-//! **Checked by** systems of two and three nodes, with crashes, recoveries, losses, duplicates, partitions, joins and
+//! **Checked by** systems of two to four nodes, with crashes, recoveries, losses, duplicates, partitions, joins and
 //! leaves; conformance to `tla/replication/Dynamo.tla`; the harnesses `proofs/replication/dynamo.rs` and
 //! `proofs/merkle.rs`; and mutation testing. `docs/runs/dynamo.md` has counterexamples for the properties that it does
 //! not guarantee.
@@ -111,6 +111,11 @@ pub struct State<K: Ord + Clone, V> {
 }
 
 impl<K: Data, V> State<K, V> {
+    /// Returns the part of the state that survives a crash: the node's data, hints and membership.
+    pub fn storage(&self) -> &Storage<K, V> {
+        &self.storage
+    }
+
     fn index(&mut self, key: K, versions: &Versions<V>) {
         self.tree.insert(digest(&key), key, &versions.outline());
     }
