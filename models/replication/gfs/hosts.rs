@@ -64,19 +64,16 @@ impl MasterHost {
         out: &mut Out<Self>,
         step: impl FnOnce(&mut Cow<master::State>, &mut Out<Master>),
     ) {
-        let (mut saves, was_blocked) = (false, Self::is_blocked(state));
+        let was_blocked = Self::is_blocked(state);
         for command in handle(state, step) {
             match command {
                 Command::Send(to, Event::Wire(message)) => out.wire(to, Wire::Control(message)),
-                Command::Save(_) => saves = true,
+                Command::Save(namespace) => out.save((namespace, state.now)),
                 Command::SetTimer(timer, duration) if self.timeouts || timer == Timer::Settled => {
                     out.set_timer(Some(timer), duration);
                 }
                 _ => {}
             }
-        }
-        if saves {
-            out.save((state.saved.clone(), state.now));
         }
         match (was_blocked, Self::is_blocked(state)) {
             (false, true) => out.set_timer(None, UNIT..UNIT),
@@ -204,7 +201,8 @@ pub struct Record {
 /// The state of a [`ClientHost`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ClientState {
-    client: client::State,
+    /// The state of the client.
+    pub client: client::State,
     operation: Option<Operation>,
     transfer: Option<(Attempt, Location)>,
 }

@@ -9,7 +9,7 @@ use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_repli
 use synod::by_hand;
 use synod::replication::gfs::chunk_server::Request;
 use synod::replication::gfs::client::{Operation, Timer};
-use synod::replication::gfs::{Access, ChunkServer, Client, Error, Failure, Master, Query, Settings};
+use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failure, Master, Query, Settings};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
@@ -88,6 +88,15 @@ systems! {
     /// the master crashes at any time, and the client times out; safety only
     master_crashes: verified(5_762, succeeding(1,
         crashing(0, at_server(1, &[ServerInput::Heartbeat], Setup::new(2).degraded().retrying().system(ONE)))));
+    /// a client restarts during or between two changes of the namespace, on fair-loss links
+    client_restarts: verified(228, client_restarts());
+    /// a file is deleted, and its replicas are collected
+    deletion: verified(347, deletion());
+    /// a server with replicas of two chunks crashes, and they are copied one at a time
+    two_chunks: verified(13_990, restoring(live(2,
+        Setup { copies: 1, ..Setup::timed(3) }.system(&[&[LARGE, LARGE]]).crash_stop(among(1..=1)))));
+    /// a server crashes, and so does the server that gets the copy
+    copy_interrupted: verified(23_639, recovering(Setup::timed(4).system(ONE).crash_stop(Faults::at_most(2).among([1, 3]))));
     /// three replicas of the master, four chunk servers and three clients, with all faults; simulation only
     assembled: endless(assembled::system());
     /// an append is retried: expects that the file has the record twice
@@ -119,6 +128,7 @@ pub struct Setup {
     servers: usize,
     replicas: usize,
     min_replicas: usize,
+    copies: usize,
     chunk_bytes: u32,
     /// Whether heartbeats and the master's timeouts expire.
     is_timed: bool,
@@ -136,6 +146,7 @@ impl Setup {
             servers,
             replicas: 2,
             min_replicas: 2,
+            copies: Settings::default().copies,
             chunk_bytes: 2,
             is_timed: false,
             is_synchronous: false,
@@ -169,7 +180,7 @@ impl Setup {
         const VALID: &str = "the settings are valid";
         let mut settings = Settings::default();
         (settings.chunk_bytes, settings.record_bytes, settings.acknowledge_early) = (self.chunk_bytes, 2, self.early);
-        (settings.replicas, settings.min_replicas) = (self.replicas, self.min_replicas);
+        (settings.replicas, settings.min_replicas, settings.copies) = (self.replicas, self.min_replicas, self.copies);
         (settings.lease, settings.heartbeat, settings.timeout) = (TERM, UNIT, 2 * UNIT);
         (settings.deadline, settings.cache) = (3 * TERM, TERM);
         let server = ChunkServer::new(Id::from(0), settings).expect(VALID);
@@ -257,6 +268,24 @@ fn namespace() -> Gfs {
             properties::master(&all).map(|master| master.read(0, &Query::List { directory: None, after: None }));
         format!("{listing:?}") == r#"Some(Ok(Paths(["/file", "/old"])))"#
     })
+}
+
+fn client_restarts() -> Gfs {
+    let create = |path: &str| Operation::Query(Query::Create(path.parse().expect("the path is valid"), Access::Read));
+    let system = Setup::new(0).retrying().system(&[&[create("/one"), create("/two")]]);
+    let system = system.network(network().fair_loss()).crash_recovery(among(1..=1)).fair_recovery();
+    live(2, system).always("each acknowledged file exists").everything(|view| {
+        let list = Query::List { directory: None, after: None };
+        let listing = properties::master(&view.processes).map(|master| master.read(0, &list));
+        matches!(listing, Some(Ok(Answer::Paths(paths))) if paths.len() > view.history.ended as usize)
+    })
+}
+
+fn deletion() -> Gfs {
+    let delete = Operation::Query(Query::Delete("/file".parse().expect("the path is valid")));
+    live(2, Setup::timed(2).system(&[&[APPEND, delete]]))
+        .eventually_always("the replicas of a deleted file are collected")
+        .processes(|all| properties::disks(&all).all(|(_, disk)| disk.replicas.is_empty()))
 }
 
 fn across_chunks() -> Gfs {

@@ -44,6 +44,9 @@ impl History {
     pub fn start(&mut self, client: Id, operation: &Operation) {
         let is_read = |record: &&Record| matches!(operation, Operation::Read(_, index) if *index == record.index);
         self.open.insert(client, self.records.iter().filter(is_read).copied().collect());
+        if let Operation::Query(Query::Delete(_)) = operation {
+            self.records.clear();
+        }
     }
 
     /// Records the end of an operation.
@@ -74,6 +77,7 @@ impl History {
             Observation::Indication { process, indication: Either::Second(Either::Second(outcome)) } => {
                 self.end(*process, outcome);
             }
+            Observation::Crash { process } => _ = self.open.remove(process),
             _ => {}
         }
     }
@@ -123,6 +127,40 @@ pub fn has_one_primary(processes: &Processes<'_, Process>, counts: fn(&ServerSta
     master.saved.chunks.keys().all(|handle| servers().filter(|host| host.server.is_primary(*handle)).count() <= 1)
 }
 
+/// The master's beliefs about a server may be out of date only if the server is in a later epoch.
+fn locations_are_true(processes: Processes<'_, Process>) -> bool {
+    let Some(master) = master(&processes) else { return true };
+    disks(&processes).all(|(id, disk)| {
+        let known = master.servers.get(&id).filter(|known| known.epoch >= disk.epoch);
+        known.into_iter().flat_map(|known| known.replicas.keys()).all(|handle| {
+            let versions = disk.replicas.get(handle).zip(master.saved.chunks.get(handle));
+            versions.is_some_and(|(replica, chunk)| replica.version >= chunk.version)
+        })
+    })
+}
+
+fn versions_are_durable(processes: Processes<'_, Process>) -> bool {
+    disks(&processes).all(|(id, disk)| {
+        let mut known = server(&processes, id).into_iter().flat_map(|host| host.server.replicas.iter());
+        known.all(|(handle, version)| disk.replicas.get(handle).is_some_and(|replica| replica.version >= *version))
+    })
+}
+
+fn versions_were_proposed(processes: Processes<'_, Process>) -> bool {
+    let Some(Either::First((saved, _))) = &processes.get(Id::from(0)).storage else { return false };
+    saved.chunks.iter().all(|(handle, chunk)| {
+        let replicas = disks(&processes).filter_map(|(_, disk)| disk.replicas.get(handle));
+        replicas.map(|replica| replica.version).chain([chunk.version]).all(|version| version <= chunk.proposed)
+    })
+}
+
+/// A round is about the latest version of a chunk, and every copy and every waiting client has a round.
+fn rounds_are_current(master: &master::State) -> bool {
+    let proposed = |handle: &Handle| master.saved.chunks.get(handle).map(|chunk| chunk.proposed);
+    master.rounds.iter().all(|(handle, round)| proposed(handle) == Some(round.version))
+        && master.targets.keys().chain(master.waiting.keys()).all(|handle| master.rounds.contains_key(handle))
+}
+
 /// Returns a system with the safety properties.
 pub fn safe(processes: Vec<Process>) -> Gfs {
     System::new(processes)
@@ -136,6 +174,24 @@ pub fn safe(processes: Vec<Process>) -> Gfs {
         // A server's reading and the master's cannot both contain the true time if the former ends earlier.
         .always("a chunk has at most one primary whose clock is within its bound")
         .processes(|all| has_one_primary(&all, |host, master| host.server.now.latest >= master.now.earliest))
+        .durable(|state, saved| match (state, saved) {
+            (Either::First(master), Some(Either::First((namespace, _)))) => master.saved == *namespace,
+            (Either::Second(Either::First(host)), Some(Either::Second(Either::First(disk)))) => {
+                host.server.epoch == disk.epoch
+            }
+            (Either::Second(Either::Second(host)), Some(Either::Second(Either::Second(incarnation)))) => {
+                host.client.incarnation() == *incarnation
+            }
+            _ => false,
+        })
+        .always("a server has the current replicas that the master knows of")
+        .processes(locations_are_true)
+        .always("a server reports only durable versions")
+        .processes(versions_are_durable)
+        .always("every version was proposed by the master")
+        .processes(versions_were_proposed)
+        .always("the master's rounds are current")
+        .processes(|all| master(&all).is_none_or(rounds_are_current))
 }
 
 /// Requires that all `operations` can end, and that none fails.

@@ -122,7 +122,6 @@ impl Open {
 /// The state of a client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct State {
-    /// Only its incarnation is saved.
     next: Ticket,
     open: BTreeMap<Ticket, Open>,
     /// The open operations that change the namespace.
@@ -131,6 +130,13 @@ pub struct State {
     cache: BTreeMap<((FileId, bool), u32), Location>,
     /// Whether a read-only query has timed out since the master's last reply.
     is_master_silent: bool,
+}
+
+impl State {
+    /// Returns the number of times that the client has started, which is all that it saves.
+    pub fn incarnation(&self) -> u64 {
+        self.next.incarnation
+    }
 }
 
 impl Client {

@@ -31,7 +31,7 @@
 //! carries the lease to the primary. A failed mutation is retried under a new lease. A record that does not fit pads
 //! its chunk.
 //!
-//! **Checked by** systems of one master process, up to three chunk servers and two clients; conformance of its steps to
+//! **Checked by** systems of one master process, up to four chunk servers and two clients; conformance of its steps to
 //! `tla/replication/Gfs.tla`; the harness `proofs/replication/gfs.rs`; and mutation testing. The system with a
 //! replicated master is only simulated. `docs/runs/gfs.md` has counterexamples for the properties that it does not
 //! guarantee.
