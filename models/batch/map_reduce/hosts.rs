@@ -180,6 +180,8 @@ pub struct WorkerHost {
 pub enum Fault {
     /// The attempt fails.
     Error,
+    /// The attempt fails, if its task has this phase and this index.
+    ErrorIn(Phase, u32),
     /// A reduce cannot fetch map output from this worker, which is alive.
     Unreachable(Id),
 }
@@ -245,9 +247,12 @@ impl Actor for WorkerHost {
         let state = state.to_mut();
         match event {
             Event::Request(fault) => {
-                let outcome = match (fault, state.actor.running.map(|task| task.phase)) {
+                let outcome = match (fault, state.actor.running.map(|task| (task.phase, task.index))) {
                     (Fault::Error, Some(_)) => Outcome::Failed(String::new()),
-                    (Fault::Unreachable(holder), Some(Phase::Reduce)) => Outcome::Unreachable(holder),
+                    (Fault::ErrorIn(phase, index), Some(task)) if task == (phase, index) => {
+                        Outcome::Failed(String::new())
+                    }
+                    (Fault::Unreachable(holder), Some((Phase::Reduce, _))) => Outcome::Unreachable(holder),
                     _ => return,
                 };
                 out.choose_random("finish", Vec::new());

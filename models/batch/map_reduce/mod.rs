@@ -2,14 +2,14 @@
 
 use crate::Algorithm;
 use hosts::{CoordinatorHost, Fault, File, Input, Program, Wire, WorkerHost};
-use properties::{History, ending, safe, succeeding};
+use properties::{History, draining, ending, safe, succeeding};
 use std::num::NonZeroU32;
 use std::time::Duration;
 use synod::batch::map_reduce::coordinator::{Coordinator, Indication};
-use synod::batch::map_reduce::{Job, Worker};
+use synod::batch::map_reduce::{Job, Phase, Worker};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Limit, Network, Script, System};
+use synod::system::{Faults, Limit, Network, Script, System, Timing};
 
 pub mod hosts;
 pub mod properties;
@@ -57,7 +57,15 @@ systems! {
     /// the coordinator restarts, and with it the job
     coordinator_restarts: verified(7_820, live(restarting(0, Setup::alone(1, 1).system())));
     /// a backup of the first job may finish during the second
-    two_jobs: verified(13_802, ending(succeeding(2, Setup { jobs: 2, backups: true, ..Setup::new(1, 1) }.system())));
+    two_jobs: verified(13_802, draining(succeeding(2, Setup { jobs: 2, backups: true, ..Setup::new(1, 1) }.system())));
+    /// two maps and a reduce each fail once, which is below the limit of each; bounded delays
+    three_tasks_fail: verified(520, live(each_failing(Setup::alone(2, 1).system())));
+    /// the first job fails, and the second succeeds
+    job_after_failure: verified(5_074,
+        recovering(Setup { jobs: 2, program: Program::Panic, ..Setup::alone(1, 1) }.system()));
+    /// the coordinator restarts during, between or after two jobs without input
+    restart_between_jobs: verified(6_602,
+        draining(succeeding(2, restarting(0, Setup { jobs: 2, ..Setup::alone(0, 1) }.system()))));
     /// the coordinator restarts with two workers; safety only
     restart_with_two_workers: verified(9_340,
         succeeding(1, Setup::new(1, 2).system()).network(any_network()).crash_recovery(Faults::at_most(1).among([0])));
@@ -76,6 +84,9 @@ systems! {
         ending(Setup::new(1, 1).system().crash_stop(Faults::at_most(1).among([0]))));
 }
 
+const PERIOD: Duration = Duration::from_millis(20);
+const MAX_ATTEMPTS: NonZeroU32 = NonZeroU32::new(2).expect("it is not 0");
+
 /// A process: the coordinator or a worker.
 pub type Process = Role<CoordinatorHost, WorkerHost>;
 
@@ -89,6 +100,7 @@ pub struct Setup {
     jobs: u8,
     splits: u8,
     partitions: u32,
+    /// The program of the first job. Later jobs count.
     program: Program,
     backups: bool,
     heartbeats: bool,
@@ -116,15 +128,15 @@ impl Setup {
             let count = 3_u8.pow(u32::from(job * self.splits + split));
             File { counts: [count, 2 * count], writer: None }
         };
-        Job { program: self.program, splits: (0..self.splits).map(split).collect(), partitions: self.partitions }
+        let program = if job == 0 { self.program } else { Program::Count };
+        Job { program, splits: (0..self.splits).map(split).collect(), partitions: self.partitions }
     }
 
     /// Returns the system, with the safety properties.
     pub fn system(self) -> MapReduce {
-        let period = Duration::from_millis(20);
-        let coordinator = Coordinator::new(5 * period, period).max_attempts(NonZeroU32::new(2).expect("it is not 0"));
+        let coordinator = Coordinator::new(5 * PERIOD, PERIOD).max_attempts(MAX_ATTEMPTS);
         let worker = |id| {
-            let worker = Worker::new(Id::from(0), period);
+            let worker = Worker::new(Id::from(0), PERIOD);
             Role::Second(WorkerHost { worker, heartbeats: self.heartbeats, hangs: self.hanging && id == 1 })
         };
         let mut processes = vec![Role::First(CoordinatorHost { coordinator, backups: self.backups })];
@@ -133,7 +145,9 @@ impl Setup {
         let suspicion = Vec::from_iter((1..=self.workers).map(|id| Either::First(Input::Suspect(Id::from(id)))));
         let mut script = Script::choosing(submissions.chain(vec![suspicion; self.suspicions]));
         if self.jobs > 1 {
-            script = script.waiting_for(|_, indication| *indication == Either::First(Indication::Ready));
+            script = script.waiting_for(|_, indication| {
+                matches!(indication, Either::First(Indication::Ready | Indication::Refused(_)))
+            });
         }
         safe(processes).network(Network::unordered().copies(1)).script(0, script)
     }
@@ -149,15 +163,29 @@ fn any_network() -> Network {
 }
 
 fn live(system: MapReduce) -> MapReduce {
-    ending(succeeding(1, system))
+    draining(succeeding(1, system))
 }
 
 fn failing(system: MapReduce) -> MapReduce {
-    ending(system)
+    draining(system)
         .always("the job does not succeed")
         .history(|history| history.succeeded != Some(true))
         .sometimes("the job fails")
         .history(|history| history.succeeded == Some(false))
+}
+
+fn recovering(system: MapReduce) -> MapReduce {
+    draining(system)
+        .always("only the first job fails")
+        .history(|history| history.succeeded.is_none_or(|succeeded| succeeded == (history.number == 2)))
+        .sometimes("the second job succeeds")
+        .history(|history| history.succeeded == Some(true))
+}
+
+fn each_failing(system: MapReduce) -> MapReduce {
+    let tasks = [(Phase::Map, 0), (Phase::Map, 1), (Phase::Reduce, 0)];
+    let faults = tasks.map(|(phase, index)| Either::Second(Fault::ErrorIn(phase, index)));
+    system.timing(Timing::Synchronous { unit: PERIOD }).script(1, Script::at_any_time(faults))
 }
 
 fn crashing(system: MapReduce) -> MapReduce {

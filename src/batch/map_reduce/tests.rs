@@ -106,6 +106,12 @@ fn a_backup_waits_for_a_straggler_and_for_all_other_tasks() {
 }
 
 #[test]
+fn an_attempt_straggles_after_the_backup_delay() {
+    let timer = Change::SetTimer(Timer::Straggling(1.into()), 2 * SECOND..2 * SECOND);
+    assert_eq!(coordinator().request(job(1, 1)).changes, [timer]);
+}
+
+#[test]
 fn a_failed_task_moves_to_another_worker_and_the_failure_survives_a_restart() {
     let mut coordinator = coordinator();
     let failed = || idle(1, task(Phase::Map, 0), Outcome::Failed("no space".to_string()));
