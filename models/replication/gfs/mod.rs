@@ -96,7 +96,8 @@ systems! {
     two_chunks: verified(13_990, restoring(live(2,
         Setup { copies: 1, ..Setup::timed(3) }.system(&[&[LARGE, LARGE]]).crash_stop(among(1..=1)))));
     /// a server crashes, and so does the server that gets the copy
-    copy_interrupted: verified(23_639, recovering(Setup::timed(4).system(ONE).crash_stop(Faults::at_most(2).among([1, 3]))));
+    copy_interrupted: verified(23_639,
+        recovering(Setup::timed(4).system(ONE).crash_stop(Faults::at_most(2).among([1, 3]))));
     /// three replicas of the master, four chunk servers and three clients, with all faults; simulation only
     assembled: endless(assembled::system());
     /// an append is retried: expects that the file has the record twice

@@ -1,5 +1,6 @@
 //! Runs that are too long or too large for model checking.
 
+mod background;
 mod examples;
 mod races;
 mod repair;

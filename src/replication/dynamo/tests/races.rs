@@ -8,7 +8,7 @@ use crate::time::vector::VectorClock;
 use std::hash::{Hash, Hasher};
 
 /// Returns the write with this counter of node 1.
-fn write(number: u64) -> Arc<Versions<u32>> {
+pub(super) fn write(number: u64) -> Arc<Versions<u32>> {
     Arc::new(Versions::put(Clock::default(), Dot { author: 1.into(), number }, 0))
 }
 
@@ -16,6 +16,16 @@ fn write(number: u64) -> Arc<Versions<u32>> {
 fn a_repeated_write_saves_nothing() {
     let mut node = Process::new(ordered(&[0, 1], 2, (2, 1, 1)), 0, 2);
     assert_eq!([(); 2].map(|()| node.receive(1, Message::Repair(1, write(1))).saved.is_some()), [true, false]);
+}
+
+#[test]
+fn concurrent_writes_merge_to_the_same_versions_in_either_order() {
+    let merged = |first, second| {
+        let mut versions = Versions::clone(&write(first));
+        versions.merge(&write(second));
+        versions
+    };
+    assert_eq!(merged(1, 2), merged(2, 1));
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Quorums, limits and errors.
 
 use super::*;
+use crate::by_hand::Process;
+use crate::step::{Change, Input};
 use std::time::Duration;
 
 fn failure(test: &mut Test, request: Request<u32, u32>) -> Error {
@@ -18,6 +20,7 @@ fn impossible_settings_are_refused() {
     assert!(error(3, (2, 3, 1)).starts_with("R (3) must be between 1 and N (2)"));
     assert!(error(3, (2, 2, 0)).starts_with("W (0) "));
     assert!(error(2, (1, 1, 1)).starts_with("founder ID (2) must be below the number of processes (2)"));
+    assert_eq!(Node::new(3, 0..3, (3, 1, 2)).unwrap().quorums(), (3, 1, 2));
 }
 
 #[test]
@@ -62,12 +65,12 @@ fn deleting_an_absent_key_stores_nothing() {
 fn requests_beyond_a_limit_are_refused() {
     let node = ordered(&[1, 0], 2, (1, 1, 1));
     assert_eq!(failure(&mut Test::new(node.clone().value_bytes(7)), put(1, 1)), Error::TooLarge { bytes: 8, limit: 7 });
-    let mut test = Test::new(node.value_bytes(8).max_siblings(count(2)).max_requests(count(2)).window(count(1), 99));
-    (1..=3).for_each(|value| test.cluster.request(0, put(1, value)));
+    let mut test = Test::new(node.value_bytes(8).max_siblings(count(2)).max_requests(count(3)).window(count(1), 99));
+    (1..=4).for_each(|value| test.cluster.request(0, put(1, value)));
     test.settle();
     let responses = std::mem::take(&mut test.cluster.told[0]);
-    assert_eq!(responses, [Indication::Failed(0, Error::Overloaded(2)), Indication::Done(0), Indication::Done(0)]);
-    assert_eq!(failure(&mut test, put(1, 4)), Error::TooManySiblings(2));
+    let [overloaded, full] = [Error::Overloaded(3), Error::TooManySiblings(2)].map(|why| Indication::Failed(0, why));
+    assert_eq!(responses, [overloaded, Indication::Done(0), Indication::Done(0), full]);
     let (_, context) = test.get(0, 1);
     test.put(0, 1, 5, &context);
     assert_eq!(test.get(0, 1).0, [5]);
@@ -95,6 +98,25 @@ fn a_request_fails_after_its_attempts_and_counts_each_fallback_once() {
         }
         assert_eq!(test.hints().len(), responses - 1);
     }
+}
+
+#[test]
+fn a_request_fails_at_the_timeout_of_its_last_attempt() {
+    let mut node = Process::new(ordered(&[1, 0], 1, (1, 1, 1)).timeout(Duration::ZERO, count(3)), 0, 2);
+    node.request(put(1, 1));
+    let responses = [(); 3].map(|()| node.step(Input::Timeout(Timer::Request((1, 1)))).indications.len());
+    assert_eq!(responses, [0, 0, 1]);
+}
+
+#[test]
+fn a_request_that_has_its_quorum_ends_without_waiting_for_a_suspected_replica() {
+    let mut node = Process::new(ordered(&[1, 2, 0], 2, (2, 1, 1)), 0, 3);
+    let get = Request::Get { number: 0, key: 1 };
+    node.request(get.clone());
+    node.step(Input::Timeout(Timer::Request((1, 1))));
+    node.request(get);
+    let effects = node.receive(1, Message::Fetched((1, 2), Versions::default()));
+    assert_eq!(effects.changes, [Change::CancelTimer(Timer::Request((1, 2)))]);
 }
 
 #[test]

@@ -190,6 +190,7 @@ fn the_namespace_enforces_rights_and_lists_in_pages() {
         cell.ask(4, Query::Create(path(name), others)).unwrap();
     }
     assert_eq!(cell.run(5, Operation::Read(2, 0)), Err(Error::Denied));
+    assert_eq!(cell.run(4, Operation::Read(2, 0)), Ok(Answer::Hole));
     assert_eq!(cell.run(5, Operation::Read(3, 0)), Ok(Answer::Hole));
     assert_eq!(cell.run(5, Operation::Append(3, 1)), Err(Error::Denied));
     assert_eq!(cell.ask(5, Query::Rename(path("/d/read"), path("/x"))), Err(Error::Denied));
@@ -236,6 +237,8 @@ fn invalid_paths_sizes_and_settings_are_refused() {
     assert!("/a".repeat(512).parse::<Path>().is_ok() && "/..a/ü".parse::<Path>().is_ok());
     assert_eq!(("/a".repeat(512) + "a").parse::<Path>(), Err(TooLong(1025)));
     assert!(serde_json::from_str::<Path>("\"/..\"").is_err());
+    let larger = Settings { chunk_bytes: 4, ..settings() };
+    assert_eq!(Cell::new(larger).run(4, Operation::Append(1, 3)), Err(Error::Size { bytes: 3, limit: 2 }));
     let mut cell = Cell::new(settings());
     assert_eq!(cell.run(4, Operation::Append(1, 3)), Err(Error::Size { bytes: 3, limit: 2 }));
     assert_eq!(cell.run(4, Operation::Append(1, 0)), Err(Error::Size { bytes: 0, limit: 2 }));

@@ -131,6 +131,13 @@ fn an_uncertain_clock_neither_starts_a_round_nor_grants_a_lease_at_its_end() {
 }
 
 #[test]
+fn a_clock_that_is_uncertain_by_less_than_the_term_grants_a_lease() {
+    let mut master = Rounds::new(settings(), &[1, 2]);
+    master.0.request(Reading { latest: settings().lease / 2, ..at(0) });
+    assert_eq!(master.lease(None), [Advance(1, 1), Advance(2, 1)]);
+}
+
+#[test]
 fn a_lease_is_shared_until_it_fails_or_expires_and_stays_with_its_primary() {
     let mut master = Rounds::leased(settings(), &[1, 2]);
     assert_eq!(master.lease(None), [Grant(1, vec![2, 1])]);
@@ -209,7 +216,7 @@ fn a_round_starts_over_if_a_member_loses_its_replica_or_the_target_fails_or_is_f
 
 #[test]
 fn an_extra_replica_becomes_stale_and_is_deleted_only_while_the_chunk_has_enough() {
-    let mut master = Rounds::leased(settings(), &[2, 3]);
+    let mut master = Rounds::leased(Settings { min_replicas: 1, ..settings() }, &[2, 3]);
     assert_eq!(master.report(1, 1, Some(1)), [Advance(3, 2), Advance(1, 2)], "the primary stays");
     assert_eq!(master.store(&[1, 3], 2), []);
     assert_eq!(master.report(2, 1, Some(1)), [Delete(2, 2)]);

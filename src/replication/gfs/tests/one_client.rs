@@ -137,3 +137,32 @@ fn neither_a_pause_nor_a_slow_lease_sends_a_read_to_a_shadow() {
         assert!(asks(&client.step(Input::Timeout(Timer::Retry(ticket(sequence))))));
     }
 }
+
+#[test]
+fn each_phase_of_an_append_has_its_own_timeout() {
+    let [heartbeat, timeout, cache, deadline] = [1, 12, 30, 100].map(Duration::from_secs);
+    let settings = Settings { heartbeat, timeout, cache, deadline, ..settings() };
+    let mut client = Process::new(Client::new(0.into(), 0, settings).unwrap(), 2, 3);
+    let set = |timer, after| Change::SetTimer(timer, after..after);
+    let retry = |after| set(Timer::Retry(ticket(0)), after);
+    let asked = start(&mut client, Operation::Append(1, 1));
+    assert_eq!(asked.changes, [set(Timer::Deadline(ticket(0)), deadline), retry(timeout / 4)]);
+    assert_eq!(locate(&mut client, 0, 0).changes, [set(Timer::Cache, cache), retry(timeout)]);
+    assert_eq!(client.request(Request::Transferred(attempt(0, 0), true)).changes, [retry(timeout)]);
+    client.receive(1, Message::Written(attempt(0, 0), Err(Failure::Refused)));
+    locate(&mut client, 0, 1);
+    assert_eq!(client.request(Request::Transferred(attempt(0, 1), false)).changes, [retry(heartbeat)]);
+}
+
+#[test]
+fn padding_after_a_failure_does_not_repeat_the_number_of_an_attempt() {
+    let mut client = client();
+    start(&mut client, Operation::Append(1, 2));
+    for (number, result) in (0..).zip([Err(Failure::Refused), Ok(place(1, 2, 2))]) {
+        locate(&mut client, 0, number);
+        client.request(Request::Transferred(attempt(0, number), true));
+        client.receive(1, Message::Written(attempt(0, number), result));
+    }
+    let third = locate(&mut client, 0, 2).indications;
+    assert!(matches!(third[..], [Indication::Transfer(_, Attempt { number: 2, .. }, _)]), "{third:?}");
+}

@@ -76,6 +76,12 @@ fn late_reports_neither_add_nor_remove_a_replica() {
 }
 
 #[test]
+fn an_open_change_is_made_although_a_later_one_has_overtaken_it() {
+    let replies = ask(&mut master(), 0, Query::Create(path("/b"), Access::Write)).sent;
+    assert!(matches!(replies[..], [(_, Message::Reply(_, Ok(_)))]), "{replies:?}");
+}
+
+#[test]
 fn a_change_below_the_floor_is_ignored_although_its_result_is_forgotten() {
     let mut master = master();
     let ticket = Ticket { incarnation: 1, sequence: 2 };

@@ -104,6 +104,7 @@ fn damage_starts_a_saved_epoch_unless_a_copy_replaces_the_replica() {
 fn a_write_must_end_within_the_chunk() {
     let mut server = holder();
     assert!(orders(&mut server, 1, 1) && !orders(&mut server, 1, 2));
+    assert!(orders(&mut holder_with(Settings { chunk_bytes: 4, ..settings() }), 1, 3), "it may exceed a record");
 }
 
 #[test]
