@@ -44,6 +44,9 @@ impl<M: StateMachine> Server<'_, M> {
     pub(super) fn become_candidate(&mut self) {
         self.state.durable.ballot = Ballot { term: self.state.term() + 1, vote: Some(self.id) };
         self.save();
+        // Another leader may divide the same snapshot differently.
+        // Without this: mutant keeps_parts_as_a_candidate.
+        self.state.arrival = Arrival::default();
         let tally = Tally::of(self.id);
         self.state.role = Role::Candidate { tally };
         self.set_timer(Timer::Election);

@@ -267,6 +267,18 @@ fn a_new_leader_begins_anew() {
     assert_eq!(three.state(2).machine, Journal(vec![1]));
 }
 
+/// Two leaders may divide the same state into different parts. This server enters the next term as a candidate.
+#[test]
+fn a_candidate_discards_the_parts_from_the_previous_leader() {
+    let mut three = three();
+    three.receive(0, 2, part(1, &snapshot_of(1, 9, &[1, 2]), 0));
+    three.receive(0, 2, Message { term: 1, body: Body::TimeoutNow });
+    for number in 0..2 {
+        three.receive(1, 2, part(2, &snapshot_of(1, 9, &[2, 1]), number));
+    }
+    assert_eq!(three.state(2).machine, Journal(vec![2, 1]));
+}
+
 /// Without the sessions, what a client asks for again would be applied again.
 #[test]
 fn sessions_are_part_of_a_snapshot() {
