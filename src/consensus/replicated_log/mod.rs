@@ -45,6 +45,8 @@ mod parts;
 mod pending_reads;
 mod proposals;
 mod request;
+#[cfg(test)]
+mod tests;
 
 pub use client_sessions::{Clients, Operation};
 pub use configuration::{Configuration, ConfigurationError};

@@ -92,6 +92,7 @@ mod client_sessions;
 mod cluster;
 mod early;
 mod elections;
+mod flow_control;
 mod membership;
 mod proposals;
 mod read_index;

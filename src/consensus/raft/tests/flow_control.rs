@@ -1,0 +1,83 @@
+//! Flow control in bytes. With `batch_bytes(40)`, an entry fills a message and is too large to repeat on a heartbeat.
+
+use super::*;
+
+/// Two servers, and room for two entries in flight.
+fn two() -> Servers {
+    Servers::of(2, |server| server.batch_bytes(40).flight_bytes(60), &[None, None]).led()
+}
+
+/// Delivers the leader's messages, and returns the previous index and the number of entries of each.
+fn appends(cluster: &mut Servers, to: usize) -> Vec<(u64, usize)> {
+    let append = |body| match body {
+        Body::AppendEntries { previous, entries, .. } => (previous.index, entries.len()),
+        other => panic!("{other:?} was sent"),
+    };
+    cluster.deliver(0, to).into_iter().map(append).collect()
+}
+
+#[test]
+fn sending_pauses_at_the_byte_limit_and_resumes_with_each_acknowledgment() {
+    let mut two = two();
+    two.propose_all(0, 1, &[1, 2, 3, 4, 5]);
+    assert_eq!(appends(&mut two, 1), [(1, 1), (2, 1)]);
+    two.in_flight.truncate(1);
+    two.deliver(1, 0);
+    assert_eq!(appends(&mut two, 1), [(3, 1)]);
+}
+
+#[test]
+fn a_heartbeat_probes_large_entries_and_a_rejection_repeats_them() {
+    let mut two = two();
+    two.propose_all(0, 1, &[1, 2, 3, 4]);
+    two.lose_all();
+    two.timeout(0, Timer::Heartbeat);
+    assert_eq!(appends(&mut two, 1), [(3, 0)]);
+    two.deliver(1, 0);
+    assert_eq!(appends(&mut two, 1), [(1, 1)], "one message at a time, until the logs match");
+    two.deliver(1, 0);
+    assert_eq!(appends(&mut two, 1), [(2, 1), (3, 1)], "the lost messages no longer count as in flight");
+}
+
+#[test]
+fn a_heartbeat_repeats_small_entries_only_while_all_of_them_are_small() {
+    let mut two = Servers::of(2, |server| server.batch_bytes(512 * 70), &[None, None]).led();
+    for (command, repeated) in [(1, (1, 1)), (2, (1, 2)), (3, (4, 0))] {
+        two.propose(0, command.into(), command);
+        two.lose_all();
+        two.timeout(0, Timer::Heartbeat);
+        assert_eq!(two.in_flight.len(), 1);
+        let Body::AppendEntries { previous, entries, .. } = &two.in_flight[0].2.body else { panic!("no heartbeat") };
+        assert_eq!((previous.index, entries.len()), repeated);
+    }
+}
+
+#[test]
+fn a_small_first_message_of_a_term_is_repeated_however_long_the_log_is() {
+    let stored = crashed_log(1, &[1; 5]);
+    let mut two = Servers::of(2, |server| server.batch_bytes(512 * 40), &[stored.clone(), stored]);
+    two.timeout(0, Timer::Election);
+    two.round_trip(0, 1);
+    two.round_trip(0, 1);
+    two.lose_all();
+    two.timeout(0, Timer::Heartbeat);
+    assert_eq!(appends(&mut two, 1), [(5, 1)]);
+}
+
+#[test]
+fn a_lost_part_of_a_large_snapshot_is_repeated_after_a_probe() {
+    let mut three = Servers::of(3, |server| server.batch_bytes(40).snapshots(3, 0), &[None, None, None]).led();
+    three.crash(2);
+    three.propose_all(0, 1, &[1, 2]);
+    three.deliver_all();
+    three.recover(2);
+    while three.state(0).transfers.is_empty() {
+        three.timeout(0, Timer::Heartbeat);
+        three.round_trip(0, 2);
+    }
+    three.lose_all();
+    three.timeout(0, Timer::Heartbeat);
+    assert!(matches!(three.deliver(0, 2)[..], [Body::AppendEntries { .. }, Body::Confirm { .. }]));
+    three.deliver_all();
+    assert_eq!(three.state(2).machine, Journal(vec![1, 2]));
+}
