@@ -82,7 +82,7 @@ mod tests {
         assert_eq!([0, 3, 4, 6, 7].map(|index| configurations.at(index).voters().len()), [1, 1, 2, 2, 3]);
         configurations.truncate(7);
         assert_eq!((configurations.index(), configurations.current()), (4, voters(2)));
-        configurations.forget(5);
+        configurations.forget(4);
         assert_eq!(configurations, Configurations::new(4, voters(2)));
         configurations.forget(9);
         assert_eq!(configurations.current(), voters(2));

@@ -84,5 +84,8 @@ mod tests {
         let followers =
             |ids: [usize; 3]| ids.map(|id| (Id::from(id), Progress::new(1))).into_iter().collect::<Followers>();
         assert_eq!(followers([2, 0, 1]), followers([0, 1, 2]));
+        let mut changed = followers([0, 1, 3]);
+        changed.become_these([2, 0, 1].map(Id::from).into_iter(), 1);
+        assert_eq!(changed, followers([0, 1, 2]));
     }
 }

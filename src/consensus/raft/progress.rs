@@ -175,6 +175,7 @@ mod tests {
         progress.sent(6);
         assert!(progress.acknowledged(6));
         assert!(!progress.rejected(5, 3), "overtaken by an agreement");
+        assert!(!progress.rejected(6, 3), "the entry has arrived since");
         progress.sent(8);
         assert!(progress.rejected(8, 1));
         assert_eq!((progress.matched, progress.next), (6, 7));

@@ -194,6 +194,16 @@ mod tests {
         assert_eq!(clients.iter().len(), 1, "at least the one that is opened");
     }
 
+    #[test]
+    fn a_session_that_is_opened_again_starts_anew() {
+        let (mut clients, mut fresh) = (Clients::default(), Clients::default());
+        clients.open(1, 9);
+        assert_eq!(clients.once(1, 1, 2, || 'a'), Ok((2, &'a')));
+        clients.open(1, 9);
+        fresh.open(1, 9);
+        assert_eq!(clients, fresh);
+    }
+
     proptest! {
         /// Whatever comes, however often and in whatever order: what is applied in a session ascends.
         #[test]

@@ -190,6 +190,16 @@ mod tests {
     }
 
     #[test]
+    fn a_part_is_added_in_place_and_counts_in_the_offsets() {
+        let mut parts = Parts::from(vec![Arc::new(0_u32)]);
+        let place = Arc::as_ptr(&parts.0);
+        parts.push(Arc::new(1));
+        assert_eq!((Arc::as_ptr(&parts.0), parts.offsets().len()), (place, 3));
+        parts.push(Arc::new(2));
+        assert_eq!(parts.offsets().len(), 4);
+    }
+
+    #[test]
     fn parts_are_the_same_whenever_they_are_created() {
         let begun = five().0;
         begun.get(2);

@@ -190,6 +190,27 @@ mod tests {
         assert_eq!(reads.take(5).map(|read| read.number), Some(70));
     }
 
+    /// Otherwise a steady stream of reads and writes would starve the first read.
+    #[test]
+    fn a_later_confirmation_delays_no_earlier_read() {
+        let mut reads = Reads::default();
+        reads.add(70, 'a');
+        reads.add(80, 'b');
+        reads.confirm(1, 5);
+        reads.confirm(2, 9);
+        assert_eq!(reads.take(5).map(|read| read.number), Some(70));
+    }
+
+    #[test]
+    fn a_repeated_request_starts_no_round() {
+        let mut rounds = Rounds::default();
+        rounds.enrol(Id::from(0), turn(1));
+        rounds.begin();
+        rounds.serve(7);
+        rounds.enrol(Id::from(0), turn(1));
+        assert!(!rounds.is_due());
+    }
+
     #[test]
     fn whoever_comes_during_a_round_waits_for_the_next() {
         let two = Configuration::new(ProcessSet::all(2)).expect("there are voters");

@@ -351,6 +351,8 @@ mod tests {
         assert_eq!((follower.base(), follower.len()), (Position { term: 3, index: 5 }, 1));
         follower.begin_after(Position { term: 1, index: 2 });
         assert_eq!(follower.base().index, 5, "an earlier snapshot changes nothing");
+        follower.begin_after(Position { term: 3, index: 6 });
+        assert!(follower.is_empty());
     }
 
     #[test]

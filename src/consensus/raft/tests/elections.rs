@@ -183,3 +183,23 @@ fn a_leader_follows_nobody_in_its_own_term() {
         assert_eq!(three.state(0), &leader);
     }
 }
+
+#[test]
+fn a_heartbeat_restarts_the_election_timer() {
+    let mut three = Servers::new(3).led();
+    three.armed.clear();
+    three.heartbeat(0);
+    assert!(three.armed.contains(&(1, Timer::Election)));
+}
+
+#[test]
+fn a_voter_forgets_its_leader_and_waits_once_for_the_candidate() {
+    let mut three = Servers::new(3).led();
+    three.armed.clear();
+    for _ in 0..2 {
+        three.receive(2, 1, Message { term: 2, body: Body::RequestVote { last: Position { term: 1, index: 1 } } });
+    }
+    assert_eq!(three.state(1).leader, None);
+    assert_eq!(three.armed, [(1, Timer::Election)]);
+    assert_eq!(three.deliver(1, 2), [Body::VoteGranted, Body::VoteGranted]);
+}

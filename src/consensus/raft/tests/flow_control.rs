@@ -1,5 +1,6 @@
 //! Flow control in bytes. With `batch_bytes(40)`, an entry fills a message and is too large to repeat on a heartbeat.
 
+use super::snapshots::{part, snapshot_of};
 use super::*;
 
 /// Two servers, and room for two entries in flight.
@@ -80,4 +81,60 @@ fn a_lost_part_of_a_large_snapshot_is_repeated_after_a_probe() {
     assert!(matches!(three.deliver(0, 2)[..], [Body::AppendEntries { .. }, Body::Confirm { .. }]));
     three.deliver_all();
     assert_eq!(three.state(2).machine, Journal(vec![1, 2]));
+}
+
+#[test]
+fn a_large_first_message_of_a_term_is_probed() {
+    let mut two = Servers::of(2, |server| server.batch_bytes(40), &[None, None]);
+    two.timeout(0, Timer::Election);
+    two.round_trip(0, 1);
+    two.round_trip(0, 1);
+    two.lose_all();
+    two.timeout(0, Timer::Heartbeat);
+    assert_eq!(appends(&mut two, 1), [(0, 0)]);
+}
+
+/// The leader has committed and compacted two commands, and the third server has received neither.
+fn with_compacted_entries_in_flight(flight_bytes: u64) -> Servers {
+    let voters = super::membership::voters(&[0, 1, 2]);
+    let server = Raft::new(voters, Journal::default()).batch_bytes(40).flight_bytes(flight_bytes).snapshots(3, 0);
+    let mut three = Servers::with(3, server, &[None, None, None]).led();
+    three.crash(2);
+    three.propose_all(0, 1, &[1, 2]);
+    three.deliver_all();
+    three.heartbeat(0);
+    three
+}
+
+#[test]
+fn compacted_entries_in_flight_are_probed_unless_later_ones_are_compacted_too() {
+    assert!(with_compacted_entries_in_flight(100).state(0).transfers.is_empty());
+    assert_eq!(with_compacted_entries_in_flight(1).state(0).transfers.len(), 1);
+}
+
+#[test]
+fn a_follower_that_was_down_for_long_is_sent_the_latest_snapshot() {
+    let mut three = with_compacted_entries_in_flight(1);
+    three.propose_all(0, 3, &[3, 4, 5]);
+    (0..110).for_each(|_| three.heartbeat(0));
+    assert_eq!(three.state(0).transfers[&Id::from(2)].snapshot.header.last.index, 6);
+}
+
+#[test]
+fn the_commands_of_others_do_not_delay_the_retransmission_of_a_proposal() {
+    let by_entries = |two: &mut Servers, index| {
+        two.replicate(0, index, index as u8);
+        two.heartbeat(0);
+    };
+    let by_snapshots = |two: &mut Servers, index| two.receive(0, 1, part(1, &snapshot_of(1, index, &[1]), 0));
+    for advance in [by_entries as fn(&mut Servers, u64), by_snapshots] {
+        let mut two = two();
+        two.propose(1, 1, 70);
+        for index in 2..7 {
+            two.lose_all();
+            advance(&mut two, index);
+            two.timeout(1, Timer::Propose);
+        }
+        assert!(two.in_flight.iter().any(|(_, _, message)| matches!(message.body, Body::Propose { .. })));
+    }
 }

@@ -7,16 +7,16 @@ fn ids(ids: &[usize]) -> ProcessSet {
     ids.iter().map(|id| Id::from(*id)).collect()
 }
 
-fn voters(voters: &[usize]) -> Configuration {
+pub fn voters(voters: &[usize]) -> Configuration {
     Configuration::new(ids(voters)).expect("there are voters")
 }
 
-fn learning(voters: &[usize], learners: &[usize]) -> Configuration {
+pub fn learning(voters: &[usize], learners: &[usize]) -> Configuration {
     Configuration::with_learners(ids(voters), ids(learners)).expect("no voter learns")
 }
 
 /// So many servers, of which these are the first voters, and the first of them leads.
-fn led(servers: usize, first: &[usize]) -> Servers {
+pub fn led(servers: usize, first: &[usize]) -> Servers {
     let mut cluster =
         Servers::with(servers, Raft::new(voters(first), Journal::default()).snapshots(9, 0), &vec![None; servers]);
     cluster.elect(first[0], &first[1..]);
@@ -31,7 +31,7 @@ fn with_a_learner() -> Servers {
     four
 }
 
-fn ask(cluster: &mut Servers, server: usize, number: u64, configuration: Configuration) {
+pub fn ask(cluster: &mut Servers, server: usize, number: u64, configuration: Configuration) {
     cluster.request(server, Request::Reconfigure { number, configuration });
 }
 
@@ -39,7 +39,7 @@ fn current(cluster: &Servers, server: usize) -> Configuration {
     cluster.state(server).configurations.current()
 }
 
-fn done(number: u64) -> Indication<usize> {
+pub fn done(number: u64) -> Indication<usize> {
     Indication::Reconfigured { number }
 }
 

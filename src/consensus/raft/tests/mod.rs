@@ -90,6 +90,7 @@ mod catch_up;
 mod check_quorum;
 mod client_sessions;
 mod cluster;
+mod configurations;
 mod early;
 mod elections;
 mod flow_control;

@@ -204,3 +204,12 @@ fn an_answer_names_its_request() {
     assert!([Refusal::Full, Refusal::NoLeader].iter().all(|reason| refused(7, *reason).is_too_early()));
     assert!(!refused(7, Refusal::NoSession).is_too_early() && !applied(7, 1, 1).is_too_early());
 }
+
+#[test]
+fn a_proposer_is_told_of_the_commit_once() {
+    let mut three = Servers::new(3).led();
+    three.propose(1, 1, 10);
+    three.round_trip(1, 0);
+    three.deliver(1, 0);
+    assert!(matches!(three.deliver(0, 1)[..], [Body::AppendEntries { commit: 2, .. }]));
+}

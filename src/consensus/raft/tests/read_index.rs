@@ -187,3 +187,17 @@ fn a_round_tells_who_leads() {
     three.deliver(0, 2);
     assert_eq!(three.state(2).leader, Some(Id::from(0)));
 }
+
+#[test]
+fn a_lost_read_index_is_repeated_without_a_new_round_also_after_a_snapshot() {
+    let mut three = Servers::of(3, |server| server.snapshots(2, 0), &[None, None, None]).led();
+    three.replicate(0, 1, 10);
+    three.read(1, 2);
+    three.deliver(1, 0);
+    three.round_trip(0, 2);
+    three.lose_all();
+    three.timeout(1, Timer::Read);
+    three.deliver(1, 0);
+    assert!(matches!(three.deliver(0, 1)[..], [Body::MayRead { index: 2, .. }, _]));
+    assert_eq!(three.told.last(), Some(&(1, answered(2, 2))));
+}

@@ -159,3 +159,11 @@ fn what_is_committed_stays_so() {
     let three = Configuration::new(ProcessSet::all(3)).expect("there are voters");
     assert_eq!([1, 2, 3].map(|reached| committed(three, log, 1, 2, |_| reached)), [2, 2, 3]);
 }
+
+#[test]
+fn entries_carry_the_commit_index_after_a_snapshot() {
+    let mut three = Servers::of(3, |server| server.snapshots(2, 0), &[None, None, None]).led();
+    three.replicate(0, 1, 10);
+    three.replicate(0, 2, 20);
+    assert_eq!(three.state(1).machine, Journal(vec![10]));
+}

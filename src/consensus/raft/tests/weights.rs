@@ -65,3 +65,15 @@ fn a_snapshot_is_taken_and_the_log_forgotten_by_weight() {
     // least.
     assert_eq!(bases, [(0, 11), (1, 0), (1, 1), (1, 11), (4, 0), (4, 1)]);
 }
+
+#[test]
+fn a_new_leader_finds_its_pending_proposal_after_a_heavy_command() {
+    let mut three = three();
+    three.replicate(0, 1, 200);
+    three.propose(1, 2, 7);
+    three.round_trip(1, 0);
+    three.lose_all();
+    three.crash(0);
+    three.elect(1, &[2]);
+    assert_eq!(three.state(1).machine, Journal(vec![200, 7]));
+}

@@ -298,3 +298,15 @@ fn what_is_forgotten_can_be_forgotten_again() {
     some.compact(1);
     assert_eq!(some, before);
 }
+
+#[test]
+fn a_conflict_skips_back_to_the_first_entry_of_a_long_term() {
+    assert_eq!(log(&[1, 1, 1, 1, 2, 2, 2]).conflict(position(3, 7)), Some(Conflict::Other { term: 2, first: 5 }));
+}
+
+#[test]
+fn a_merge_skips_the_entries_that_are_compacted() {
+    let (mut follower, leader) = (log(&[1, 1, 1]), log(&[1, 1, 1, 1]));
+    follower.compact(3);
+    assert_eq!(follower.merge(position(0, 0), leader.run(1, 4)), Ok(Merged { matched: 4, changed_from: Some(4) }));
+}

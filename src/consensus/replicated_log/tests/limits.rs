@@ -28,7 +28,7 @@ fn the_end_of_a_log_is_small_if_all_of_its_entries_together_are() {
 #[test]
 fn a_sender_pipelines_after_a_message_that_was_more_than_half_full() {
     let limits = limits(1, 100);
-    assert!(limits.may_pipeline(51, 999));
+    assert!(limits.may_pipeline(51, 0) && limits.may_pipeline(51, 999));
     assert!(!limits.may_pipeline(50, 0) && !limits.may_pipeline(100, 1000));
 }
 
@@ -52,7 +52,8 @@ fn a_message_has_the_same_entries_however_they_were_appended() {
     for log in [together, singly] {
         for (bytes, last, count) in [(1, 6, 1), (250, 6, 2), (1000, 6, 4), (1000, 5, 3)] {
             let expected = entries(commands().take(count));
-            assert_eq!(limits(100, bytes).entries::<Machine>(&log, 2, last), (expected, 100 * count as u64));
+            let limits = Limits { flight_bytes: 1, ..limits(100, bytes) };
+            assert_eq!(limits.entries::<Machine>(&log, 2, last), (expected, 100 * count as u64));
         }
         assert_eq!(bytes_between(&log, 2, 5), 300);
     }

@@ -93,3 +93,9 @@ fn a_prefix_fits_up_to_the_limit_and_is_never_empty() {
     assert_eq!([4, 5, 6].map(|limit| fitting(limit, &[2, 3, 1, 1])), [1, 2, 3]);
     assert_eq!(fitting(1, &[7, 1]), 1);
 }
+
+#[test]
+fn an_empty_range_of_a_log_has_no_entries() {
+    let log = log(9);
+    assert!((0..=9).all(|index| log.run(index + 1, index).is_empty()));
+}

@@ -97,6 +97,10 @@ fn switches_after(transfer: &mut Transfer<Vec<u8>>, base: u64, heartbeats: usize
 fn a_stalled_transfer_switches_only_from_an_outdated_snapshot() {
     assert_eq!(switches_after(&mut transfer(9), 5, 200), None);
     assert_eq!(switches_after(&mut transfer(1), 6, 200), None, "the rest is small");
+    let mut stuck = transfer(9);
+    assert_eq!(switches_after(&mut stuck, 6, 100), None);
+    advance(&mut stuck, &[0]);
+    assert_eq!(switches_after(&mut stuck, 6, 100), Some(1), "a repeated acknowledgment is no progress");
     let mut slow = transfer(9);
     assert_eq!(switches_after(&mut slow, 6, 100), None);
     advance(&mut slow, &[4]);
