@@ -9,9 +9,8 @@ use super::catching_up::{beside_a_learner, with_a_learner};
 use super::linearizable::{Judged, judged};
 use super::live::{first_leads, in_step};
 use super::reads::{one_after_the_other, propose, read};
-use super::{Answers, FIRST, Known, Server, answered, contested, properties, proposing};
+use super::{Answers, FIRST, Known, Server, answered, contested, properties, proposing, without_retransmission};
 use crate::live::over_fair_links;
-use synod::consensus::raft::Timer;
 use synod::event::Data;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, View};
@@ -58,9 +57,7 @@ fn reads_after_a_crash(servers: Vec<Server>) -> System<Server, Judged> {
     let system = contested(judged(servers), FIRST)
         .script(0, Script::at_any_time([propose()]))
         .script(1, one_after_the_other([read(2), read(3)]));
-    let again = again(system)
-        .explore_while("nothing is sent again")
-        .processes(|p| p.iter().all(|(_, process)| process.fired.keys().all(|timer| *timer == Timer::Election)));
+    let again = without_retransmission(again(system));
     again.sometimes("what is read after the crash is newer").everything(|view: View<'_, Server, Judged>| {
         let answers = [2, 3].map(|number| view.history.read.get(&number).copied());
         answers == [Some(1), Some(2)] && learner(view.processes.get(Id::from(1)).state(), |_| true)

@@ -47,17 +47,21 @@ impl Answers {
     }
 }
 
-/// Builds a system from `servers` that records the responses to commands.
+/// Builds a system from `servers` that records the responses to commands, and asserts that they are correct.
 pub fn answered(servers: Vec<Server>) -> System<Server, Answers> {
     let system = System::new(servers);
     answered_once(system.observing(Answers::default(), |answers: &mut Answers, seen| answers.observe(seen)))
+        .always("one command at an index")
+        .history(|answers: &Answers| !answers.contradiction)
+        .always("what is answered is applied, in order")
+        .everything(are_true)
 }
 
 /// Returns `true` if the responses match the servers' state.
 ///
 /// Every server that has committed up to the last reported index must have applied each reported command at the
 /// reported position, in log order. A server that reported a command as applied without a result must have applied it.
-pub fn are_true(view: View<'_, Server, Answers>) -> bool {
+fn are_true(view: View<'_, Server, Answers>) -> bool {
     let Answers { at, covered, .. } = view.history;
     let is_at = |state: &Known, (command, place): &(u64, usize)| {
         let applied = place.checked_sub(1).and_then(|before| state.machine.0.get(before));

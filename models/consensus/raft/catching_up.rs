@@ -75,7 +75,7 @@ fn a_snapshot_is_overtaken(servers: Vec<Server>) -> System<Server, Answers> {
 }
 
 fn lagging(system: System<Server, Answers>) -> System<Server, Answers> {
-    everyone_applies(over_fair_links(system).fair_recovery())
+    everyone_applies(properties::safe(over_fair_links(system).fair_recovery()))
         .sometimes("the learner goes on from a snapshot")
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.durable.snapshot.is_some()))
 }

@@ -18,6 +18,12 @@ systems! {
     parts_are_probed: verified(1_644, parts_are_probed());
     /// synchronous; a learner forwards one command at a time, and a message is lost (candidates: 0)
     proposals_are_held_back: verified(410, proposals_are_held_back());
+    /// synchronous; a forwarded command is heavier than a message may be, and a message is lost (candidates: 0)
+    a_command_exceeds_the_weight: verified(883, oversized(|server| server.batch_weight(2)));
+    /// synchronous; every entry is larger than a message may be, and a message is lost (candidates: 0)
+    commands_exceed_the_size: verified(1_006, oversized(|server| server.batch_bytes(16).flight_bytes(16)));
+    /// two messages with entries are in flight, on a network that reorders and duplicates them (candidates: 0)
+    pipelining: verified(340, pipelining());
 }
 
 /// A leader that needs nobody to commit, and a learner.
@@ -81,4 +87,23 @@ fn proposals_are_held_back() -> System<Server, Answers> {
         })
         .sometimes("the learner has both commands")
         .processes(|p| p.states().all(|(_, state)| state.machine.0.len() == 2))
+}
+
+/// The learner forwards a heavy command and a light one, and the leader sends them back as entries.
+fn oversized(limit: fn(Server) -> Server) -> System<Server, Answers> {
+    let propose = |command: u8| Request::Propose { number: command.into(), command };
+    let system = answered(in_turn(beside_a_learner().into_iter().map(limit).collect()))
+        .script(1, Script::at_any_time([propose(HEAVY), propose(1)]))
+        .omission(Faults::at_most(1).among([1]));
+    everyone_applies(answered_eventually(in_step(system)))
+        .sometimes("the learner has the heavy command")
+        .processes(|p| p.states().all(|(_, state)| state.machine.0.contains(&HEAVY)))
+}
+
+fn pipelining() -> System<Server, Answers> {
+    let servers = servers(2).into_iter().map(|server| server.batch(1).flight(2)).collect();
+    let system = contested(answered(servers).script(0, at_once(&[1, 2, 3])).firings(1), FIRST);
+    properties::answers(system)
+        .sometimes("an entry overtakes another")
+        .messages(|messages| messages.iter().any(|envelope| matches!(envelope.message.body, Body::Rejected { .. })))
 }

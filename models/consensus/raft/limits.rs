@@ -54,8 +54,6 @@ fn limits(servers: Vec<Server>) -> System<Server, Outcomes> {
         .processes(|p| p.states().all(|(_, state)| state.proposals.len() <= WINDOW))
         .always("a snapshot is taken when it is due, and as much of the log is kept as is to be")
         .processes(|p| p.states().all(|(_, state)| state.uncompacted < AFTER && is_due(state) && keeps_enough(state)))
-        .always("what is durable is saved")
-        .processes(|p| p.iter().all(|(_, p)| p.state().is_none_or(|state| p.storage.as_ref() == Some(&state.durable))))
         .sometimes("a message has as many entries as it may")
         .messages(|messages| entries(messages).any(|entries| entries as u64 == BATCH))
         .sometimes("a heavy command goes alone")

@@ -54,7 +54,7 @@ fn one_server(servers: Vec<Server>) -> System<Server, Answers> {
     let system = proposing(answered(servers), 0, [1]).explore_while("one term").processes(first_terms(1));
     // A single leader responds in the step of the request. So the premise is that a request was made, not that one is
     // pending, which might never hold.
-    eventually_a_leader(system).leads_to(
+    eventually_a_leader(properties::safe(system)).leads_to(
         "what is asked is answered",
         processes(|p: Processes<'_, Server>| p.iter().any(|(_, server)| server.asked > 0)),
         history(|history: &Answers| history.asked().is_answered()),
@@ -82,14 +82,15 @@ fn two_asked(servers: Vec<Server>) -> System<Server, Answers> {
     in_step(proposing(proposing(answered(servers), 0, [1]), 1, [2]))
 }
 
+/// Makes the system synchronous, and adds the safety properties.
 pub(super) fn in_step<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    system.timing(Timing::Synchronous { unit: DELAY })
+    properties::safe(system.timing(Timing::Synchronous { unit: DELAY }))
 }
 
 /// As long as pre-votes are lost, nobody stands.
 fn pre_votes_lost() -> System<Server, Answers> {
     let system = over_unfair_links(answered(super::servers(2))).explore_while("two terms").processes(first_terms(1));
-    eventually_a_leader(system)
+    eventually_a_leader(properties::safe(system))
 }
 
 /// Nobody is told of what is committed unless the leader gives signs of life.
@@ -113,7 +114,7 @@ fn one_leads(system: System<Server, Answers>) -> System<Server, Answers> {
 }
 
 /// When a leader has something in its log, everyone who is up has eventually applied all of its own, and the same.
-pub(super) fn everyone_applies(system: System<Server, Answers>) -> System<Server, Answers> {
+pub(super) fn everyone_applies<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system.leads_to(
         "what a leader has is applied everywhere",
         processes(|p: Processes<'_, Server>| {

@@ -6,7 +6,7 @@ use super::live::{DELAY, first_leads, in_step, in_turn};
 use super::outcomes::{Outcomes, keeping};
 use super::{
     FIRST, IN_TURN, Journal, Known, Server, Standing, THREE_TURNS, contested, decided_by_others, following, properties,
-    without_earlier_terms,
+    without_earlier_terms, without_retransmission,
 };
 use synod::consensus::raft::{Configuration, Indication, Raft, Refusal, Request};
 use synod::quorum::ProcessSet;
@@ -19,6 +19,9 @@ systems! {
     /// a joining server may learn the membership only from snapshots; one server crashes and recovers (candidates: 0,
     /// 0)
     one_becomes_two_by_a_snapshot: verified(1_125, one_becomes_two_by_a_snapshot(compacting_each_entry()));
+    /// two new voters replace the only one, and an old and a new voter campaign during the change (candidates: 0, 0 and
+    /// 1)
+    disjoint_voters: verified(24_829, disjoint_voters());
     /// a membership change removes the leader (candidates: 0)
     three_become_two: verified(29_662, three_become_two(members(3, &[0, 1, 2])));
     /// one server crashes and recovers during the membership change (candidates: 0)
@@ -51,7 +54,7 @@ systems! {
     a_newcomer_stops: violated(230, "a change that is asked for ends", 4, a_newcomer_stops());
 }
 
-fn voters(voters: &[usize]) -> Configuration {
+pub(super) fn voters(voters: &[usize]) -> Configuration {
     let voters = voters.iter().map(|id| Id::from(*id)).collect::<ProcessSet>();
     Configuration::new(voters).expect("there are voters")
 }
@@ -119,6 +122,16 @@ fn one_becomes_two_by_a_snapshot(servers: Vec<Server>) -> System<Server, Outcome
     recovering(changing(servers, &[0, 1], &[&[0], &[0]]).firings(2))
         .sometimes("a snapshot stands for the first half of the change")
         .processes(move |p| p.get(Id::from(1)).state().is_some_and(joint))
+}
+
+/// No majority of the old voters is one of the new voters, so each half of a joint quorum is needed.
+fn disjoint_voters() -> System<Server, Outcomes> {
+    let system = changing(careful(members(3, &[0])), &[1, 2], &[&[0], &[0, 1]]).firings(3);
+    let is_elected =
+        |state: &Known| state.is_leader() && state.term() == 2 && state.configurations.current().is_joint();
+    without_retransmission(system)
+        .sometimes("old and new voters elect a leader")
+        .processes(move |p| p.states().any(|(_, state)| is_elected(state)))
 }
 
 /// The leader is removed.
@@ -264,7 +277,7 @@ fn changes_refused(servers: Vec<Server>) -> System<Server, Outcomes> {
     let system = keeping(servers, |_| true)
         .script(0, Script::at_any_time(requests.map(change)))
         .script(1, Script::at_any_time([(6, one)].map(change)));
-    answered_eventually(properties::safe(in_step(system)))
+    answered_eventually(in_step(system))
         .sometimes("each change is answered as it should be")
         .history(move |Outcomes { told, .. }| told.values().eq(&outcomes))
 }
@@ -281,7 +294,7 @@ fn two_of_which_one_is_removed() -> Vec<Server> {
 fn a_removed_leader_is_needed(servers: Vec<Server>) -> System<Server, Outcomes> {
     let leads = |p: Processes<'_, Server>| p.states().any(|(_, state)| state.is_leader());
     let system = asking(keeping(servers, is_read), 0, &[1]).omission(Faults::at_most(2).among([0]));
-    properties::safe(in_step(system))
+    in_step(system)
         .leads_to("somebody leads again", processes(move |p| !leads(p)), processes(leads))
         .sometimes("a server that is removed is elected")
         .processes(|p| {

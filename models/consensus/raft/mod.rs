@@ -33,6 +33,8 @@ mod check_quorum;
 mod cluster;
 mod early;
 mod flow_control;
+mod interrupted;
+mod invariants;
 mod limits;
 mod linearizable;
 mod live;
@@ -64,6 +66,9 @@ use synod::system::{Envelope, Limit, Network, Parameter, Script, System};
 /// The [`Journal`] command with weight 3. All other commands have weight 1.
 pub const HEAVY: u8 = u8::MAX;
 
+/// The [`Journal`] command that replaces all earlier ones, so that the next snapshot is smaller.
+const CLEAR: u8 = u8::MAX - 1;
+
 /// A state machine that records its commands and returns how many it has applied.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
 pub struct Journal(pub Vec<u8>);
@@ -74,6 +79,9 @@ impl StateMachine for Journal {
     type Part = u8;
 
     fn apply(&mut self, command: &u8) -> usize {
+        if *command == CLEAR {
+            self.0.clear();
+        }
         self.0.push(*command);
         self.0.len()
     }
@@ -247,6 +255,8 @@ systems! {
     }).slow();
     /// two leaders alternate over four terms, and one replicates an entry from an old term (candidates: 0, 1, 0, 1)
     figure_8: verified(1_416, figure_8(one_at_a_time()));
+    /// a leader steps down and is elected again, while responses from its first term are in flight (candidates: 0, 0)
+    reelection: verified(14_246, reelection());
     /// one command is proposed to the leader (candidates: 0)
     replication: resizable(24_505, [SERVERS], |[n]| replication(servers(n)));
     /// one command is proposed to the leader; one server crashes and recovers (candidates: 0)
@@ -291,6 +301,7 @@ pub fn systems() -> Vec<Case> {
         catching_up::Systems::all(),
         stable::Systems::all(),
         flow_control::Systems::all(),
+        interrupted::Systems::all(),
         cluster::Systems::all(),
     ];
     groups.into_iter().flatten().collect()
@@ -304,10 +315,6 @@ fn servers(count: usize) -> Vec<Server> {
 
 /// On any network, these servers stand in these terms, and all of what Raft promises always is claimed.
 fn contested<H: Data>(system: System<Server, H>, standing: Standing) -> System<Server, H> {
-    properties::safe(standing_for_election(system, standing))
-}
-
-fn standing_for_election<H: Data>(system: System<Server, H>, standing: Standing) -> System<Server, H> {
     let stands = move |id: Id, state: &Known| {
         let next = usize::try_from(state.term()).ok().and_then(|term| standing.get(term));
         next.is_some_and(|candidates| candidates.contains(&id.into()))
@@ -318,12 +325,12 @@ fn standing_for_election<H: Data>(system: System<Server, H>, standing: Standing)
         .processes(move |p| {
             p.states().all(|(id, state)| !matches!(state.role, Role::PreCandidate { .. }) || stands(id, state))
         });
-    properties::elects(system)
+    invariants::backed_by_messages(properties::safe(properties::elects(system)))
 }
 
 /// Elections, and nothing that comes of them.
 fn alone(servers: Vec<Server>, standing: Standing) -> System<Server> {
-    properties::safe_elections(standing_for_election(System::new(servers), standing))
+    properties::safe_without_a_commit(contested(System::new(servers), standing))
         .explore_while("nobody hears of a leader")
         .processes(|p| p.states().all(|(id, state)| state.leader.is_none_or(|leader| leader == id)))
 }
@@ -390,6 +397,20 @@ fn one_at_a_time() -> Vec<Server> {
 fn figure_8(servers: Vec<Server>) -> System<Server> {
     let system = following(contested(System::new(servers), FOUR_TURNS), &[&[], &[], &[0, 1]]);
     without_earlier_terms(properties::figure_8(properties::leader_of(system, 4)))
+}
+
+/// Messages of the first term are not declared dead, so a server that acts on one violates an invariant.
+fn reelection() -> System<Server, Answers> {
+    let system = answered(check_quorum::careful(servers(3))).script(0, Script::at_any_time([reads::read(1)]));
+    let system = following(contested(system.firings(3), &[&[0], &[0]]), &[&[], &[], &[0]]);
+    properties::leader_of(without_retransmission(system), 2)
+}
+
+/// Only election timers fire.
+fn without_retransmission<H: Data>(system: System<Server, H>) -> System<Server, H> {
+    system
+        .explore_while("nothing is sent again")
+        .processes(|p| p.iter().all(|(_, process)| process.fired.keys().all(|timer| *timer == Timer::Election)))
 }
 
 /// Each server hears as leaders of these alone, besides itself.

@@ -4,8 +4,8 @@
 //! as "no server votes twice in a term", can therefore be checked on a single state. A system that drops dead messages
 //! checks such a property on the remaining ones.
 
-use super::answers::{self, Answers};
-use super::{Journal, Known, Server};
+use super::answers::Answers;
+use super::{CLEAR, Journal, Known, Server, invariants};
 use std::collections::BTreeSet;
 use synod::consensus::raft::{Body, Clients, Configuration, DurableOf, Log, Payload, Role, Sessions};
 use synod::event::Data;
@@ -13,33 +13,28 @@ use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
 use synod::system::{Processes, System, View, processes};
 
-/// Adds all of Raft's safety properties.
+/// Adds all of Raft's safety properties, and the invariants of a server's internal state. Every system has them.
 pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    safe_at_all_servers(safe_elections(system))
-}
-
-/// Adds the safety properties of elections and of the messages that leaders send.
-pub fn safe_elections<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    system
+    let system = system
         .always("election safety")
         .everything(|view| is_function(leaders(view)))
         .always("one vote per term")
         .everything(|view| is_function(votes(view)))
         .always("leader append-only")
         .everything(leaders_append_only)
-}
-
-/// Adds the safety properties of log entries that can be checked from server state alone, without messages.
-pub fn safe_at_all_servers<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    let system = system
         .always("log matching")
         .given(processes(|p: Processes<'_, Server>| p.stored().any(|(_, durable)| durable.log.last().index > 0)))
         .processes(logs_match);
-    of_what_is_committed().into_iter().fold(system, |system, (name, holds)| {
+    let system = of_what_is_committed().into_iter().fold(system, |system, (name, holds)| {
         let does_something = |state: &Known| state.commit > 0 || !state.machine.0.is_empty();
         let something_is_done = move |p: Processes<'_, Server>| p.states().any(|(_, state)| does_something(state));
         system.always(name).given(processes(something_is_done)).processes(holds)
-    })
+    });
+    invariants::consistent(
+        system
+            .always("no command is applied twice")
+            .processes(|p| p.states().all(|(_, state)| !repeats_itself(&state.machine))),
+    )
 }
 
 /// Adds the properties of committed entries to a system in which correct servers commit nothing, so that only mutants
@@ -123,10 +118,18 @@ fn last_same_term<T>(one: &Log<T>, other: &Log<T>) -> u64 {
 
 /// Whether two logs have an entry at `index` and the same ones up to there. What one of them has forgotten is not
 /// compared; but that one does not have it which ends before.
-fn both_have<T: PartialEq>(one: &Log<T>, other: &Log<T>, index: u64) -> bool {
+pub fn both_have<T: PartialEq>(one: &Log<T>, other: &Log<T>, index: u64) -> bool {
     let (base, longer) = if one.base().index < other.base().index { (other.base(), one) } else { (one.base(), other) };
     let agree = || longer.position_at(base.index) == Some(base) && one.agrees_up_to(other) >= index;
     one.last().index.min(other.last().index) >= index && (index < base.index || agree())
+}
+
+/// Returns `true` if `servers` has a majority of the new voters, and of the old ones if there are any. The properties
+/// do not call [`Configuration::is_quorum`], or they would share its bugs.
+pub fn is_quorum(configuration: Configuration, servers: ProcessSet) -> bool {
+    let has_majority = |voters: ProcessSet| 2 * voters.intersection(servers).len() > voters.len();
+    let old = configuration.outgoing();
+    has_majority(configuration.left().voters()) && (old.is_empty() || has_majority(old))
 }
 
 /// What somebody knows to be committed a quorum has stored, of the configuration that is in force there. If that is a
@@ -142,10 +145,10 @@ fn committed_is_on_a_majority(processes: Processes<'_, Server>) -> bool {
         let committed = having(knowing.commit);
         let is_committed_itself = || {
             let known = processes.stored().filter_map(|(_, durable)| in_force_since(durable, configuration));
-            known.min().is_some_and(|since| configuration.is_quorum(having(since)))
+            known.min().is_some_and(|since| is_quorum(configuration, having(since)))
         };
-        configuration.is_quorum(committed)
-            || configuration.is_joint() && configuration.left().is_quorum(committed) && is_committed_itself()
+        is_quorum(configuration, committed)
+            || configuration.is_joint() && is_quorum(configuration.left(), committed) && is_committed_itself()
     })
 }
 
@@ -170,11 +173,12 @@ fn leaders_are_complete(processes: Processes<'_, Server>) -> bool {
 /// Two servers have applied the same entries, as far as both have: the commands of one begin with those of the other,
 /// and equally many entries have left the same.
 fn machines_agree(processes: Processes<'_, Server>) -> bool {
+    let is_cleared = |state: &Known| state.machine.0.first() == Some(&CLEAR);
     processes.states().all(|(_, one)| {
         let mut further = processes.states().filter(|(_, other)| other.commit >= one.commit);
         further.all(|(_, other)| {
             both_have(&one.durable.log, &other.durable.log, one.commit)
-                && other.machine.0.starts_with(&one.machine.0)
+                && (other.machine.0.starts_with(&one.machine.0) || is_cleared(other) && !is_cleared(one))
                 && (one.commit != other.commit || left_by_entries(one) == left_by_entries(other))
         })
     })
@@ -257,15 +261,9 @@ pub fn recoveries<H: Data>(system: System<Server, H>) -> System<Server, H> {
     })
 }
 
-/// Asserts that responses to commands are correct, and that no two commands are reported at the same log index.
+/// Asserts that in some run a proposal gets its response, and every server applies a command.
 pub fn answers(system: System<Server, Answers>) -> System<Server, Answers> {
     system
-        .always("no command is applied twice")
-        .processes(|p| p.states().all(|(_, state)| !repeats_itself(&state.machine)))
-        .always("one command at an index")
-        .history(|answers: &Answers| !answers.contradiction)
-        .always("what is answered is applied, in order")
-        .everything(answers::are_true)
         .sometimes("a proposal is answered")
         .history(|answers: &Answers| !answers.at.is_empty())
         .sometimes("everyone has applied a command")
@@ -273,8 +271,8 @@ pub fn answers(system: System<Server, Answers>) -> System<Server, Answers> {
 }
 
 /// Returns `true` if a command was applied twice.
-pub fn repeats_itself(Journal(commands): &Journal) -> bool {
-    commands.iter().collect::<BTreeSet<_>>().len() < commands.len()
+fn repeats_itself(Journal(commands): &Journal) -> bool {
+    (1..commands.len()).any(|place| commands[..place].contains(&commands[place]))
 }
 
 /// Asserts that some run applies a command.

@@ -1,10 +1,16 @@
 //! ReadIndex: linearizable reads that append no log entry.
 
+use super::asked::answered_eventually;
+use super::catching_up::{beside_a_learner, with_a_learner};
 use super::linearizable::{Judged, judged};
-use super::{FIRST, IN_TURN, Server, contested, decided_by_others, following, servers};
-use synod::consensus::raft::{Indication, Request};
+use super::live::{in_step, in_turn};
+use super::{
+    FIRST, IN_TURN, Journal, Known, Server, contested, decided_by_others, following, servers, without_retransmission,
+};
+use synod::consensus::raft::{Configuration, Indication, Raft, Request};
+use synod::quorum::ProcessSet;
 use synod::stateright::actor::Id;
-use synod::system::{Faults, Script, System, View};
+use synod::system::{Faults, Process, Processes, Script, System, View};
 
 systems! {
     /// the leader receives two reads (candidates: 0)
@@ -15,6 +21,14 @@ systems! {
     reads_of_a_deposed_leader: verified(123_240, reads_of_a_deposed_leader(servers(3)));
     /// a new leader receives a read before it knows what its crashed predecessor committed (candidates: 0, 1)
     reads_of_the_next_leader: verified(31_238, reads_of_the_next_leader(servers(2)));
+    /// a learner has two reads pending while the leader commits a command (candidates: 0)
+    overlapping_reads: verified(16_360, overlapping_reads());
+    /// synchronous; a learner repeats a read request after the leader has compacted its log (candidates: 0)
+    reads_after_a_snapshot: verified(7_194, reads_after_a_snapshot());
+    /// a deposed leader receives a read while the round for another is in flight (candidates: 0, 1)
+    reads_during_a_round: verified(683, reads_during_a_round());
+    /// a learner that still follows a deposed leader receives a read (candidates: 0, 1)
+    reads_behind_a_deposed_leader: verified(8_732, reads_behind_a_deposed_leader());
 }
 
 pub(super) fn propose() -> Request<u8> {
@@ -96,4 +110,66 @@ fn reads_of_the_next_leader(servers: Vec<Server>) -> System<Server, Judged> {
     both_answers(system)
         .sometimes("a read waits for an entry of the leader's term")
         .processes(|p| p.states().any(|(_, state)| state.is_leader() && state.commit == 0 && !state.reads.is_empty()))
+}
+
+/// The read index of the first read may arrive after the second read was made, and before the entry that it names.
+fn overlapping_reads() -> System<Server, Judged> {
+    without_retransmission(contested(judged(beside_a_learner()), FIRST))
+        .script(0, Script::at_any_time([propose()]))
+        .script(1, Script::at_any_time([read(2), read(3)]))
+        .firings(1)
+        .sometimes("only the second read sees the command")
+        .history(|judged: &Judged| judged.read.values().eq(&[1, 2]))
+}
+
+/// The learner may miss both the command and the read index.
+fn reads_after_a_snapshot() -> System<Server, Judged> {
+    let system = judged(in_turn(with_a_learner()))
+        .script(0, Script::at_any_time([propose()]))
+        .script(1, Script::at_any_time([read(2)]))
+        .omission(Faults::at_most(3).among([1]));
+    both_answers(answered_eventually(in_step(system)))
+}
+
+/// Three voters, and learners up to `count`. The first leader and the learners never hear of the second term, in which
+/// a command is committed.
+fn deposed(count: usize) -> System<Server, Judged> {
+    let configuration = Configuration::with_learners(ProcessSet::all(3), (3..count).map(Id::from).collect());
+    let server = Raft::new(configuration.expect("the learner does not vote"), Journal::default()).batch(2).flight(1);
+    let system = following(contested(judged(vec![server; count]), IN_TURN), &[&[], &[0], &[1], &[0]]);
+    without_retransmission(decided_by_others(system))
+        .explore_while("only the second and third server enter the second term")
+        .processes(|p| p.states().all(|(id, state)| state.term() <= 1 || [1, 2].contains(&usize::from(id))))
+        .explore_while("reads come after the first commit, and the command in the second term")
+        .processes(|p| {
+            let has_committed = p.get(Id::from(0)).state().is_some_and(|state| state.commit > 0);
+            let leads = |process: &Process<Server>| process.state().is_some_and(Known::is_leader);
+            p.iter().all(|(id, it)| it.asked == 0 || if id == Id::from(1) { leads(it) } else { has_committed })
+        })
+        .script(1, Script::at_any_time([propose()]))
+        .firings(1)
+}
+
+/// Returns `true` if the command is applied, and a read waits at `reader`.
+fn waits_in_vain(p: Processes<'_, Server>, reader: usize) -> bool {
+    p.get(Id::from(reader)).state().is_some_and(|state| !state.reads.is_empty())
+        && p.states().any(|(_, state)| !state.machine.0.is_empty())
+}
+
+/// The second server confirms the first leader's round, and is then elected. A read that begins after the command
+/// is applied must not be served by that confirmation.
+fn reads_during_a_round() -> System<Server, Judged> {
+    deposed(3)
+        .script(0, Script::at_any_time([read(2), read(3)]))
+        .sometimes("the first read is answered, and the second waits although the command is applied")
+        .everything(|view| view.history.read.len() == 1 && waits_in_vain(view.processes, 0))
+}
+
+fn reads_behind_a_deposed_leader() -> System<Server, Judged> {
+    deposed(4)
+        .script(3, Script::at_any_time([read(2)]))
+        .sometimes("the read is answered")
+        .history(|judged: &Judged| !judged.read.is_empty())
+        .sometimes("the read waits although the command is applied")
+        .processes(|p| waits_in_vain(p, 3))
 }

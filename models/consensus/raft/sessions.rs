@@ -1,11 +1,12 @@
 //! Client sessions: a client retries a command on a second server, or after a crash.
 
-use super::catching_up::with_a_learner;
+use super::catching_up::{beside_a_learner, with_a_learner};
+use super::live::{self, everyone_applies, in_step};
 use super::outcomes::{Outcomes, keeping};
 use super::{FIRST, Known, Server, contested, properties, servers};
 use synod::consensus::raft::{Indication, Operation, Payload, Proposal, Refusal, Request};
 use synod::stateright::actor::Id;
-use synod::system::{Script, System, View};
+use synod::system::{Network, Script, System, View};
 
 /// The session, if its entry is the first after that which begins the term.
 const SESSION: u64 = 2;
@@ -23,6 +24,8 @@ systems! {
     sessions_by_a_snapshot: verified(13_810, sessions_by_a_snapshot(with_a_learner()));
     /// a client retries, possibly after its server has recovered from a snapshot (candidates: 0, 0)
     sessions_in_a_snapshot: verified(103, sessions_in_a_snapshot(compacting()));
+    /// synchronous; a learner receives two sessions in a snapshot, and a third session evicts one (candidates: 0)
+    two_sessions_in_a_snapshot: verified(664, two_sessions_in_a_snapshot());
 }
 
 fn once(number: u64) -> Request<u8> {
@@ -95,6 +98,17 @@ fn sessions_in_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
             applied(view.history).count() == 2 && view.processes.states().any(|(_, state)| recovered(state))
         },
     )
+}
+
+/// The first session is used after the second was opened, so the order of use differs from the order of the IDs.
+fn two_sessions_in_a_snapshot() -> System<Server, Outcomes> {
+    let servers = beside_a_learner().into_iter().map(|server| server.sessions(2).snapshots(4, 0)).collect();
+    let open = |number| Request::Open { number };
+    let requests = in_turn([open(OPEN), open(4), once(ONCE), open(5), once(AGAIN)]);
+    let system = keeping(live::in_turn(servers), is_read).network(Network::fifo()).script(0, requests);
+    applied_once(everyone_applies(in_step(system)))
+        .sometimes("a snapshot with two sessions is sent")
+        .processes(|p| p.states().any(|(_, state)| !state.transfers.is_empty() && state.clients.iter().len() == 2))
 }
 
 fn applied_once(system: System<Server, Outcomes>) -> System<Server, Outcomes> {

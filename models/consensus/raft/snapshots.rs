@@ -30,8 +30,6 @@ fn compacting(after: u64) -> Vec<Server> {
 fn snapshots<const N: usize>(servers: Vec<Server>, commands: [u8; N]) -> System<Server, Answers> {
     let system = properties::answers(contested(proposing(answered(servers), 0, commands), FIRST)).firings(2);
     system
-        .always("snapshots stand for what is applied")
-        .processes(|p| p.states().all(|(_, state)| is_applied(state)))
         .sometimes("a follower goes on from a snapshot")
         .processes(|p| p.states().any(|(id, state)| is_follower(id) && has_snapshot(state)))
 }
@@ -42,13 +40,6 @@ fn is_follower(id: Id) -> bool {
 
 fn has_snapshot(state: &Known) -> bool {
     state.durable.snapshot.is_some()
-}
-
-/// The log goes on where the snapshot ends, or before, and the snapshot is of nothing that is not applied.
-fn is_applied(state: &Known) -> bool {
-    let base = state.durable.log.base().index;
-    let last = state.durable.snapshot.as_ref().map_or(0, |snapshot| snapshot.header.last.index);
-    base <= last && last <= state.commit
 }
 
 fn snapshots_with_a_crash() -> System<Server, Answers> {
