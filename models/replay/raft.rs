@@ -13,7 +13,7 @@ use synod_testkit::replay::{Ordinal, Rerun, crashes, follow};
 /// is not available here, so indications are ignored.
 pub fn judge() -> Either<Raft<Unknown>, Raft<Unknown>> {
     let judge = |make: fn(usize) -> _| Actor::new("raft", make).with_any_durations().with_any_indications();
-    let reason = "leaders use check_quorum, which the specification does not model";
+    let reason = "recordings with check_quorum are not checked against the specification";
     let unknown = move |_: &Merged<_>| Err(Unheld::unknown(reason));
     Either(
         judge(servers).with_numbered_spec(servers, number, hold),
@@ -60,7 +60,7 @@ fn number(ordinal: Ordinal, request: &Request<Json>) -> Result<Request<u8>, Unhe
         }
         Request::ProposeAll { .. } => unknown("a batch of commands"),
         Request::Open { .. } | Request::ProposeOnce { .. } => unknown("a session"),
-        Request::Read { .. } => unknown("a read"),
+        Request::Read { .. } => Err(Unheld::unknown("recordings with reads are not checked against the specification")),
         Request::Transfer { .. } => unknown("a leadership transfer"),
     }
 }

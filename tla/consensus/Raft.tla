@@ -1,9 +1,10 @@
 ------------------------------- MODULE Raft -------------------------------
-(* Raft: elections with pre-vote, log replication, snapshots, membership changes by joint consensus, and
-   crash-recovery. This is the specification of consensus::raft.
+(* Raft: elections with pre-vote, log replication, snapshots, membership changes by joint consensus, check-quorum,
+   ReadIndex, and crash-recovery, also of a leader that sends entries before it saves them. This is the specification
+   of consensus::raft.
 
-   Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014); pre-vote: Ongaro's
-   dissertation (2014), 9.6.
+   Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014); Ongaro's dissertation
+   (2014) for pre-vote (9.6), check-quorum (6.2), ReadIndex (6.4) and early sends (10.2.1).
 
    A leader's messages about its log are split into their components: single entries, each with the preceding
    position; the snapshot that replaces compacted entries; and commit indices. A message with several entries
@@ -22,7 +23,11 @@ CONSTANTS
   Patience,    \* Patience[p]: how often p loses patience with its leader
   MaxCrashes,  \* how many crashes there are in all
   Compacting,  \* who takes snapshots
-  Script,      \* Script[p]: what the application of p asks for, in this order: a command, or other voters
+  Script,      \* Script[p]: what the application of p asks for, in this order: a command, other voters, or
+               \* neither, which is a read
+  Readers,     \* the servers that accept reads
+  CheckQuorum, \* whether a leader steps down when it loses contact with a quorum
+  SendsEarly,  \* whether a leader sends its new entries before they are durable
   Joint,       \* whether the voters are exchanged by a joint configuration: TRUE
   Piecemeal,   \* whether leaders say single parts of their logs. Who says all at once makes no less possible
   None         \* no process, no command, no voters
@@ -34,18 +39,21 @@ VARIABLES
   leader,           \* leader[p]: whom p trusts to lead its term
   commit,           \* commit[p]: p knows that its log is committed up to here
   waiting,          \* waiting[p]: what p was asked for and has not seen applied
+  reading,          \* reading[p]: the incarnation of p, and the serial numbers of its last and its last served read
+  round,            \* round[p]: the number of leader p's last ReadIndex round, and its reads while it is in flight
   msgs,             \* msgs[t]: all messages of type t ever sent. Each may arrive late, again and again, or never
   asked,            \* asked[p]: how many requests p has taken from its script
   timeouts,         \* timeouts[p]: how often p has lost patience
   crashes           \* how many crashes there have been
 
-vars == <<term, vote, log, snapshot, role, leader, commit, waiting, msgs, asked, timeouts, crashes>>
+vars == <<term, vote, log, snapshot, role, leader, commit, waiting, reading, round, msgs, asked, timeouts, crashes>>
 
 Process == 0 .. N-1
 
 Types ==
   {"prevote", "prevotegranted", "requestvote", "votegranted", "timeoutnow",  \* elections
-   "entry", "snapshot", "commit", "appended", "propose"}                     \* the log
+   "entry", "snapshot", "commit", "appended", "propose",                     \* the log
+   "read", "confirm", "confirmed", "mayread"}                                \* ReadIndex
 
 Min(I) == CHOOSE i \in I : \A j \in I : i <= j
 Max(I) == CHOOSE i \in I : \A j \in I : j <= i
@@ -91,6 +99,8 @@ Applied(s)     == {s.applied[i] : i \in DOMAIN s.applied}
 
 -----------------------------------------------------------------------------
 
+NoRound == [number |-> 0, reads |-> {}]
+
 Init ==
   /\ term     = [p \in Process |-> 0]
   /\ vote     = [p \in Process |-> None]
@@ -101,6 +111,8 @@ Init ==
   /\ leader   = [p \in Process |-> None]
   /\ commit   = [p \in Process |-> 0]
   /\ waiting  = [p \in Process |-> {}]
+  /\ reading  = [p \in Process |-> [incarnation |-> 1, last |-> 0, served |-> 0]]
+  /\ round    = [p \in Process |-> NoRound]
   /\ msgs     = [t \in Types |-> {}]
   /\ asked    = [p \in Process |-> 0]
   /\ timeouts = [p \in Process |-> 0]
@@ -110,7 +122,8 @@ Init ==
 
 Local(p) ==
   [term |-> term[p], vote |-> vote[p], log |-> log[p], snapshot |-> snapshot[p], role |-> role[p], leader |-> leader[p],
-   commit |-> commit[p], waiting |-> waiting[p], sent |-> {}, surpassed |-> {}, proposed |-> {}]
+   commit |-> commit[p], waiting |-> waiting[p], reading |-> reading[p], round |-> round[p],
+   sent |-> {}, surpassed |-> {}, proposed |-> {}]
 
 \* Messages of one type are sent, and take the place of others.
 Sent(M, S, surpassed) ==
@@ -125,6 +138,8 @@ Become(p, s) ==
   /\ leader'   = [leader EXCEPT ![p] = s.leader]
   /\ commit'   = [commit EXCEPT ![p] = s.commit]
   /\ waiting'  = [waiting EXCEPT ![p] = s.waiting]
+  /\ reading'  = [reading EXCEPT ![p] = s.reading]
+  /\ round'    = [round EXCEPT ![p] = IF s.role = "leader" THEN s.round ELSE NoRound]
   /\ msgs'     = Sent(Sent(msgs, s.sent, s.surpassed), s.proposed, {})
 
 InForce(s) == Configuration(s.log, s.snapshot)
@@ -174,6 +189,19 @@ Timeout(p) ==
   /\ UNCHANGED <<asked, crashes>>
   /\ role[p] # "leader"
   /\ Become(p, Suspicious(p, [Local(p) EXCEPT !.leader = None]))
+
+Resigned(s) == [s EXCEPT !.role = "follower", !.leader = None]
+
+\* A leader's election timeout. Any message may have been lost, so it may step down unless it is a quorum by itself.
+QuorumCheck(p) ==
+  /\ CheckQuorum
+  /\ timeouts[p] < Patience[p]
+  /\ timeouts' = [timeouts EXCEPT ![p] = @ + 1]
+  /\ UNCHANGED <<asked, crashes>>
+  /\ role[p] = "leader"
+  /\ \E isolated \in BOOLEAN :
+       /\ isolated => ~IsQuorum({p}, InForce(Local(p)))
+       /\ Become(p, IF isolated THEN Resigned(Local(p)) ELSE Local(p))
 
 \* Nobody who trusts a leader would vote for another.
 PreVoted(q, s, m) ==
@@ -246,7 +274,7 @@ Parts(S) == IF Piecemeal THEN SUBSET S ELSE {S}
 Say(p) ==
   /\ Quiet
   /\ role[p] = "leader"
-  /\ UNCHANGED <<term, vote, log, snapshot, role, leader, commit, waiting>>
+  /\ UNCHANGED <<term, vote, log, snapshot, role, leader, commit, waiting, reading, round>>
   /\ \E E \in Parts(Entries(p) \ msgs.entry) : \E S \in Parts(Snapshots(p) \ msgs.snapshot) :
        msgs' = [msgs EXCEPT !.entry    = @ \cup E,
                             !.snapshot = @ \cup S,
@@ -331,25 +359,35 @@ SignOfLife(q, m) ==
 \* Leader p has an entry of its term on a quorum; so all up to there is committed.
 Has(p, i) == {m.from : m \in {n \in msgs.appended : n.to = p /\ n.term = term[p] /\ n.matched >= i}} \cup {p}
 
-Commit(p) ==
+CommitByCounting(p, i) ==
   /\ Quiet
   /\ role[p] = "leader"
-  /\ \E i \in commit[p] + 1 .. Len(log[p]) :
-       /\ log[p][i].term = term[p]
-       /\ IsQuorum(Has(p, i), InForce(Local(p)))
-       /\ Become(p, Committed(Local(p), i))
+  /\ IsQuorum(Has(p, i), InForce(Local(p)))
+  /\ Become(p, Committed(Local(p), i))
+
+\* Figure 8 of the paper: an entry of an earlier term can be overwritten although a quorum has it.
+Commit(p) ==
+  \E i \in commit[p] + 1 .. Len(log[p]) :
+    /\ log[p][i].term = term[p]
+    /\ CommitByCounting(p, i)
 
 Passed(p, s) == IF s.leader = p THEN Added(s, s.waiting) ELSE [s EXCEPT !.proposed = Proposals(p, s)]
 
 Proposed(p, s, c) == IF c = None \/ s.leader = None THEN s ELSE Passed(p, [s EXCEPT !.waiting = @ \cup {c}])
 
+IsRead(p, request) == p \in Readers /\ request.command = None /\ request.voters = None
+
+Enqueued(p, s, request) ==
+  [s EXCEPT !.reading = [@ EXCEPT !.last = IF IsRead(p, request) /\ s.leader # None THEN @ + 1 ELSE @]]
+
 \* The application of p asks for something. A command is refused, or added to the leader's log, or passed on to it; what
-\* becomes of a change of the voters is below.
+\* becomes of a read and of a change of the voters is below.
 Request(p) ==
   /\ asked[p] < Len(Script[p])
   /\ asked' = [asked EXCEPT ![p] = @ + 1]
   /\ UNCHANGED <<timeouts, crashes>>
-  /\ Become(p, Proposed(p, Local(p), Script[p][asked[p] + 1].command))
+  /\ LET request == Script[p][asked[p] + 1]
+     IN  Become(p, Proposed(p, Enqueued(p, Local(p), request), request.command))
 
 Taken(s, c) == IF s.role = "leader" THEN Added(s, {c}) ELSE s
 
@@ -357,6 +395,66 @@ Propose(p, m) ==
   /\ Quiet
   /\ m.term >= term[p]
   /\ Become(p, Taken(Entered(Local(p), m.term), m.command))
+
+-----------------------------------------------------------------------------
+(* ReadIndex. A server numbers its reads in each incarnation. What holds for a read also holds for its earlier ones. *)
+
+LastRead(p)  == [reader |-> p, incarnation |-> reading[p].incarnation, serial |-> reading[p].last]
+IsReading(p) == reading[p].served < reading[p].last
+
+\* Server p serves those of the reads R that are its own, from its state machine.
+Served(p, s, R) ==
+  LET own == {r.serial : r \in {r \in R : r.reader = p /\ r.incarnation = s.reading.incarnation}}
+  IN  [s EXCEPT !.reading = [@ EXCEPT !.served = Max(own \cup {s.reading.served})]]
+
+\* A follower asks its leader for the read index.
+AskToRead(p) ==
+  /\ Quiet
+  /\ IsReading(p) /\ leader[p] # None /\ leader[p] # p
+  /\ Become(p, [Local(p) EXCEPT !.sent = {[type |-> "read", from |-> p, term |-> term[p], read |-> LastRead(p)]}])
+
+\* The reads that wait for a round of leader p.
+Unanswered(p) ==
+  LET IsOpen(m) == m.term = term[p] /\ \A n \in msgs.mayread : n.term # m.term \/ n.read # m.read
+  IN  {m.read : m \in {m \in msgs.read : IsOpen(m)}} \cup (IF IsReading(p) THEN {LastRead(p)} ELSE {})
+
+\* A leader starts a round for reads that were requested before it.
+StartRound(p) ==
+  /\ Quiet
+  /\ role[p] = "leader" /\ round[p].reads = {}
+  /\ \E R \in SUBSET Unanswered(p) : LET n == round[p].number + 1 IN
+       /\ R # {}
+       /\ Become(p, [Local(p) EXCEPT !.round = [number |-> n, reads |-> R],
+                                     !.sent  = {[type |-> "confirm", from |-> p, term |-> term[p], round |-> n]}])
+
+\* Until it has committed an entry of its own term, a leader may not know all that is committed.
+BeginRound(p) == Position(log[p], commit[p]).term = term[p] /\ StartRound(p)
+
+Confirm(q, m) ==
+  /\ Quiet
+  /\ m.from # q /\ m.term >= term[q]
+  /\ Become(q, [Hearing(q, m) EXCEPT !.sent = {[type |-> "confirmed", from |-> q, term |-> m.term, round |-> m.round]}])
+
+Confirming(p) == {m.from : m \in {n \in msgs.confirmed : n.term = term[p] /\ n.round = round[p].number}} \cup {p}
+
+\* The leader's commit index is the read index. It serves its own reads, and sends the index for the others.
+AnswerRound(p) ==
+  /\ Quiet
+  /\ role[p] = "leader" /\ round[p].reads # {}
+  /\ LET R == round[p].reads IN
+     Become(p, [Served(p, Local(p), R) EXCEPT
+                  !.round = [@ EXCEPT !.reads = {}],
+                  !.sent  = {[type |-> "mayread", from |-> p, term |-> term[p], read |-> r, index |-> commit[p]] :
+                               r \in {r \in R : r.reader # p}}])
+
+\* A quorum was still in the leader's term after the round began, so no later leader had been elected before it.
+EndRound(p) == IsQuorum(Confirming(p), InForce(Local(p))) /\ AnswerRound(p)
+
+\* A server serves a read once it has applied its log up to the read index.
+Serve(p, m) ==
+  /\ Quiet
+  /\ m.index <= commit[p]
+  /\ Become(p, Served(p, Local(p), {m.read}))
 
 -----------------------------------------------------------------------------
 (* Snapshots *)
@@ -431,7 +529,7 @@ StepDown(p) ==
          tell(who) == {Answer(p, s, "timeoutnow", q) : q \in who}
      IN  /\ p \notin others
          /\ \E who \in {{}} \cup {{q} : q \in others} :
-              Become(p, [s EXCEPT !.role = "follower", !.leader = None, !.sent = tell(who)])
+              Become(p, [Resigned(s) EXCEPT !.sent = tell(who)])
 
 Told(q, s) == IF s.role # "leader" /\ q \in Electorate(InForce(s)) THEN Standing(q, s) ELSE s
 
@@ -444,25 +542,38 @@ TimeoutNow(q, m) ==
 (* Crashes *)
 
 \* The volatile part of p is gone; what its snapshot stands for it knows to be committed.
-LoseVolatile(p) ==
+\* Its log is l. Only reads depend on the incarnation, so it is not counted for other servers.
+LoseVolatile(p, l) ==
   /\ crashes < MaxCrashes
   /\ crashes' = crashes + 1
-  /\ LET s == Local(p)
-     IN  Become(p, [s EXCEPT !.role = "follower", !.leader = None, !.commit = s.snapshot.last.index, !.waiting = {}])
+  /\ LET next == IF p \in Readers THEN reading[p].incarnation + 1 ELSE reading[p].incarnation
+     IN  Become(p, [Resigned(Local(p)) EXCEPT !.log = l, !.commit = snapshot[p].last.index, !.waiting = {},
+                                              !.reading = [incarnation |-> next, last |-> 0, served |-> 0]])
 
 \* A crash in the middle of a step, once that is durable, is the step and then this; before that, it is this alone.
-Crash(p) == UNCHANGED <<asked, timeouts>> /\ LoseVolatile(p)
+Crash(p) == UNCHANGED <<asked, timeouts>> /\ LoseVolatile(p, log[p])
 
 \* The request during which p dies is gone.
 CrashInRequest(p) ==
   /\ asked[p] < Len(Script[p])
   /\ asked' = [asked EXCEPT ![p] = @ + 1]
   /\ UNCHANGED timeouts
-  /\ LoseVolatile(p)
+  /\ LoseVolatile(p, log[p])
+
+\* A leader crashes before its last entries are durable, and may have sent them. Its term and vote are durable, and so
+\* is every entry that it has committed or inherited.
+CrashBeforeSave(p) ==
+  /\ SendsEarly
+  /\ role[p] = "leader"
+  /\ UNCHANGED <<asked, timeouts>>
+  /\ \E first \in commit[p] + 1 .. Len(log[p]) :
+       /\ \A i \in first .. Len(log[p]) : log[p][i].term = term[p]
+       /\ LoseVolatile(p, SubSeq(log[p], 1, first - 1))
 
 -----------------------------------------------------------------------------
 
 NextTimeout         == \E p \in Process : Timeout(p)
+NextQuorumCheck     == \E p \in Process : QuorumCheck(p)
 NextPreVote         == \E m \in msgs.prevote : PreVote(m.to, m)
 NextStand           == \E p \in Process : Stand(p)
 NextRequestVote     == \E m \in msgs.requestvote : RequestVote(m.to, m)
@@ -474,6 +585,11 @@ NextSignOfLife      == \E m \in msgs.commit, q \in Process : SignOfLife(q, m)
 NextCommit          == \E p \in Process : Commit(p)
 NextRequest         == \E p \in Process : Request(p)
 NextPropose         == \E m \in msgs.propose : Propose(m.to, m)
+NextAskToRead       == \E p \in Process : AskToRead(p)
+NextBeginRound      == \E p \in Process : BeginRound(p)
+NextConfirm         == \E m \in msgs.confirm, q \in Process : Confirm(q, m)
+NextEndRound        == \E p \in Process : EndRound(p)
+NextServe           == \E m \in msgs.mayread : Serve(m.read.reader, m)
 NextTakeSnapshot    == \E p \in Process : TakeSnapshot(p)
 NextInstallSnapshot == \E m \in msgs.snapshot, q \in Process : InstallSnapshot(q, m)
 NextBeginChange     == \E p \in Process : \E i \in 1 .. asked[p] : BeginChange(p, Script[p][i].voters)
@@ -482,9 +598,11 @@ NextStepDown        == \E p \in Process : StepDown(p)
 NextTimeoutNow      == \E m \in msgs.timeoutnow : TimeoutNow(m.to, m)
 NextCrash           == \E p \in Process : Crash(p)
 NextCrashInRequest  == \E p \in Process : CrashInRequest(p)
+NextCrashBeforeSave == \E p \in Process : CrashBeforeSave(p)
 
 Next ==
   \/ NextTimeout
+  \/ NextQuorumCheck
   \/ NextPreVote
   \/ NextStand
   \/ NextRequestVote
@@ -496,6 +614,11 @@ Next ==
   \/ NextCommit
   \/ NextRequest
   \/ NextPropose
+  \/ NextAskToRead
+  \/ NextBeginRound
+  \/ NextConfirm
+  \/ NextEndRound
+  \/ NextServe
   \/ NextTakeSnapshot
   \/ NextInstallSnapshot
   \/ NextBeginChange
@@ -504,6 +627,7 @@ Next ==
   \/ NextTimeoutNow
   \/ NextCrash
   \/ NextCrashInRequest
+  \/ NextCrashBeforeSave
 
 Spec == Init /\ [][Next]_vars
 
@@ -565,6 +689,8 @@ NobodyCommits == \A p \in Process : commit[p] = 0
 NobodySucceeds == \A p \in Leading : \A i \in 1 .. commit[p] : log[p][i].term = term[p]
 
 NobodyIsSentASnapshot == \A p \in Process \ Compacting : snapshot[p].last.index = 0
+
+NobodyReads == \A p \in Process : reading[p].served = 0
 
 NobodyIsRemoved == \A p \in Leading : p \in Electorate(InForce(Local(p)))
 

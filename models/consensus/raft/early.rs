@@ -1,8 +1,7 @@
 //! Leaders that send entries before persisting them. A server may crash while such entries are in flight, and recover
 //! without them.
 //!
-//! `Raft.tla` does not model this crash: there, a leader's log holds everything that it has sent in its term. These
-//! systems are therefore not checked for conformance to it. They check the same properties as the other systems.
+//! `Raft.tla` models this crash as `CrashBeforeSave`.
 
 use super::catching_up::beside_a_learner;
 use super::outcomes::{Outcomes, keeping};

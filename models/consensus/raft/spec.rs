@@ -6,13 +6,20 @@
 //! | `MCRaft` | two servers and a command | each server once |
 //! | `MCRaftSnapshots` | two voters and a learner; the first voter takes snapshots | the first once |
 //! | `MCRaftMembership` | two voters; a third server replaces the leader | the first once, and its transfer target |
+//! | `MCRaftEarly` | two servers and a command, with check-quorum and early sends | the first twice |
+//! | `MCRaftFollowerReads` | two servers; the follower receives two reads | the first once |
+//! | `MCRaftSuccessorReads` | two servers; the second receives a read | the first, then the second |
+//! | `MCRaftDeposedReads` | three voters; the first receives a read | the first, then the second |
+//! | `MCRaftFigure8` | three voters, and one entry per message | the first two, in turn, in four terms |
 //!
-//! In each instance, one server may crash. Larger systems are sampled: elections together with replication, snapshots,
-//! and membership changes.
+//! In all but the last two instances, one server may crash. Larger systems are sampled: elections together with
+//! replication, snapshots, membership changes, and reads with check-quorum and early sends.
 
 mod between;
 #[cfg(test)]
 mod larger;
+mod reads;
+mod scenarios;
 mod words;
 
 use super::*;
@@ -23,15 +30,21 @@ use tla_eval::Value;
 
 /// Returns the suite that checks Raft's conformance to its specification.
 pub fn suite() -> Suite {
+    let unseen = "what a leader knows of the way to a follower";
     Suite {
         instances: vec![
-            replication_of_two(servers(2)).taking(4_943).besides("what a leader knows of the way to a follower"),
-            elections_of_two(servers(2)).taking(4_602).besides("what a leader knows of the way to a follower"),
-            a_learner_is_sent_a_snapshot().taking(1_900).besides("what a leader knows of the way to a follower"),
-            the_leader_is_replaced().taking(1_112).besides("what a leader knows of the way to a follower"),
+            replication_of_two(servers(2)).taking(4_943).besides(unseen),
+            elections_of_two(servers(2)).taking(4_602).besides(unseen),
+            a_learner_is_sent_a_snapshot().taking(1_900).besides(unseen),
+            the_leader_is_replaced().taking(1_112).besides(unseen),
+            scenarios::early_sends().taking(817).besides(unseen),
+            scenarios::follower_reads().taking(1_055).besides(unseen),
+            scenarios::deposed_reads().taking(1_726).besides(unseen),
+            scenarios::successor_reads().taking(1_052).besides(unseen),
+            scenarios::figure_8().taking(5_231).besides(unseen),
         ],
         walks: 800,
-        sampled: vec![replication_of_three(), snapshots_of_three(), one_of_three_is_replaced()],
+        sampled: vec![replication_of_three(), snapshots_of_three(), one_of_three_is_replaced(), reads_of_three()],
         mutants: Vec::new(),
     }
 }
@@ -86,12 +99,33 @@ fn one_of_three_is_replaced() -> Conformance {
     larger(conformance, voters(0..3), patience, 1).constant("Script", words::exchange(voters(1..4), 4))
 }
 
+fn reads_of_three() -> Conformance {
+    let patience = &[2; 3];
+    let [first, second] = [1, 2].map(|number| Request::Read { number, query: 1 });
+    let requests = [vec![Request::Propose { number: 3, command: 1 }, first.clone()], vec![first, second], Vec::new()];
+    let system = System::new(checking_quorum(3)).sending_early(Server::may_precede_save);
+    let system = patient(requesting(system, &requests).crash_recovery(1), patience);
+    larger(with_readers("MCRaftEarly", voters(0..3), ProcessSet::all(2), system), voters(0..3), patience, 1)
+        .constant("Readers", words::voters(ProcessSet::all(2)))
+        .constant("Script", words::requests(&requests))
+}
+
+/// Each server receives its `requests` in order, at any time.
+fn requesting(system: System<Server>, requests: &[Vec<Request<u8>>]) -> System<Server> {
+    let scripts = requests.iter().map(|requests| Script::at_any_time(requests.iter().cloned()));
+    scripts.enumerate().fold(system, |system, (process, script)| system.script(process, script))
+}
+
 fn voters(voters: std::ops::Range<usize>) -> Configuration {
     Configuration::new(voters.map(Id::from).collect()).expect("there are voters")
 }
 
 fn beginning_with(initial: Configuration, count: usize) -> Vec<Server> {
     vec![Raft::new(initial, Journal::default()).batch(2).flight(1); count]
+}
+
+fn checking_quorum(count: usize) -> Vec<Server> {
+    servers(count).into_iter().map(Raft::check_quorum).collect()
 }
 
 fn propose(command: u8) -> Script<Request<u8>, Indication<usize>> {
@@ -120,9 +154,20 @@ fn patient(system: System<Server>, patience: &'static [u8]) -> System<Server> {
 
 /// Servers that begin with this configuration.
 fn in_the_words_of(config: &'static str, initial: Configuration, system: System<Server>) -> Conformance {
-    Conformance::new("Raft", config, system, move |view| words::state(initial, view))
+    with_readers(config, initial, ProcessSet::new(), system)
+}
+
+/// Like [`in_the_words_of`], for a run whose constant `Readers` is `readers`.
+fn with_readers(
+    config: &'static str,
+    initial: Configuration,
+    readers: ProcessSet,
+    system: System<Server>,
+) -> Conformance {
+    let same = AnySystem::from(system.clone());
+    Conformance::new("Raft", config, system, move |view| words::state(initial, readers, view))
         .constant("Piecemeal", Value::Bool(true))
-        .between(|transition| between::states(transition, None))
+        .between(move |transition| between::states(transition, &same, None))
 }
 
 /// Three servers, some of which take a snapshot whenever they have applied something, and keep nothing for which it
@@ -136,8 +181,9 @@ fn compacting(
     let mut servers = beginning_with(initial, 3);
     let remembering = AnySystem::from(system(servers.clone()));
     who.into_iter().for_each(|id| servers[id] = servers[id].clone().snapshots(1, 0));
+    let same = AnySystem::from(system(servers.clone()));
     in_the_words_of(config, initial, system(servers))
-        .between(move |transition| between::states(transition, Some(&remembering)))
+        .between(move |transition| between::states(transition, &same, Some(&remembering)))
 }
 
 /// Returns a conformance check for `servers`, all voters, that receive `requests`. Each election timer may fire up to
@@ -147,10 +193,7 @@ pub fn replicating(servers: Vec<Server>, requests: &[Vec<Request<u8>>], crashes:
     let patience = vec![u8::MAX; servers.len()];
     let network = Network::unordered().loss(Limit::Unlimited).duplication(Limit::Unlimited);
     let system = System::new(servers).network(network).crash_recovery(crashes).firings(u8::MAX);
-    let system = requests.iter().enumerate().fold(system, |system, (process, requests)| {
-        system.script(process, Script::at_any_time(requests.iter().cloned()))
-    });
-    let conformance = in_the_words_of("MCRaft", voters, system);
+    let conformance = in_the_words_of("MCRaft", voters, requesting(system, requests));
     larger(conformance, voters, &patience, crashes).constant("Script", words::requests(requests))
 }
 

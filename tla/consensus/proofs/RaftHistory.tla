@@ -18,6 +18,9 @@ ConstantTypes ==
   /\ MaxCrashes \in Nat
   /\ Compacting \in SUBSET Process
   /\ Script \in [Process -> Seq([command : Nat \cup {None}, voters : VoterSets \cup {None}])]
+  /\ Readers \in SUBSET Process
+  /\ CheckQuorum \in BOOLEAN
+  /\ SendsEarly \in BOOLEAN
   /\ Joint \in {TRUE}
   /\ Piecemeal \in BOOLEAN
 
@@ -77,20 +80,25 @@ VARIABLES
   won,      \* won[t]: the last position in that leader's log when it was elected
   wrote,    \* wrote[t]: that leader's whole log
   regime,   \* regime[t][i]: the last two configurations, with their indexes, in a log that ends at position (t, i)
-  acked,    \* acked[p][t]: the length of the longest prefix of wrote[t] that p has had in term t
+  acked,    \* acked[p][t]: the length of the longest prefix of wrote[t] that p has had in term t, and saved
   killer,   \* killer[t][i]: the term of the first leader after term t that lacked position (t, i), or 0
   chosen,   \* the committed log
   top,      \* the term in which it last grew
   stable,   \* stable[t]: the furthest position that a leader has committed up to term t
-  witness   \* witness[t][j]: the last commit that advanced stable[t] with at most one configuration after index j
+  witness,  \* witness[t][j]: the last commit that advanced stable[t] with at most one configuration after index j
+  required, \* required[p][n]: the length of the committed log when p accepted read n of its current incarnation
+  ahead,    \* ahead[t]: the servers that were past term t when the first leader after it was elected
+  late      \* late[p]: whether a later leader had been elected when p began its last ReadIndex round
 
 Server == Process \cup {None}
 Item   == [term : Nat, command : Nat \cup {None}, voters : Configurations \cup {None}]
 Place  == [term : Nat, index : Nat]
 Image  == [last : Place, configuration : Configurations, applied : Seq(Nat)]
+Read   == [reader : Process, incarnation : Nat, serial : Nat]
 
 Plain(type)  == SUBSET [type : {type}, from : Process, to : Process, term : Nat]
 Asking(type) == SUBSET [type : {type}, from : Process, to : Process, term : Nat, last : Place]
+Beat(type)   == SUBSET [type : {type}, from : Process, term : Nat, round : Nat]
 
 VariableTypes ==
   /\ term \in [Process -> Nat]
@@ -101,6 +109,8 @@ VariableTypes ==
   /\ leader \in [Process -> Server]
   /\ commit \in [Process -> Nat]
   /\ waiting \in [Process -> SUBSET Nat]
+  /\ reading \in [Process -> [incarnation : Nat, last : Nat, served : Nat]]
+  /\ round \in [Process -> [number : Nat, reads : SUBSET Read]]
   /\ msgs \in [prevote : Asking("prevote"), prevotegranted : Plain("prevotegranted"),
                requestvote : Asking("requestvote"), votegranted : Plain("votegranted"),
                timeoutnow : Plain("timeoutnow"),
@@ -108,7 +118,10 @@ VariableTypes ==
                snapshot : SUBSET [type : {"snapshot"}, from : Process, term : Nat, snapshot : Image],
                commit : SUBSET [type : {"commit"}, from : Process, term : Nat, commit : Nat],
                appended : SUBSET [type : {"appended"}, from : Process, to : Process, term : Nat, matched : Nat],
-               propose : SUBSET [type : {"propose"}, from : Process, to : Process, term : Nat, command : Nat]]
+               propose : SUBSET [type : {"propose"}, from : Process, to : Process, term : Nat, command : Nat],
+               read : SUBSET [type : {"read"}, from : Process, term : Nat, read : Read],
+               confirm : Beat("confirm"), confirmed : Beat("confirmed"),
+               mayread : SUBSET [type : {"mayread"}, from : Process, term : Nat, read : Read, index : Nat]]
   /\ asked \in [Process -> Nat]
   /\ timeouts \in [Process -> Nat]
   /\ crashes \in Nat
@@ -125,6 +138,9 @@ VariableTypes ==
   /\ top \in Nat
   /\ stable \in [Nat -> Place]
   /\ witness \in [Nat -> [Nat -> [term : Nat, index : Nat, configuration : Configurations]]]
+  /\ required \in [Process -> [Nat -> Nat]]
+  /\ ahead \in [Nat -> SUBSET Process]
+  /\ late \in [Process -> BOOLEAN]
 
 Origin      == [term |-> 0, index |-> 0]
 Initial     == Simple(Voters)
@@ -144,6 +160,9 @@ HistoryInit ==
   /\ top = 0
   /\ stable = [t \in Nat |-> Origin]
   /\ witness = [t \in Nat |-> [j \in Nat |-> [term |-> 0, index |-> 0, configuration |-> Initial]]]
+  /\ required = [p \in Process |-> [n \in Nat |-> 0]]
+  /\ ahead = [t \in Nat |-> {}]
+  /\ late = [p \in Process |-> FALSE]
 
 Holds(l, t, i) == i \in DOMAIN l /\ l[i].term = t
 Base(p)        == snapshot[p].last.index
@@ -157,6 +176,7 @@ Installs(p, s) == Compacts(p, s) /\ s.commit # commit[p]
 Writes(p, s)   == s.role = "leader" /\ ~Compacts(p, s) /\ Len(s.log) # Len(log[p])
 Wins(p, s)     == Writes(p, s) /\ s.role # role[p]
 Commits(p, s)  == s.role = "leader" /\ s.commit > commit[p]
+Loses(p, s)    == crashes' # crashes /\ Len(s.log) < Len(log[p])
 Advances(s, t) == t >= s.term /\ s.commit > stable[t].index
 
 Whole(p, s) ==
@@ -182,7 +202,7 @@ HistoryNext(p, s) ==
                     IN  [regime EXCEPT ![s.term] = [i \in Nat |-> IF i <= Len(log[p]) THEN @[i] ELSE new]]
                ELSE regime
   /\ acked' = LET A == {m \in s.sent : m.type = "appended"} IN
-              IF Writes(p, s) THEN [acked EXCEPT ![p][s.term] = Len(s.log)]
+              IF Writes(p, s) \/ Loses(p, s) THEN [acked EXCEPT ![p][s.term] = Len(s.log)]
               ELSE IF A = {} THEN acked
               ELSE LET i == (CHOOSE m \in A : TRUE).matched IN [acked EXCEPT ![p][s.term] = IF i > @ THEN i ELSE @]
   /\ killer' = IF Wins(p, s)
@@ -200,4 +220,10 @@ HistoryNext(p, s) ==
                         THEN [term |-> s.term, index |-> s.commit, configuration |-> Regime(p).current]
                         ELSE witness[t][j]]]
                 ELSE witness
+  /\ required' = IF s.reading.last > reading[p].last THEN [required EXCEPT ![p][s.reading.last] = Len(chosen)]
+                 ELSE required
+  /\ ahead' = IF Wins(p, s)
+              THEN [t \in Nat |-> IF killer[t][0] = 0 /\ t < s.term THEN {q \in Process : term[q] > t} ELSE ahead[t]]
+              ELSE ahead
+  /\ late' = IF s.round.number > round[p].number THEN [late EXCEPT ![p] = killer[s.term][0] > 0] ELSE late
 =============================================================================

@@ -1,5 +1,5 @@
 ----------------------------- MODULE RaftProof -----------------------------
-(* Raft is safe with any number of servers, terms, entries, snapshots, membership changes and crashes.
+(* Raft is safe with any number of servers, terms, entries, snapshots, membership changes, reads and crashes.
 
    The argument for fixed voters is that an election and a commit always share a server. With membership changes it
    also needs that their configurations belong to one family: all but the last configuration in a log are committed, so
@@ -49,6 +49,8 @@ Messages ==
        /\ m.entry = wrote[m.term][Index(m)] /\ m.previous = Position(wrote[m.term], m.previous.index)
   /\ \A m \in msgs.snapshot :
        winner[m.term] = m.from /\ Holds(wrote[m.term], m.snapshot.last.term, m.snapshot.last.index)
+
+OnlyFollowersAcknowledge == \A m \in msgs.appended : winner[m.term] # None /\ winner[m.term] # m.from
 
 TermsAreBounded ==
   /\ \A p \in Process : \A i \in DOMAIN whole[p] : whole[p][i].term <= term[p]
@@ -144,12 +146,54 @@ WitnessesHaveQuorums ==
   \A t, j \in Nat : LET w == witness[t][j] IN
     w.index > 0 => \E Q \in Quorums(w.configuration) : \A q \in Q : Stored(q, w.term, w.index)
 
+LeadersKnowTheirCommits == \A p \in Leading : stable[term[p]].term = term[p] => Reach(term[p]) <= commit[p]
+
+-----------------------------------------------------------------------------
+(* The invariant: reads. No log has index 0, so Dead(t, 0) says that a term after t has a leader. A round that begins
+   before that has a commit index that covers its reads. A round that begins later never gets a quorum. *)
+
+IsCurrent(r) == r.incarnation = reading[r.reader].incarnation
+IsIssued(r)  == r.incarnation <= reading[r.reader].incarnation /\ (IsCurrent(r) => r.serial <= reading[r.reader].last)
+Covers(r, i) == \A n \in 1 .. r.serial : IsCurrent(r) => required[r.reader][n] <= i
+
+ReadsAreIssued ==
+  /\ \A p \in Process : reading[p].served <= reading[p].last /\ (p \notin Readers => reading[p].last = 0)
+  /\ \A p \in Process : \A n \in 1 .. reading[p].last : required[p][n] <= Len(chosen)
+  /\ \A m \in msgs.read : IsIssued(m.read)
+  /\ \A p \in Process : \A r \in round[p].reads : IsIssued(r)
+  /\ \A m \in msgs.mayread : IsIssued(m.read)
+
+RoundsAreNumbered ==
+  /\ \A p \in Process : round[p].number > 0 => role[p] = "leader"
+  /\ \A p \in Process : \A r \in round[p].reads : round[p].number > 0
+  /\ \A m \in msgs.confirm : winner[m.term] = m.from
+  /\ \A m \in msgs.confirm, p \in Leading : term[p] = m.term => m.round <= round[p].number
+  /\ \A m \in msgs.confirmed : winner[m.term] # None
+  /\ \A m \in msgs.confirmed, p \in Leading : term[p] = m.term => m.round <= round[p].number
+
+AheadHaveLeft == \A t \in Nat : \A q \in ahead[t] : term[q] > t
+
+AheadAreQuorums == \A t \in Nat : Dead(t, 0) => \E Q \in Electors(killer[t][0]) : \A q \in Q : q \in ahead[t]
+
+LateRoundsFail ==
+  /\ \A p \in Process : late[p] /\ round[p].number > 0 => Dead(term[p], 0)
+  /\ \A p \in Process, m \in msgs.confirmed :
+       late[p] /\ round[p].number > 0 /\ m.term = term[p] /\ m.round = round[p].number => m.from \notin ahead[m.term]
+
+TimelyRoundsCover == \A p \in Process : \A r \in round[p].reads : ~late[p] => Covers(r, commit[p])
+
+ReadIndexesCover == \A m \in msgs.mayread : Covers(m.read, m.index)
+
+\* A read is served from a state that includes every entry that was committed when it was requested.
+NoStaleReads == \A p \in Process : \A n \in 1 .. reading[p].served : required[p][n] <= commit[p]
+
 Inductive ==
   /\ Compaction
   /\ Newest
   /\ Voting
   /\ Written
   /\ Messages
+  /\ OnlyFollowersAcknowledge
   /\ TermsAreBounded
   /\ AckedIsPresent
   /\ WroteAreCopies
@@ -171,6 +215,15 @@ Inductive ==
   /\ WitnessesCover
   /\ WitnessesAreChosen
   /\ WitnessesHaveQuorums
+  /\ LeadersKnowTheirCommits
+  /\ ReadsAreIssued
+  /\ RoundsAreNumbered
+  /\ AheadHaveLeft
+  /\ AheadAreQuorums
+  /\ LateRoundsFail
+  /\ TimelyRoundsCover
+  /\ ReadIndexesCover
+  /\ NoStaleReads
 
 -----------------------------------------------------------------------------
 (* Lemmas about logs *)
@@ -258,6 +311,9 @@ KillersAreRelated ==
 
 OneWinner == \A p \in Process : IsElected(p) => winner[term[p]] = None
 
+OwnTermIsKnown ==
+  \A p \in Leading : \A k \in 1 .. Reach(term[p]) : chosen[k].term = term[p] => Reach(term[p]) <= commit[p]
+
 -----------------------------------------------------------------------------
 (* Lemmas about the step Become(p, s) of some actions *)
 
@@ -280,6 +336,18 @@ ExtendsChosen(p, s) ==
   /\ Prefix(chosen, chosen', Len(chosen))
   /\ Prefix(whole[p], chosen', s.commit)
   /\ newest[p] <= s.term
+
+KnowsAllChosen(p, s) ==
+  /\ commit[p] > 0 /\ chosen[commit[p]].term = s.term
+  /\ Reach(s.term) <= commit[p]
+  /\ ~Dead(s.term, 0) => Len(chosen) <= commit[p]
+
+IsConfirmed(p, s) == \E Q \in Quorums(Regime(p).current) : \A q \in Q : q \in Confirming(p)
+
+IsTimely(p, s) == ~late[p]
+
+KeepsWitnesses(p, s) ==
+  \A t, j \in Nat : LET w == witness[t][j] IN w.index > 0 /\ w.term = s.term => w.index <= Len(s.log)
 
 TakesSnapshot(p, s) == s.snapshot.configuration = RegimeAt(s.snapshot.last).current
 

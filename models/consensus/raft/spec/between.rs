@@ -1,37 +1,93 @@
 //! Intermediate states: one server step may correspond to several steps of the specification.
 //!
 //! When a leader learns that a quorum has an entry, a single step may commit the entry, take a snapshot, advance a
-//! membership change, send updates and step down. A server that crashes after persisting the step is treated as
-//! crashing after all of these.
+//! membership change, send updates, serve reads, begin a ReadIndex round and step down. A server that crashes after
+//! persisting the step, or after sending some of its messages early, is treated as crashing after all of these.
 
 use super::*;
 use crate::conformance::Transition;
 use synod::system::AnySystem;
 use tla_eval::State as Spec;
 
-/// Returns the intermediate states in order. `remembering` is the same system with snapshots disabled.
-pub fn states(transition: &Transition<'_>, remembering: Option<&AnySystem>) -> Vec<Spec> {
+/// Returns the intermediate states in order. `remembering` is `system` with snapshots disabled.
+pub fn states(transition: &Transition<'_>, system: &AnySystem, remembering: Option<&AnySystem>) -> Vec<Spec> {
     let (before, after) = (transition.before(), transition.after());
     if before == after {
         return Vec::new();
     }
-    let end = transition.survived().unwrap_or_else(|| after.clone());
-    if before["crashes"] != end["crashes"] {
+    let end = if before["crashes"] == after["crashes"] {
+        after.clone()
+    } else if let Some(end) = before_the_crash(transition, system) {
+        end
+    } else {
         return Vec::new();
-    }
-    let leading = leading_still(before, end.clone());
+    };
+    let unasked = without_read_requests(before, end.clone());
+    let unserved = without_read_responses(before, unasked.clone());
+    let leading = leading_still(before, unserved.clone());
     let silent = silent(before, leading.clone());
     let remembering = remembering.filter(|_| before["snapshot"] != end["snapshot"]);
     let remembered = remembering.map(|system| settled(before, self::silent(before, transition.survived_in(system))));
     let settled = settled(before, silent.clone());
-    let mut way: Vec<_> = remembered.into_iter().chain([settled, silent, leading, end]).collect();
+    let mut way: Vec<_> = remembered.into_iter().chain([settled, silent, leading, unserved, unasked, end]).collect();
     way.dedup();
     way.retain(|state| state != before && state != after);
     way
 }
 
-/// Whoever steps down without having heard of a later term leads still, and has told nobody to stand.
+/// Returns the state in which a server crashes during a step, unless the step has no effect.
+fn before_the_crash(transition: &Transition<'_>, system: &AnySystem) -> Option<Spec> {
+    let (before, after) = (transition.before(), transition.after());
+    let sent_early = || (before["msgs"] != after["msgs"]).then(|| transition.survived_in(system));
+    let mut end = transition.survived().or_else(sent_early)?;
+    end.insert("msgs".to_string(), after["msgs"].clone());
+    // A step may have at most three intermediate states. The reads that a commit releases are checked in the same step
+    // without the crash.
+    if before["commit"] != end["commit"] {
+        unserve(before, &mut end);
+    }
+    Some(end)
+}
+
+/// No follower has asked for a read index, and no leader has begun a round.
+fn without_read_requests(before: &Spec, mut end: Spec) -> Spec {
+    unsay(before, &mut end, &["read", "confirm"]);
+    for id in leaders(&end) {
+        let last = field(of(before, "round", &id), "number");
+        if field(of(&end, "round", &id), "number") != last {
+            *of_mut(&mut end, "round", &id) = record([("number", last), ("reads", set([]))]);
+        }
+    }
+    end
+}
+
+/// No server has served a read, and no leader has ended a round.
+fn without_read_responses(before: &Spec, mut end: Spec) -> Spec {
+    unsay(before, &mut end, &["mayread"]);
+    unserve(before, &mut end);
+    for id in leaders(&end) {
+        *of_mut(&mut end, "round", &id) = of(before, "round", &id).clone();
+    }
+    end
+}
+
+fn unserve(before: &Spec, end: &mut Spec) {
+    let Some(Value::Func(servers)) = end.get_mut("reading") else { panic!("every process has its reads") };
+    for (id, reading) in servers {
+        let Value::Record(reading) = reading else { panic!("a server's reads are a record") };
+        reading.insert("served".to_string(), field(of(before, "reading", id), "served"));
+    }
+}
+
+fn field(record: &Value, name: &str) -> Value {
+    record.apply(&string(name)).expect("the record has the field")
+}
+
+/// A leader that steps down because it is removed leads still, and has told nobody to stand.
 fn leading_still(before: &Spec, mut end: Spec) -> Spec {
+    if before["timeouts"] != end["timeouts"] {
+        return end;
+    }
     for id in leaders(before) {
         if of(&end, "role", &id) != &string("leader") && of(&end, "term", &id) == of(before, "term", &id) {
             *of_mut(&mut end, "role", &id) = string("leader");

@@ -4,16 +4,18 @@
 //! snapshots, and commit indexes. The specification does not model how a leader finds the point where a follower's log
 //! matches its own, so rejections and in-flight tracking map to no step.
 
+use super::reads::{read, reading, round};
 use super::*;
 use std::collections::BTreeSet;
 use synod::consensus::raft::snapshot::{Header, Part};
 use synod::consensus::raft::{Body, Entry, Operation, Payload, Piece, PieceOf, Position, SnapshotOf};
+use synod::consensus::replicated_log::limits::is_probe;
 use synod::system::{Envelope, Process, View};
 use tla_eval::State as Spec;
 
-/// Maps the state of servers that start in configuration `initial`. Durable variables are read from storage, so state
-/// that is not persisted does not count.
-pub fn state(initial: Configuration, view: View<'_, Server, ()>) -> Spec {
+/// Maps the state of servers that start in configuration `initial`, and of which `readers` receive reads. Durable
+/// variables are read from storage, so state that is not persisted does not count.
+pub fn state(initial: Configuration, readers: ProcessSet, view: View<'_, Server, ()>) -> Spec {
     let nothing = DurableOf::<Journal>::default();
     let durable = |of: &dyn Fn(&DurableOf<Journal>) -> Value| {
         by_process(view.processes.iter().map(|(_, process)| of(process.storage.as_ref().unwrap_or(&nothing))))
@@ -34,6 +36,8 @@ pub fn state(initial: Configuration, view: View<'_, Server, ()>) -> Spec {
         ("leader", volatile(&|state| somebody(state.leader), somebody(None))),
         ("commit", by_process(view.processes.iter().map(|(_, process)| number(commit(process))))),
         ("waiting", volatile(&|state| set(state.proposals.from(0).map(|(_, operation)| proposed(operation))), set([]))),
+        ("reading", by_process(view.processes.iter().map(|(id, process)| reading(process, readers.contains(id))))),
+        ("round", volatile(&|state| round(&state.role), round(&Role::Follower))),
         ("msgs", said(view.messages.iter())),
         ("asked", by_process(view.processes.iter().map(|(_, process)| number(process.asked)))),
         ("timeouts", by_process(view.processes.iter().map(|(_, process)| number(lost_patience(&process.fired))))),
@@ -47,7 +51,7 @@ pub fn scripts<const N: usize>(commands: [Option<u8>; N]) -> Value {
     by_process(commands.map(|command| tuple(command.map(ask))))
 }
 
-/// Returns the specification's scripts for these proposals and membership changes.
+/// Returns the specification's scripts for these proposals, reads and membership changes.
 ///
 /// # Panics
 ///
@@ -58,6 +62,7 @@ pub fn requests(requests: &[Vec<Request<u8>>]) -> Value {
         Request::Reconfigure { configuration, .. } => {
             record([("command", word(None)), ("voters", voters(configuration.voters()))])
         }
+        Request::Read { .. } => record([("command", word(None)), ("voters", somebody(None))]),
         other => panic!("the spec knows no such request: {other:?}"),
     };
     by_process(requests.iter().map(|requests| tuple(requests.iter().map(ask))))
@@ -156,7 +161,7 @@ fn said<'m>(messages: impl Iterator<Item = &'m Envelope<MessageOf<Journal>>>) ->
 }
 
 /// What messages there are.
-const TYPES: [&str; 10] = [
+const TYPES: [&str; 14] = [
     "prevote",
     "prevotegranted",
     "requestvote",
@@ -167,6 +172,10 @@ const TYPES: [&str; 10] = [
     "commit",
     "appended",
     "propose",
+    "read",
+    "confirm",
+    "confirmed",
+    "mayread",
 ];
 
 /// Who says something, and in which term.
@@ -214,8 +223,13 @@ impl<'m> Said<'m> {
                 let propose = |operation| addressed("propose", Some(("command", proposed(operation))));
                 self.messages.extend(operations.iter().map(propose));
             }
-            Body::Read { .. } | Body::Confirm { .. } | Body::Confirmed { .. } | Body::MayRead { .. } => {
-                unreachable!("the spec knows no reads")
+            Body::Read { turn } => self.messages.push(said_by(sender, "read", [("read", read(*from, *turn))])),
+            // Probes belong to flow control.
+            Body::Confirm { round } | Body::Confirmed { round } if is_probe(*round) => {}
+            Body::Confirm { round } => self.messages.push(said_by(sender, "confirm", [("round", number(*round))])),
+            Body::Confirmed { round } => self.messages.push(said_by(sender, "confirmed", [("round", number(*round))])),
+            Body::MayRead { turn, index } => {
+                self.messages.push(said_by(sender, "mayread", [("read", read(*to, *turn)), ("index", number(*index))]));
             }
         }
     }

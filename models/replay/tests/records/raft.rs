@@ -87,7 +87,7 @@ fn reads_are_unknown_to_the_spec() {
     let cluster = Cluster::start("raft", server, folder.path());
     cluster.request(0, Request::Read { number: 1, query: String::new() });
     cluster.shut_down();
-    is_not_judged(&judged(&judge(), folder.path()), "the specification does not model requests for a read");
+    is_not_judged(&judged(&judge(), folder.path()), "recordings with reads are not checked against the specification");
 }
 
 #[test]
@@ -96,6 +96,6 @@ fn leaders_that_look_for_a_quorum_are_unknown_to_the_spec() {
     let cluster = Cluster::start("raft", |count| server(count).check_quorum(), folder.path());
     assert_eq!(propose(&cluster, 0, &mut 0, "once"), "once");
     cluster.shut_down();
-    let reason = "leaders use check_quorum, which the specification does not model";
+    let reason = "recordings with check_quorum are not checked against the specification";
     is_not_judged(&judged(&judge(), folder.path()), reason);
 }
