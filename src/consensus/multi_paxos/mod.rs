@@ -29,10 +29,10 @@
 //! sender's votes but not their values; the candidate fetches the values that it needs in messages of bounded size. A
 //! server that rejoins after a partition has a higher ballot, and causes an election.
 //!
-//! **Checked by** systems of two to four servers over several quorum systems, with competing leaders, crashes, message
-//! loss, duplication and snapshots; conformance of its promises, votes and decisions to `tla/consensus/MultiPaxos.tla`;
-//! the harness `proofs/consensus/multi_paxos.rs`; random runs of five servers; and mutation testing.
-//! `docs/runs/multi_paxos.md` shows what it does not guarantee.
+//! **Checked by** systems of one to four servers over several quorum systems, with competing leaders, crashes,
+//! restarts, message loss, duplication and snapshots; conformance of its promises, votes, decisions and messages to
+//! `tla/consensus/MultiPaxos.tla`; the harness `proofs/consensus/multi_paxos.rs`; random runs of five servers; and
+//! mutation testing. `docs/runs/multi_paxos.md` shows what it does not guarantee.
 
 #![doc(alias("Multi-Paxos"))]
 

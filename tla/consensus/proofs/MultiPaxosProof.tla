@@ -14,6 +14,7 @@ ConstantTypes ==
   /\ Commands \in SUBSET Nat  \* commands are only compared, so numbers stand for any commands
   /\ ReadQuorums \in SUBSET (SUBSET Server)
   /\ WriteQuorums \in SUBSET (SUBSET Server)
+  /\ Piecemeal \in BOOLEAN
 
 Assumptions == \A W \in WriteQuorums : W # {} /\ \A R \in ReadQuorums : \E q \in R : q \in W
 
@@ -23,6 +24,12 @@ VariableTypes ==
   /\ promised \in [Server -> Nat]
   /\ votes \in [Server -> SUBSET Votes]
   /\ applied \in [Server -> Seq(Commands)]
+  /\ msgs \in [prepare  : SUBSET [ballot : Ballots],
+               promise  : SUBSET [from : Server, ballot : Ballots],
+               report   : SUBSET [from : Server, ballot : Ballots, voted : Ballots, slot : Nat, command : Commands],
+               accept   : SUBSET Votes,
+               accepted : SUBSET [from : Server, ballot : Ballots, slot : Nat],
+               decided  : SUBSET [ballot : Ballots, slot : Nat]]
   /\ roots \in SUBSET Votes
 
 OwnersAreServers == \A b \in Nat : Owner(b) \in Server
@@ -54,9 +61,44 @@ RootsHaveNoRivals == \A r \in roots : HasNoRival(r)
 
 VotesHaveRoots == \A p \in Server : \A v \in votes[p] : v \in roots \/ Repeats(v)
 
-AppliedIsDecided == \A p \in Server : \A s \in DOMAIN applied[p] : s <= Slots /\ applied[p][s] \in Decided(s)
+\* The slot is decided in a ballot up to b.
+IsDecided(b, s)  == \E r \in roots : r.slot = s /\ r.ballot <= b /\ HasQuorum(r)
+Decides(b, s, c) == \E r \in roots : r.slot = s /\ r.command = c /\ r.ballot <= b /\ HasQuorum(r)
 
-Inductive == Voting /\ RootsHaveNoRivals /\ VotesHaveRoots /\ AppliedIsDecided
+AppliedIsDecided == \A p \in Server : \A s \in DOMAIN applied[p] : Decides(promised[p], s, applied[p][s])
+
+\* The prover does not know that a bounded set of numbers has a maximum.
+LatestExist ==
+  \A p \in Server, b \in Ballots : \A v \in Below(p, b) : \E w \in Latest(Below(p, b)) : w.slot = v.slot
+
+PromisesAreKept == \A m \in msgs.promise : m.ballot <= promised[m.from]
+
+ReportsAreTrue == \A m \in msgs.report : m.voted < m.ballot /\ Vote(m.voted, m.slot, m.command) \in votes[m.from]
+
+ReportsAreComplete ==
+  \A m \in msgs.promise : \A v \in votes[m.from] : v.ballot < m.ballot =>
+    \E r \in msgs.report : r.from = m.from /\ r.ballot = m.ballot /\ r.slot = v.slot /\ r.voted >= v.ballot
+
+AcceptsAreSafe == \A m \in msgs.accept : m \in votes[Owner(m.ballot)] \/ Decides(m.ballot, m.slot, m.command)
+
+AcceptedAreTrue ==
+  \A m \in msgs.accepted :
+    IsDecided(m.ballot, m.slot) \/ \E v \in votes[m.from] : v.ballot = m.ballot /\ v.slot = m.slot
+
+DecisionsAreTrue == \A m \in msgs.decided : IsDecided(m.ballot, m.slot)
+
+Inductive ==
+  /\ Voting
+  /\ RootsHaveNoRivals
+  /\ VotesHaveRoots
+  /\ AppliedIsDecided
+  /\ LatestExist
+  /\ PromisesAreKept
+  /\ ReportsAreTrue
+  /\ ReportsAreComplete
+  /\ AcceptsAreSafe
+  /\ AcceptedAreTrue
+  /\ DecisionsAreTrue
 
 -----------------------------------------------------------------------------
 (* Lemmas and theorems *)
@@ -66,6 +108,10 @@ DecidedRootsPrevail ==
 
 RootsAreAlone ==
   \A r \in roots, p \in Server : \A v \in votes[p] : v.ballot = r.ballot /\ v.slot = r.slot => v.command = r.command
+
+VotesFollowDecisions ==
+  \A r \in roots, p \in Server : \A v \in votes[p] :
+    HasQuorum(r) /\ v.slot = r.slot /\ r.ballot <= v.ballot => v.command = r.command
 
 Proposes(p, new) ==
   /\ \A v \in new : HasNoRival(v) \/ Repeats(v)
