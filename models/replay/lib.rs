@@ -15,7 +15,7 @@
 //! - The broadcasts, alone or [`linked`](synod::stack::linked), with layers running over `eager`. Not modeled:
 //!   restarts.
 //! - `paxos`, with majority quorums.
-//! - `raft`, replayed with `Raft::new`, all processes as voters, and any state machine. Not modeled: `check_quorum`,
+//! - `raft`, replayed with `Raft::new`, all processes as voters, and any state machine. Not checked: `check_quorum`,
 //!   and requests other than single commands and membership changes.
 //! - `abd`, replayed with `many_writers` and majority quorums, with or without `Stubborn`. Not modeled: a request
 //!   issued before the previous one is answered.
