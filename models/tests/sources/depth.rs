@@ -7,7 +7,7 @@ use synod::system::Kind;
 use synod_models::{Algorithm, Case, Expectation, algorithms};
 
 fn verified(algorithm: &Algorithm) -> impl Iterator<Item = &Case> {
-    algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified)
+    algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified && !case.endless)
 }
 
 /// Unlike `finally`, these kinds are violated by a livelock.
