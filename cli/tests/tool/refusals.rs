@@ -19,7 +19,7 @@ fn unknown_names_are_answered_with_the_nearest_ones() {
         ("check paxso", "unknown algorithm or system \"paxso\"; did you mean paxos?"),
         ("check paxos paxos/two_balots", "did you mean paxos/two_ballots?"),
         ("check three_ballots", "did you mean paxos/three_ballots?"),
-        ("check one_process", "did you mean paxos/one_process or abd/one_process?"),
+        ("check one_process", "did you mean paxos/one_process, ben_or/one_process or abd/one_process?"),
         ("mutants paxos/quorum_of_halves", "did you mean paxos/quorum_of_half?"),
         ("explore Paxoss", "did you mean paxos?"),
         ("list total-ordr", "did you mean total-order"),
