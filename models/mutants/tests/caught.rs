@@ -34,16 +34,19 @@ fn every_mutant_is_caught() {
 
 #[test]
 fn specs_refuse_mutants() {
+    let mut others = Vec::new();
     for algorithm in algorithms() {
         let refused = suite(&algorithm).mutants;
         assert!(!refused.is_empty(), "{} has no mutant that its spec refuses", algorithm.name);
         for mutant in refused {
             let report = mutant.instance.explore();
-            println!("{}:\n{report}", mutant.name);
             let (step, action) = mutant.refused;
-            assert!(report.is_refused(step, action), "{} of {}", mutant.name, algorithm.name);
+            if !report.is_refused(step, action) {
+                others.push(format!("{}/{}: expected {step}, {action}, but {report}", algorithm.name, mutant.name));
+            }
         }
     }
+    assert!(others.is_empty(), "{} are not refused as pinned:\n{}", others.len(), others.join("\n"));
 }
 
 /// What a user of the tool types must name one thing.
