@@ -21,8 +21,8 @@ pub struct Workload {
     pub retention: u64,
     /// For each shard, the lower bounds that it reads, in turn.
     pub shards: [&'static [u64]; SHARDS],
-    /// For each coordinator, its transactions, which do not wait for one another. Each comes with the upper bound of its
-    /// reading, or with `None` if that reading ends before it begins.
+    /// For each coordinator, its transactions, which do not wait for one another. Each comes with the upper bound of
+    /// its reading, or with `None` if that reading ends before it begins.
     pub coordinators: Vec<Vec<(Option<u64>, Transaction)>>,
 }
 

@@ -177,7 +177,11 @@ systems! {
     /// a snapshot reads two keys of one shard, and a commit on two shards writes only the second of them
     two_key_snapshot: verified(
         6_598,
-        calm(2, &[&[update(&[], &[0], &[2]), update(&[], &[1, 2], &[4])], &[snapshot(&[0, 1, 2], &[6])], &[snapshot(&[2], &[2])]])
+        calm(2, &[
+            &[update(&[], &[0], &[2]), update(&[], &[1, 2], &[4])],
+            &[snapshot(&[0, 1, 2], &[6])],
+            &[snapshot(&[2], &[2])],
+        ])
             .strict_with_right_clocks()
             .progressing(false),
     );
