@@ -26,7 +26,7 @@ pub fn algorithm() -> Algorithm {
     }
 }
 
-/// The states of `pair`: the update is not broadcast, under way, or delivered.
+/// The states of `pair`: the update is not yet broadcast, is in flight, or is delivered.
 const PAIR: u64 = 3;
 
 systems! {

@@ -195,7 +195,7 @@ fn applying<C: Consensus>(system: System<On<C>, Outcomes>) -> System<On<C>, Outc
         .replace_script(1, script(Request::Vote { transaction, vote: Vote::Yes }))
 }
 
-/// Nobody loses patience while a message is under way, so that Paxos terminates.
+/// No timer fires while a message is in flight, so that Paxos terminates.
 fn timely(system: System<On<Paxos<Vote, Majority>>, Outcomes>) -> System<On<Paxos<Vote, Majority>>, Outcomes> {
     closed(system).network(Network::fifo()).timing(Timing::Synchronous { unit: DELAY })
 }

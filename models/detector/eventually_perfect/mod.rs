@@ -52,7 +52,7 @@ fn partially_synchronous() -> System<EventuallyPerfect, Suspicions> {
     checked(group(2, 3), 3).timing(Timing::PartialTicks { unit: DELAY }).network(Network::unordered().copies(1))
 }
 
-/// The first round lasts one delay, and the longest so many.
+/// The first round lasts one message delay, and no round lasts more than `longest` delays.
 fn group(n: usize, longest: u32) -> Vec<EventuallyPerfect> {
     vec![EventuallyPerfect::new(n, DELAY, longest * DELAY); n]
 }

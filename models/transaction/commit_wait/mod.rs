@@ -63,7 +63,7 @@ type Indication = Either<Ended, Note>;
 type Process = Stack<Clock<Request, Indication>, Stack<Behind, CommitWait<usize, u8>>>;
 
 const TICK: Duration = Duration::from_millis(10);
-/// After so many ticks the clocks stand still.
+/// The number of ticks after which the clocks stop.
 const TICKS: u32 = 6;
 
 /// Sets all readings back by so much.
@@ -94,7 +94,7 @@ impl Layer for Behind {
     }
 }
 
-/// The clock of process 0 may lag by two ticks, and says so. That of process 1 is behind by so many, and does not.
+/// The clock of process 0 reports a possible lag of two ticks. That of process 1 lags by `behind` ticks, unreported.
 fn group(behind: u32) -> Vec<Process> {
     let process = |lag: u32, behind: u32| {
         Stack::new(

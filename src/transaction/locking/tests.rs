@@ -139,7 +139,7 @@ fn a_lock_table_grants_the_same_locks_in_the_same_order() {
     compare_with_a_lock_table(Locking::AtOnce);
 }
 
-/// Answers so many requests for keys with a wait.
+/// A concurrency control that makes the given number of requests for keys wait.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Hesitant(u8);
 
