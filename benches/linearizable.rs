@@ -9,7 +9,7 @@ use synod::consistency::linearizable;
 use synod::consistency::recorded::{Access, Expected, Judgement, Outcome, Record, Recorder, Ticket};
 use synod::random::Random;
 
-#[path = "../src/verify/consistency/recorded/tests/simulator.rs"]
+#[path = "../src/consistency/recorded/tests/simulator.rs"]
 mod simulator;
 
 use simulator::{Clients, simulate};

@@ -222,7 +222,7 @@ pub fn decode<W: DeserializeOwned>(frame: &[u8]) -> Result<(u64, W), postcard::E
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::runtime::round_trip::Vote;
+    use crate::runtime::Vote;
 
     #[test]
     fn copies_of_a_numbered_message_share_their_key() {

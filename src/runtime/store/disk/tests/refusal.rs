@@ -2,7 +2,7 @@
 
 use super::creation::UNFINISHED;
 use super::*;
-use crate::runtime::round_trip::Vote;
+use crate::runtime::Vote;
 use std::fs;
 use std::process::Command;
 use tempfile::{TempDir, tempdir};

@@ -1,0 +1,161 @@
+//! Drops dead messages from states.
+//!
+//! Every step ends by dropping them ([`Cells::drop_dead_messages`](crate::system::Cells)), so quiescence and symmetry
+//! see only the reduced states. A trace replays its run without dropping. [`ledger`](super::ledger) validates the
+//! declaration.
+
+use super::ledger::{Fact, Ledger};
+use crate::check::conditions::Conditions;
+use crate::check::pools::Pools;
+use crate::check::refused::refuse;
+use crate::check::source::{Drops, Numbers, Reduction, Source};
+use crate::system::{Cause, DeadMessages, Limit, Rules, Spent, Standing, Timing, caught, reads_messages};
+
+/// Drops dead messages for one thread, and caches the declaration's results.
+pub(in crate::check) struct Dead<'a> {
+    drops: &'a dyn Drops,
+    rules: &'a Rules,
+    ends: Vec<(u8, u8)>,
+    /// By the number of the receiver's state: two bits for each message, `KNOWN` and `DEAD`.
+    results: Vec<Vec<u8>>,
+    /// The messages that stay in flight even when they are dead.
+    pub(super) kept: Vec<u32>,
+}
+
+const KNOWN: u8 = 1;
+const DEAD: u8 = 2;
+const PER_BYTE: usize = 4;
+
+impl<'a> Dead<'a> {
+    /// Returns `None` if the source declares no dead messages.
+    pub fn new(source: &'a dyn Source) -> Option<Self> {
+        let drops = source.dead_messages()?;
+        Some(Dead { drops, rules: source.rules(), ends: Vec::new(), results: Vec::new(), kept: Vec::new() })
+    }
+
+    /// Removes the dead messages from a state.
+    pub fn drop_from(&mut self, state: &mut Numbers) {
+        if self.could_use_a_budget(&state.spent) {
+            return;
+        }
+        let Numbers { processes, network, .. } = state;
+        network.retain(|message| {
+            // A message to a process that does not exist stays in flight.
+            let id = self.receiver(*message);
+            let Some(process) = processes.get(id).copied() else { return true };
+            let is_dead = self.cached(process, *message).unwrap_or_else(|| self.meet(id, process, *message));
+            !is_dead || self.kept.contains(message)
+        });
+    }
+
+    /// Returns whether losing or omitting a dead message would leave a trace in the state. Once false, it stays false.
+    fn could_use_a_budget(&self, spent: &Spent) -> bool {
+        let remains = |limit: Limit, used| limit != Limit::Unlimited && limit.allows(used);
+        remains(self.rules.network.loss, spent.losses) || remains(self.rules.omissions.total, spent.omissions)
+    }
+
+    #[inline]
+    pub(super) fn receiver(&mut self, message: u32) -> usize {
+        if message as usize >= self.ends.len() {
+            self.drops.ends(&mut self.ends);
+        }
+        self.ends[message as usize].1.into()
+    }
+
+    /// Returns whether a message is dead in this state of its receiver.
+    pub(super) fn is_dead(&mut self, process: u32, message: u32) -> bool {
+        self.cached(process, message).unwrap_or_else(|| self.evaluate(process, message))
+    }
+
+    #[inline]
+    fn cached(&self, process: u32, message: u32) -> Option<bool> {
+        let byte = self.results.get(process as usize)?.get(message as usize / PER_BYTE)?;
+        let bits = byte >> (message as usize % PER_BYTE * 2);
+        (bits & KNOWN != 0).then_some(bits & DEAD != 0)
+    }
+
+    /// Evaluates a pair that a state contains, and reports it to the ledger if the message is dead. A pair that is
+    /// cached has been reported, or was evaluated for the ledger.
+    #[cold]
+    fn meet(&mut self, id: usize, process: u32, message: u32) -> bool {
+        let is_dead = self.evaluate(process, message);
+        if is_dead {
+            self.drops.ledger().report(Fact::Dropped { id, process, message });
+        }
+        is_dead
+    }
+
+    fn evaluate(&mut self, process: u32, message: u32) -> bool {
+        let is_dead = self.drops.is_dead(process, message);
+        let (process, message) = (process as usize, message as usize);
+        if self.results.len() <= process {
+            self.results.resize(process + 1, Vec::new());
+        }
+        let results = &mut self.results[process];
+        if results.len() <= message / PER_BYTE {
+            results.resize(message / PER_BYTE + 1, 0);
+        }
+        results[message / PER_BYTE] |= (KNOWN | if is_dead { DEAD } else { 0 }) << (message % PER_BYTE * 2);
+        is_dead
+    }
+}
+
+impl Drops for Pools<'_> {
+    fn is_dead(&self, process: u32, message: u32) -> bool {
+        let declared = self.rules().dead.as_ref().expect("only a system with dead messages is asked about them");
+        let (mut process, envelope) = (self.processes.get(process), self.envelopes.get(message));
+        if self.system.standing(&process) == Standing::Down {
+            let id = self.system.ends(&envelope).1.into();
+            let (recover, _) = self.system.offers(id, &process).remove(0);
+            process = self.system.react(id, &process, Cause::Local(&recover)).remove(0).process;
+        }
+        if self.system.standing(&process) != Standing::Up {
+            return true;
+        }
+        caught(|| (declared.is_dead)(&*process, &*envelope)).unwrap_or_else(|panic| {
+            let state = self.system.process_in_words(&process).state;
+            let message = self.system.envelope_in_words(&envelope).message;
+            refuse(format!("`dead_messages` panicked: {panic}"), format!("the message: {message}\nthe state: {state}"))
+        })
+    }
+
+    fn ignores(&self, process: u32, message: u32) -> bool {
+        let (process, envelope) = (self.processes.get(process), self.envelopes.get(message));
+        let id = self.system.ends(&envelope).1.into();
+        self.system.standing(&process) != Standing::Up
+            || self.system.react(id, &process, Cause::Message(&envelope))[0].ignored
+    }
+
+    fn ledger(&self) -> &Ledger {
+        &self.ledger
+    }
+}
+
+impl Pools<'_> {
+    /// Evaluates a condition. Refuses the system if the condition could have seen that messages were dropped.
+    pub(in crate::check) fn unaffected<T>(&self, condition: usize, evaluate: impl FnOnce() -> T) -> T {
+        let Some(DeadMessages { is_hidden: false, .. }) = self.rules().dead else { return evaluate() };
+        let (result, has_read) = reads_messages(evaluate);
+        if has_read {
+            let name = self.conditions().name(condition);
+            let remedy = "remove .dead_messages, or add .hide_dead_messages() to let it see only the remaining ones";
+            refuse(format!("{name} reads the messages in flight, but dead messages are dropped: {remedy}"), "");
+        }
+        result
+    }
+}
+
+/// Returns why dead messages cannot be dropped in a system, in one line that says what to change.
+pub(in crate::check) fn contradiction(rules: &Rules, conditions: &Conditions, reduction: &Reduction) -> Option<String> {
+    rules.dead.as_ref()?;
+    let why = if rules.network.is_fifo() || rules.timing != Timing::Asynchronous {
+        "on a FIFO network or with synchronous timing, where later messages or time wait for them"
+    } else if conditions.properties.iter().any(|kind| kind.is_liveness()) {
+        "in a system with a liveness property, where delivering them is a step that fairness requires"
+    } else if matches!(reduction, Reduction::NormalForm(_)) {
+        "in a system with a normal form, which could give their contents a new meaning"
+    } else {
+        return None;
+    };
+    Some(format!("dead messages cannot be dropped {why}: remove .dead_messages"))
+}

@@ -1,0 +1,207 @@
+//! Progress messages of a long search on standard error, with hints on unbounded values and build settings.
+//!
+//! A caller that passes a [`Progress`](super::Progress) shows the progress itself, and gets no remarks.
+
+use super::Options;
+use super::growth::{Growth, growth};
+use super::source::{Part, Source};
+use std::fmt::Write as _;
+use std::io::{self, Write as _};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::time::Duration;
+
+/// The seconds after which a search that could be faster says so.
+const WAITING: u64 = 2;
+/// The seconds after which a search says for the first time how far it has got.
+const LONG: u64 = 10;
+/// The search says it again when it has taken this many times as long.
+const RARELY: u64 = 3;
+/// The number of equal messages in flight that is worth a remark.
+const MANY_COPIES: usize = 6;
+/// The number of characters that are shown of a value.
+const SHOWN: usize = 200;
+
+const UNOPTIMISED: &str = "\
+synod: this search is about ten times slower than necessary, because synod is compiled without optimization.
+Add this to your workspace's Cargo.toml:
+
+[profile.dev.package.synod]
+opt-level = 3
+debug = false
+incremental = false
+
+";
+
+/// The remarks of one search.
+pub(super) struct Remarks {
+    /// The seconds after which the next remark on the progress is due; `u64::MAX` where the caller shows it.
+    due: AtomicU64,
+    /// The largest number of equal messages in flight in one state.
+    copies: AtomicUsize,
+    ignores_growth: AtomicBool,
+}
+
+impl Remarks {
+    pub fn new(options: &Options) -> Self {
+        let due = if options.progress.is_some() { u64::MAX } else { LONG };
+        Remarks { due: AtomicU64::new(due), copies: AtomicUsize::new(0), ignores_growth: AtomicBool::new(false) }
+    }
+
+    /// Turns off the hint on unbounded values. Steady growth suggests an infinite system only in breadth-first order:
+    /// along a random walk, values grow in a finite system too.
+    pub fn ignore_growth(&self) {
+        self.ignores_growth.store(true, Ordering::Relaxed);
+    }
+
+    /// Takes note of the messages in flight in a state, in which equal ones stand beside one another.
+    pub fn notice(&self, network: &[u32]) {
+        let copies = network.chunk_by(|one, other| one == other).map(<[u32]>::len).max();
+        self.copies.fetch_max(copies.unwrap_or(0), Ordering::Relaxed);
+    }
+
+    /// Makes the remarks that are due.
+    pub fn look(&self, source: &dyn Source, elapsed: Duration, states: usize, depth: usize) {
+        static SAID: AtomicBool = AtomicBool::new(false);
+        let seconds = elapsed.as_secs();
+        if seconds < WAITING || self.due.load(Ordering::Relaxed) == u64::MAX {
+            return;
+        }
+        if cfg!(unoptimized) && !SAID.swap(true, Ordering::Relaxed) {
+            say(UNOPTIMISED);
+        }
+        if self.is_due(seconds) {
+            say(&self.remark(source, seconds, states, depth));
+        }
+    }
+
+    /// Returns whether a remark on the progress is due, and puts off the next one.
+    fn is_due(&self, seconds: u64) -> bool {
+        let due = self.due.load(Ordering::Relaxed);
+        let next = seconds.saturating_mul(RARELY);
+        seconds >= due && self.due.compare_exchange(due, next, Ordering::Relaxed, Ordering::Relaxed).is_ok()
+    }
+
+    fn remark(&self, source: &dyn Source, seconds: u64, states: usize, depth: usize) -> String {
+        let mut text = format!("synod: still searching after {seconds} s: {states} states found, depth {depth}\n");
+        if !self.ignores_growth.load(Ordering::Relaxed)
+            && let Some(what) = self.growing(source)
+        {
+            let _ = writeln!(
+                text,
+                "  {what}\n  if this is unbounded, limit it with {}, or check only short runs with `.max_steps(…)`",
+                source.bounds()
+            );
+        }
+        text
+    }
+
+    /// Returns what grows, in words, if anything does.
+    fn growing(&self, source: &dyn Source) -> Option<String> {
+        let parts = [Part::Process, Part::Message, Part::History].into_iter().zip(source.sizes());
+        let in_values = |(part, values): (Part, usize)| {
+            let what = match growth(values, |number| source.shown(part, number))? {
+                Growth::Number(word) if !word.is_empty() => format!("`{word}` keeps growing"),
+                Growth::Number(_) => "a number keeps growing".to_string(),
+                Growth::Length => "a value keeps getting longer".to_string(),
+            };
+            let place = match part {
+                Part::Process => "process states",
+                Part::Message => "messages",
+                Part::History => "histories",
+            };
+            let newest = source.shown(part, u32::try_from(values - 1).ok()?);
+            let end = newest.char_indices().nth(SHOWN).map(|(end, _)| end);
+            let newest = end.map_or(newest.clone(), |end| format!("{} …", &newest[..end]));
+            Some(format!("in {place}, {what}: {newest}"))
+        };
+        parts.filter_map(in_values).next().or_else(|| {
+            let copies = self.copies.load(Ordering::Relaxed);
+            (copies >= MANY_COPIES).then(|| format!("{copies} identical messages are in flight at the same time"))
+        })
+    }
+}
+
+/// Writes past `cargo test`, which holds back what `eprintln!` prints until the test has ended.
+fn say(text: &str) {
+    let _ = io::stderr().write_all(text.as_bytes());
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::Subject;
+    use crate::check::common::Common;
+    use crate::event::{Emit, Event};
+    use crate::system::{Network, System};
+    use stateright::actor::{Actor, Id, Out};
+    use std::borrow::Cow;
+
+    /// Counts its timer, or sends the same message each time that it fires.
+    #[derive(Clone)]
+    struct Ticking {
+        counts: bool,
+    }
+
+    impl Actor for Ticking {
+        type Msg = Event<(), (), &'static str>;
+        type State = u32;
+        type Storage = ();
+        type Timer = ();
+        type Random = ();
+
+        fn on_start(&self, _: Id, _: &Option<()>, out: &mut Out<Self>) -> u32 {
+            out.set_timer((), Duration::ZERO..Duration::ZERO);
+            0
+        }
+
+        fn on_msg(&self, _: Id, _: &mut Cow<u32>, _: Id, _: Self::Msg, _: &mut Out<Self>) {}
+
+        fn on_timeout(&self, _: Id, ticks: &mut Cow<u32>, (): &(), out: &mut Out<Self>) {
+            out.set_timer((), Duration::ZERO..Duration::ZERO);
+            if self.counts {
+                *ticks.to_mut() += 1;
+            } else {
+                out.wire(Id::from(1), "tick");
+            }
+        }
+    }
+
+    fn remark(system: &System<Ticking>) -> String {
+        let options = Options::default().max_steps(200);
+        let inside = system.inside();
+        let common = Common::new(&*inside.0, &options, 1);
+        common.explore();
+        common.remarks.remark(&*inside.0, 10, 201, 201)
+    }
+
+    #[test]
+    fn what_grows_without_end_is_named() {
+        let counting = remark(&System::new([Ticking { counts: true }]));
+        let (line, why) = counting.split_once('\n').expect("several lines");
+        assert_eq!(line, "synod: still searching after 10 s: 201 states found, depth 201");
+        assert!(why.starts_with("  in process states, a number keeps growing: 201\n"), "{why}");
+        assert!(why.contains("`.firings(…)`") && why.contains("`.max_steps(…)`"), "{why}");
+        let sending = System::new(vec![Ticking { counts: false }; 2]);
+        assert!(remark(&sending).contains(" identical messages are in flight"), "{}", remark(&sending));
+        assert_eq!(remark(&sending.network(Network::unordered().copies(2))).lines().count(), 1);
+    }
+
+    #[test]
+    fn random_walks_do_not_warn_of_growth() {
+        let (system, options) = (System::new([Ticking { counts: true }]).firings(200), Options::default());
+        let inside = system.inside();
+        let common = Common::new(&*inside.0, &options, 1);
+        crate::check::walk::walk(&common, crate::check::Walks { seed: 0, count: 1, steps: 1000 });
+        assert!(common.remarks.growing(&*inside.0).is_some(), "the counter grows along the walk");
+        assert_eq!(common.remarks.remark(&*inside.0, 10, 201, 201).lines().count(), 1);
+    }
+
+    #[test]
+    fn it_speaks_seldom_and_not_where_the_progress_is_shown() {
+        let remarks = Remarks::new(&Options::default());
+        let spoken: Vec<u64> = (0..1000).filter(|seconds| remarks.is_due(*seconds)).collect();
+        assert_eq!(spoken, [10, 30, 90, 270, 810]);
+        let shown = Remarks::new(&Options { progress: Some(Default::default()), ..Options::default() });
+        assert!(!(0..1000).any(|seconds| shown.is_due(seconds)));
+    }
+}

@@ -1,0 +1,16 @@
+//! Digital signatures: any process can verify who signed a message, even if another process relayed it.
+//!
+//! Algorithms are generic over [`Signatures`]. Model checking uses [`Ideal`] signatures; nodes use `Ed25519`, which
+//! requires the `tls` feature.
+//!
+//! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §2.2.
+
+#[cfg(feature = "nodes-tls")]
+pub(crate) mod canonical;
+#[cfg(feature = "nodes-tls")]
+mod ed25519;
+
+#[cfg(feature = "nodes-tls")]
+pub use ed25519::Ed25519;
+#[doc(inline)]
+pub use synod_core::signature::*;
