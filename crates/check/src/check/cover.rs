@@ -16,6 +16,7 @@ use crate::system::structure::Value;
 use crate::system::{AnySystem, Behaviour, CrashKind, Death, Local, NO_PANIC, Step, System, Trace, step_kind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Runs that together take every kind of step of a system, created by [`Check::cover`].
@@ -45,7 +46,7 @@ impl<A: Module, H: Data> Check<'_, System<A, H>> {
     /// Returns an error if the system's settings conflict, or a declaration about it is false.
     #[doc(alias = "model-based testing", alias = "test generation")]
     pub fn cover(self) -> Result<Cover, Refused> {
-        cover(self.subject, &self.options)
+        cover(self.subject.erased(), &self.options)
     }
 }
 
@@ -56,11 +57,11 @@ impl Check<'_, AnySystem> {
     ///
     /// Returns an error if the system's settings conflict, or a declaration about it is false.
     pub fn cover(self) -> Result<Cover, Refused> {
-        cover(&*self.subject.system, &self.options)
+        cover(self.subject.system.clone(), &self.options)
     }
 }
 
-fn cover(system: &dyn Behaviour, options: &Options) -> Result<Cover, Refused> {
+fn cover(system: Arc<dyn Behaviour>, options: &Options) -> Result<Cover, Refused> {
     let pools = Pools::new(system);
     unless_refused(|| {
         search_then(&pools, options, |common, explored, report| {
@@ -77,7 +78,7 @@ fn cover(system: &dyn Behaviour, options: &Options) -> Result<Cover, Refused> {
 type Nearest = (usize, Vec<Place>);
 
 struct Finder<'a> {
-    pools: &'a Pools<'a>,
+    pools: &'a Pools,
     common: &'a Common<'a>,
     explored: &'a Explored,
     /// The number of levels to examine.
@@ -158,7 +159,7 @@ fn enabled(expander: &mut Expander<'_>) -> Vec<NumberedStep> {
 }
 
 /// Returns the kind of a step, such as "deliver Prepare" or "timeout Retry".
-fn kind(pools: &Pools<'_>, step: &NumberedStep) -> String {
+fn kind(pools: &Pools, step: &NumberedStep) -> String {
     let step = step.map(&|envelope| pools.envelope(*envelope), &|local| pools.local(*local));
     // A timer or a choice without variants is identified by its value, unless a reduction may change that.
     let names_or_value = |text: &str| match names(&Value::of(text)) {

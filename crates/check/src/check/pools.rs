@@ -18,8 +18,8 @@ use std::sync::Arc;
 use std::sync::atomic::{self, AtomicU64};
 
 /// The values of a system, by number.
-pub(super) struct Pools<'a> {
-    pub(super) system: &'a dyn Behaviour,
+pub(super) struct Pools {
+    pub(super) system: Arc<dyn Behaviour>,
     pub(super) processes: Pool<dyn Content>,
     pub(super) envelopes: Pool<dyn Content>,
     pub(super) histories: Pool<dyn Content>,
@@ -30,8 +30,8 @@ pub(super) struct Pools<'a> {
     pub(super) ledger: Ledger,
 }
 
-impl<'a> Pools<'a> {
-    pub fn new(system: &'a dyn Behaviour) -> Self {
+impl Pools {
+    pub fn new(system: Arc<dyn Behaviour>) -> Self {
         let pools = Pools {
             system,
             processes: Pool::new(),
@@ -43,7 +43,7 @@ impl<'a> Pools<'a> {
             handler_calls: AtomicU64::new(0),
             ledger: Ledger::default(),
         };
-        let nothing = pools.seen.number_shared(system.nothing_seen());
+        let nothing = pools.seen.number_shared(pools.system.nothing_seen());
         debug_assert_eq!(nothing, NOTHING_SEEN);
         pools
     }
@@ -86,7 +86,7 @@ impl<'a> Pools<'a> {
     }
 }
 
-impl Source for Pools<'_> {
+impl Source for Pools {
     fn rules(&self) -> &Rules {
         self.system.rules()
     }
@@ -251,7 +251,7 @@ impl Source for Pools<'_> {
     }
 }
 
-impl Values for Pools<'_> {
+impl Values for Pools {
     fn process(&self, process: u32) -> crate::system::ProcessInWords {
         self.system.process_in_words(&self.processes.get(process))
     }
@@ -269,7 +269,7 @@ impl Values for Pools<'_> {
     }
 
     fn state(&self, state: &Numbers) -> String {
-        in_words(self.system, &self.lift_state(&self.sorted(state)))
+        in_words(&*self.system, &self.lift_state(&self.sorted(state)))
     }
 
     fn in_order(&self, state: &Numbers) -> Vec<u32> {
@@ -277,7 +277,7 @@ impl Values for Pools<'_> {
     }
 }
 
-impl Pools<'_> {
+impl Pools {
     /// Returns a state whose messages are in the order of their values, and not in that in which they were first seen.
     fn sorted(&self, state: &Numbers) -> Numbers {
         let mut state = state.clone();

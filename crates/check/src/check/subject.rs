@@ -17,12 +17,12 @@ pub struct Inside<'a>(pub(super) Box<dyn Source + 'a>);
 
 impl<A: Module, H: Data> Subject for System<A, H> {
     fn inside(&self) -> Inside<'_> {
-        Inside(Box::new(Pools::new(self)))
+        Inside(Box::new(Pools::new(self.erased())))
     }
 }
 
 impl Subject for AnySystem {
     fn inside(&self) -> Inside<'_> {
-        Inside(Box::new(Pools::new(&*self.system)))
+        Inside(Box::new(Pools::new(self.system.clone())))
     }
 }

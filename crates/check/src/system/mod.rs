@@ -120,7 +120,7 @@ pub(crate) use timing::Tick;
 pub(crate) use trace::trace;
 pub(crate) use words::{EnvelopeInWords, LocalInWords, ProcessInWords, Words};
 #[cfg(feature = "runtime")]
-pub(crate) use {aged::MESSAGES_MAX, any::Claimed, any::Scope, any::in_scope, any::shared};
+pub(crate) use {aged::MESSAGES_MAX, any::Claimed, any::Scope, any::in_scope, any::shared, any::typed_local};
 
 use crate::event::{Data, Module};
 use crate::step::MayPrecedeSave;
@@ -161,7 +161,7 @@ pub struct System<A: Module, H: Data = ()> {
     pub(crate) observer: Arc<dyn Fn(&mut H, &ObservationOf<A>) + Send + Sync>,
     properties: Vec<Property<A, H>>,
     cuts: Vec<(&'static str, Predicate<A, H>)>,
-    pub(crate) reduction: Reduction<A, H>,
+    pub(crate) reduction: Reduction,
 }
 
 impl<A: Module> System<A> {

@@ -1,8 +1,7 @@
 //! State reduction: symmetry among interchangeable processes, and normal forms.
 
 use super::System;
-use super::global::Global;
-use super::plain::State;
+use super::any::{self, Item, Untyped, Value};
 use super::process::{EnvelopeOf, Life, Process};
 use super::script::Script;
 use crate::event::{Data, Module};
@@ -15,30 +14,30 @@ use std::sync::Arc;
 const INTERCHANGEABLE_MAX: usize = 30;
 
 /// The rule by which states are taken for one another.
-pub(crate) enum Reduction<A: Module, H: Data> {
+#[derive(Clone)]
+pub(crate) enum Reduction {
     /// Each state stands for itself.
     None,
-    Symmetry(Symmetry<A, H>),
-    NormalForm(NormalForm<A, H>),
+    Symmetry(Symmetry),
+    NormalForm(NormalForm),
 }
 
 /// Interchangeable processes, and the functions that rename the parts of a state.
 ///
 /// The declaration brings these functions along, so that they are compiled only for systems that have it.
-pub(crate) struct Symmetry<A: Module, H: Data> {
+#[derive(Clone)]
+pub(crate) struct Symmetry {
     /// The groups, which are disjoint, with their members in order.
     pub groups: Vec<Vec<usize>>,
-    pub process: fn(&Process<A>, &Renaming) -> Process<A>,
-    pub message: fn(&EnvelopeOf<A>, &Renaming) -> EnvelopeOf<A>,
-    pub history: fn(&H, &Renaming) -> H,
-    /// Finds two members of a group that differ by their scripts.
-    pub different_scripts: fn(&System<A, H>, &[Vec<usize>]) -> Option<(usize, usize)>,
+    pub rename: fn(Item<Value>, &Renaming) -> Value,
+    rename_request: fn(&Value, &Renaming) -> Value,
 }
 
 /// A function that brings states into a normal form.
-pub(crate) struct NormalForm<A: Module, H: Data> {
+#[derive(Clone)]
+pub(crate) struct NormalForm {
     pub name: &'static str,
-    pub function: Arc<dyn Fn(State<A, H>) -> State<A, H> + Send + Sync>,
+    pub function: Arc<dyn Fn(Untyped) -> Untyped + Send + Sync>,
 }
 
 /// A mutable state, passed to the function given to [`System::normalise`].
@@ -89,10 +88,8 @@ impl<A: Module, H: Data> System<A, H> {
         if let Reduction::None = self.reduction {
             self.reduction = Reduction::Symmetry(Symmetry {
                 groups: Vec::new(),
-                process: Process::<A>::rename,
-                message: EnvelopeOf::<A>::rename,
-                history: H::rename,
-                different_scripts: Self::different_scripts,
+                rename: any::rename::<A, H>,
+                rename_request: any::rename_value::<A::Request>,
             });
         }
         let Reduction::Symmetry(symmetry) = &mut self.reduction else {
@@ -137,7 +134,7 @@ impl<A: Module, H: Data> System<A, H> {
             matches!(self.reduction, Reduction::None),
             "a system can have interchangeable processes or a single normal form, not both"
         );
-        let function = move |state: State<A, H>| normal_form(&function, state);
+        let function = move |state| any::normal_form(&function, state);
         self.reduction = Reduction::NormalForm(NormalForm { name, function: Arc::new(function) });
         self
     }
@@ -154,43 +151,23 @@ impl<A: Module, H: Data> System<A, H> {
         self.rules.dead = None;
         self
     }
+}
 
+impl Symmetry {
     /// Returns two interchangeable processes that differ by their scripts.
-    fn different_scripts(&self, groups: &[Vec<usize>]) -> Option<(usize, usize)>
-    where
-        A::Request: Rename,
-    {
-        let mut pairs = groups.iter().flat_map(|group| group.windows(2));
+    pub(super) fn different_scripts(&self, scripts: &[Script<Value, Value>]) -> Option<(usize, usize)> {
+        let mut pairs = self.groups.iter().flat_map(|group| group.windows(2));
         let are_different = |pair: &&[usize]| {
-            let swap = Renaming::swapping(self.actors.len(), Id::from(pair[0]), Id::from(pair[1]));
-            let is_renamed = |(id, script): (usize, &ScriptOf<A>)| {
-                let other = &self.scripts[usize::from(swap.id(Id::from(id)))];
-                script.is_renamed_to(other, |request| request.rename(&swap))
+            let swap = Renaming::swapping(scripts.len(), Id::from(pair[0]), Id::from(pair[1]));
+            let is_renamed = |(id, script): (usize, &Script<Value, Value>)| {
+                let other = &scripts[usize::from(swap.id(Id::from(id)))];
+                script.is_renamed_to(other, |request| (self.rename_request)(request, &swap))
             };
-            !self.scripts.iter().enumerate().all(is_renamed)
+            !scripts.iter().enumerate().all(is_renamed)
         };
         pairs.find(are_different).map(|pair| (pair[0], pair[1]))
     }
 }
-
-/// Returns the normal form of a state, whose parts `function` changes in place.
-fn normal_form<A: Module, H: Data>(function: impl Fn(&mut Parts<A, H>), state: State<A, H>) -> State<A, H> {
-    let mut parts: Parts<A, H> = Parts {
-        processes: state.processes.iter().map(|process| (**process).clone()).collect(),
-        messages: state.network.iter().map(|message| (**message).clone()).collect(),
-        history: (*state.history).clone(),
-    };
-    function(&mut parts);
-    Global {
-        processes: parts.processes.into_iter().map(Arc::new).collect(),
-        network: parts.messages.into_iter().map(Arc::new).collect(),
-        aged: state.aged,
-        history: Arc::new(parts.history),
-        spent: state.spent,
-    }
-}
-
-type ScriptOf<A> = Script<<A as Module>::Request, <A as Module>::Indication>;
 
 impl<R: Ord, I> Script<R, I> {
     /// Returns whether another script makes these requests with other names. Where a request waits for an answer,
@@ -211,7 +188,7 @@ impl<R: Ord, I> Script<R, I> {
     }
 }
 
-impl<A: Module, H: Data> Reduction<A, H> {
+impl Reduction {
     /// Returns the reduction in words.
     pub(super) fn describe(&self) -> Vec<String> {
         match self {
@@ -224,20 +201,6 @@ impl<A: Module, H: Data> Reduction<A, H> {
 
 fn describe_groups(groups: &[Vec<usize>]) -> Vec<String> {
     groups.iter().map(|group| format!("processes {group:?} are interchangeable")).collect()
-}
-
-impl<A: Module, H: Data> Clone for Reduction<A, H> {
-    fn clone(&self) -> Self {
-        match self {
-            Reduction::None => Reduction::None,
-            Reduction::Symmetry(symmetry) => {
-                Reduction::Symmetry(Symmetry { groups: symmetry.groups.clone(), ..*symmetry })
-            }
-            Reduction::NormalForm(form) => {
-                Reduction::NormalForm(NormalForm { name: form.name, function: form.function.clone() })
-            }
-        }
-    }
 }
 
 impl<S: Rename> Rename for Life<S> {

@@ -100,7 +100,7 @@ impl<'a> Dead<'a> {
     }
 }
 
-impl Drops for Pools<'_> {
+impl Drops for Pools {
     fn is_dead(&self, process: u32, message: u32) -> bool {
         let declared = self.rules().dead.as_ref().expect("only a system with dead messages is asked about them");
         let (mut process, envelope) = (self.processes.get(process), self.envelopes.get(message));
@@ -131,7 +131,7 @@ impl Drops for Pools<'_> {
     }
 }
 
-impl Pools<'_> {
+impl Pools {
     /// Evaluates a condition. Refuses the system if the condition could have seen that messages were dropped.
     pub(in crate::check) fn unaffected<T>(&self, condition: usize, evaluate: impl FnOnce() -> T) -> T {
         let Some(DeadMessages { is_hidden: false, .. }) = self.rules().dead else { return evaluate() };

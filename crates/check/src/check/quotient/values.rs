@@ -6,7 +6,7 @@ use crate::check::source::{Item, Normalises, Numbers, Renames, Values};
 use crate::rename::Renaming;
 use crate::system::{Global, Reduced};
 
-impl Renames for Pools<'_> {
+impl Renames for Pools {
     fn groups(&self) -> &[Vec<usize>] {
         match self.system.reduction() {
             Reduced::Symmetry(groups) => groups,
@@ -29,7 +29,7 @@ impl Renames for Pools<'_> {
     }
 }
 
-impl Normalises for Pools<'_> {
+impl Normalises for Pools {
     fn name(&self) -> &'static str {
         match self.system.reduction() {
             Reduced::NormalForm(name) => name,

@@ -88,7 +88,7 @@ use crate::event::{Data, Module};
 use crate::random::Random;
 use crate::system::{
     Action, Behaviour, Life, Local, NO_PANIC, Plain, Rules, Scope, Script, Step, System, Timing, caught, in_scope,
-    last_panic, shared,
+    last_panic, shared, typed_local,
 };
 use judge::Judge;
 use mirror::Mirror;
@@ -118,6 +118,8 @@ pub struct Simulation<A: Module, H: Data = ()> {
     judging: Judging,
     /// The durations of the protocol's timers, once they are known.
     timeouts: OnceLock<Vec<Duration>>,
+    /// `system` as stepwise runs need it.
+    erased: OnceLock<Arc<dyn Behaviour>>,
     /// The system that `system` is the type-erased copy of. It has the same stepwise runs, and makes them faster.
     original: Option<Arc<dyn Behaviour>>,
     /// The scope in which the system's code must run.
@@ -170,6 +172,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
             requests: None,
             judging: Judging::EveryStep,
             timeouts: OnceLock::new(),
+            erased: OnceLock::new(),
             original: None,
             scope: None,
         })
@@ -217,7 +220,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
         let script = |id: usize| Script::at_any_time((0..RUN_EVENTS).map_while(|number| requests(id.into(), number)));
         let ids = 0..self.system.process_count();
         let system = ids.fold(self.system, |system, id| system.replace_script(id, script(id)));
-        Simulation { system, original: None, ..self }
+        Simulation { system, erased: OnceLock::new(), original: None, ..self }
     }
 
     /// Sets how often the properties are checked.
@@ -262,7 +265,11 @@ impl<A: Module, H: Data> Simulation<A, H> {
     }
 
     fn behaviour(&self) -> &dyn Behaviour {
-        self.original.as_deref().unwrap_or(&self.system)
+        self.original.as_deref().unwrap_or_else(|| self.erased())
+    }
+
+    fn erased(&self) -> &dyn Behaviour {
+        &**self.erased.get_or_init(|| self.system.erased())
     }
 
     fn runner(&self) -> Runner<'_> {
@@ -303,10 +310,10 @@ impl<A: Module, H: Data> Simulation<A, H> {
 
     fn record_stepwise(&self, random: Random, seed: u64, events: u64) -> Record<A, H> {
         let system = self.system.clone();
-        let mut runner = Runner::new(&self.system, self.judging, self.conditions.as_ref());
+        let mut runner = Runner::new(self.erased(), self.judging, self.conditions.as_ref());
         runner.steps = Some(Vec::new());
         let run = runner.run(seed, random, events, &[]);
-        let steps: Vec<Action<A>> = runner.steps.iter().flatten().map(|step| step.map(&shared, &shared)).collect();
+        let steps: Vec<Action<A>> = runner.steps.iter().flatten().map(|step| step.map(&shared, &typed_local)).collect();
         let mut state = system.rules.initial(&mut Plain(&system));
         steps.iter().for_each(|step| system.rules.perform(&mut Plain(&system), &mut state, step));
         let of_handler = state.processes.iter().find_map(|process| match &process.life {

@@ -1,4 +1,4 @@
-//! A system's behavior on its concrete types: the only part of a search that is monomorphized for each actor type.
+//! The interface between a system and the code that explores it.
 
 #[cfg(feature = "runtime")]
 use super::actor::AnyActor;
@@ -6,18 +6,16 @@ use super::value::{Content, Value, known, shared};
 use crate::event::{Data, Module};
 use crate::rename::Renaming;
 use crate::system::Mark;
+#[cfg(any(doc, feature = "runtime"))]
+use crate::system::System;
 use crate::system::fault::Spent;
 use crate::system::global::{Global, Standing};
-use crate::system::local::{self, Cause, Local, LocalOf, Outcome, Sort};
-use crate::system::observe::ObservationOf;
-use crate::system::plain::{self, State};
-use crate::system::process::{EnvelopeOf, Process};
-use crate::system::property::{Kind, Messages, Predicate, Processes, Reads, Test, View};
-use crate::system::reduction::Reduction;
+use crate::system::local::{Cause, Local, Outcome, Sort};
+use crate::system::plain::State;
+use crate::system::property::{Kind, Messages, Processes, Reads, View};
 use crate::system::rules::Rules;
 use crate::system::timing::Tick;
-use crate::system::words::{self, EnvelopeInWords, LocalInWords, ProcessInWords};
-use crate::system::{Property, System};
+use crate::system::words::{EnvelopeInWords, LocalInWords, ProcessInWords};
 use stateright::actor::Id;
 use std::sync::Arc;
 
@@ -130,8 +128,14 @@ pub(crate) struct Chosen<'a> {
 }
 
 impl<'a> Chosen<'a> {
-    fn known<T: 'static>(self) -> Vec<&'a T> {
-        self.places.iter().map(|place| known(&*self.values[*place as usize])).collect()
+    pub(super) fn known<T: 'static>(self) -> Vec<&'a T> {
+        // No iterators: this runs for each evaluation of a property, often without optimization.
+        let (mut all, mut places) = (Vec::with_capacity(self.places.len()), self.places);
+        while let [place, rest @ ..] = places {
+            all.push(known(&*self.values[*place as usize]));
+            places = rest;
+        }
+        all
     }
 }
 
@@ -144,19 +148,6 @@ pub(crate) fn typed<A: Module, H: Data>(state: &Untyped) -> State<A, H> {
         history: shared(&state.history),
         spent: state.spent,
     }
-}
-
-/// Returns a state without its types.
-pub(crate) fn untyped<A: Module, H: Data>(state: State<A, H>) -> Untyped {
-    let mut processes: Vec<Value> = Vec::new();
-    for process in state.processes {
-        processes.push(process);
-    }
-    let mut network: Vec<Value> = Vec::new();
-    for envelope in state.network {
-        network.push(envelope);
-    }
-    Global { processes, network, aged: state.aged, history: state.history, spent: state.spent }
 }
 
 /// Calls `look` with all parts of a state.
@@ -180,187 +171,5 @@ impl Seen<'_> {
             history: known(self.history),
             spent: self.spent,
         })
-    }
-}
-
-impl<A: Module, H: Data> System<A, H> {
-    /// Returns the condition with this number, as [`Behaviour::holds`] counts them.
-    fn condition(&self, place: usize) -> &Predicate<A, H> {
-        if let Some(property) = self.properties().get(place) {
-            return &property.predicate;
-        }
-        let place = place - self.properties().len();
-        if let Some((_, cut)) = self.cuts().get(place) {
-            return cut;
-        }
-        let mut premises = self.properties().iter().filter_map(|property| property.premise.as_ref());
-        premises.nth(place - self.cuts().len()).expect("a system is asked about its own conditions")
-    }
-}
-
-impl<A: Module, H: Data> Behaviour for System<A, H> {
-    fn rules(&self) -> &Rules {
-        &self.rules
-    }
-
-    fn assumptions(&self) -> Vec<String> {
-        System::assumptions(self)
-    }
-
-    fn without_reduction(&self) -> Arc<dyn Behaviour> {
-        Arc::new(System::without_reduction(self.clone()))
-    }
-
-    #[cfg(feature = "runtime")]
-    fn of_any_actors(&self) -> System<AnyActor, Value> {
-        super::actor::of_any_actors(self)
-    }
-
-    fn unborn(&self) -> Value {
-        Arc::new(Process::<A>::unborn(None))
-    }
-
-    fn first_history(&self) -> Value {
-        self.first_history.clone()
-    }
-
-    fn standing(&self, process: &Value) -> Standing {
-        plain::standing(known::<Process<A>>(&**process))
-    }
-
-    fn ends(&self, envelope: &Value) -> (Id, Id) {
-        let envelope: &EnvelopeOf<A> = known(&**envelope);
-        (envelope.from, envelope.to)
-    }
-
-    fn offers(&self, id: usize, process: &Value) -> Vec<(Value, Sort)> {
-        let mut offers: Vec<(Value, Sort)> = Vec::new();
-        for (local, sort) in System::offers(self, id, known(&**process)) {
-            offers.push((Arc::new(local), sort));
-        }
-        offers
-    }
-
-    fn react(&self, id: usize, process: &Value, cause: Cause<&Value, &Value>) -> Vec<Outcome<Value, Value, Value>> {
-        let cause = match cause {
-            Cause::Start => Cause::Start,
-            Cause::Message(envelope) => Cause::Message(known::<EnvelopeOf<A>>(&**envelope)),
-            Cause::Local(local) => Cause::Local(known::<LocalOf<A>>(&**local)),
-            Cause::Crash(kind) => Cause::Crash(kind),
-            Cause::Corrupt => Cause::Corrupt,
-        };
-        let mut outcomes = Vec::new();
-        for outcome in System::react(self, id, known(&**process), cause) {
-            let mut sent: Vec<Value> = Vec::new();
-            for envelope in outcome.sent {
-                sent.push(Arc::new(envelope));
-            }
-            let (process, seen): (Value, Value) = (Arc::new(outcome.process), Arc::new(outcome.seen));
-            outcomes.push(Outcome { process, sent, seen, death: outcome.death, ignored: outcome.ignored });
-        }
-        outcomes
-    }
-
-    fn tick(&self, process: &Value, tick: Tick) -> Value {
-        Arc::new(local::tick(known::<Process<A>>(&**process), tick))
-    }
-
-    fn nothing_seen(&self) -> Value {
-        Arc::new(Vec::<ObservationOf<A>>::new())
-    }
-
-    fn observe(&self, history: &Value, seen: &Value) -> Option<Value> {
-        let seen: &Vec<ObservationOf<A>> = known(&**seen);
-        Some(plain::observe(self, &shared(history), seen).ok()?)
-    }
-
-    fn lies(&self, liar: usize, history: &Value) -> Vec<Value> {
-        let mut lies: Vec<Value> = Vec::new();
-        for lie in System::lies(self, liar, known(&**history)) {
-            lies.push(Arc::new(lie));
-        }
-        lies
-    }
-
-    fn claims(&self) -> Vec<Claimed> {
-        let claimed = |property: &Property<A, H>| Claimed {
-            name: property.name,
-            kind: property.kind,
-            reads: property.predicate.reads(),
-            premise: property.premise.as_ref().map(Predicate::reads),
-        };
-        self.properties().iter().map(claimed).collect()
-    }
-
-    fn cuts(&self) -> Vec<Reads> {
-        System::cuts(self).iter().map(|(_, cut)| cut.reads()).collect()
-    }
-
-    fn holds(&self, condition: usize, state: Seen<'_>) -> bool {
-        match &self.condition(condition).test {
-            Test::History(test) => test(known(state.history)),
-            Test::Processes(test) => test(Processes(&state.processes.known())),
-            Test::Messages(test) => test(Messages(&state.messages.known())),
-            Test::Everything(test) => state.view(&**test),
-        }
-    }
-
-    fn reduction(&self) -> Reduced<'_> {
-        match &self.reduction {
-            Reduction::None => Reduced::None,
-            Reduction::Symmetry(symmetry) => Reduced::Symmetry(&symmetry.groups),
-            Reduction::NormalForm(form) => Reduced::NormalForm(form.name),
-        }
-    }
-
-    fn rename(&self, item: Item<Value>, to: &Renaming) -> Value {
-        let Reduction::Symmetry(symmetry) = &self.reduction else {
-            unreachable!("only a system with interchangeable processes is asked about them");
-        };
-        match item {
-            Item::Process(process) => Arc::new((symmetry.process)(known(&*process), to)),
-            Item::Message(message) => Arc::new((symmetry.message)(known(&*message), to)),
-            Item::History(history) => Arc::new((symmetry.history)(known(&*history), to)),
-        }
-    }
-
-    fn different_scripts(&self) -> Option<(usize, usize)> {
-        match &self.reduction {
-            Reduction::Symmetry(symmetry) => (symmetry.different_scripts)(self, &symmetry.groups),
-            _ => None,
-        }
-    }
-
-    fn normalise(&self, state: Untyped) -> Untyped {
-        let Reduction::NormalForm(form) = &self.reduction else {
-            unreachable!("only a system with a normal form is asked for it");
-        };
-        let normal = (form.function)(typed::<A, H>(&state));
-        untyped::<A, H>(normal)
-    }
-
-    fn process_in_words(&self, process: &Value) -> ProcessInWords {
-        words::process(known::<Process<A>>(&**process))
-    }
-
-    fn envelope_in_words(&self, envelope: &Value) -> EnvelopeInWords {
-        words::envelope(known::<EnvelopeOf<A>>(&**envelope))
-    }
-
-    fn local_in_words(&self, local: &Value) -> LocalInWords {
-        words::local(known::<LocalOf<A>>(&**local))
-    }
-
-    fn seen_in_words(&self, seen: &Value) -> Vec<Mark> {
-        words::seen(known::<Vec<ObservationOf<A>>>(&**seen))
-    }
-
-    fn local_kind(&self, local: &Value) -> Local<(), (), ()> {
-        match known::<LocalOf<A>>(&**local) {
-            Local::Request(_) => Local::Request(()),
-            Local::Timeout(_) => Local::Timeout(()),
-            Local::Random(key, _) => Local::Random(key.clone(), ()),
-            Local::Recover => Local::Recover,
-        }
     }
 }

@@ -3,21 +3,23 @@
 //! Code that is generic over a [`System`] is monomorphized for each actor and history type, and little code needs that.
 //! A search computes each local step once and then works on interned IDs. The Explorer, stateright's checkers and
 //! conformance checks spend their time elsewhere. They all take a system as [`AnySystem`], whose processes, messages
-//! and histories are values behind pointers. Only the reaction of one process, [`Behaviour`], is compiled for each
-//! type.
+//! and histories are values behind pointers. Only the user's own code is compiled for each type: handlers, the observer
+//! and properties.
 
-#[cfg(feature = "runtime")]
 mod actor;
 mod behaviour;
 mod cells;
 mod checkers;
 mod digested;
+mod erase;
+mod erased;
 mod itf;
 mod model;
 mod parameters;
 mod recent;
 mod retrace;
 mod scoped;
+mod twin;
 mod value;
 
 #[cfg(feature = "runtime")]
@@ -32,9 +34,10 @@ pub type AnyData = value::Value;
 
 pub(crate) use behaviour::{Behaviour, Chosen, Item, Reduced, Seen, Untyped};
 pub(crate) use cells::in_words;
-pub(crate) use value::{Content, known};
+pub(crate) use erase::{normal_form, rename, rename_value};
+pub(crate) use value::{Content, Value, known};
 #[cfg(feature = "runtime")]
-pub(crate) use {behaviour::Claimed, scoped::Scope, scoped::in_scope, value::shared};
+pub(crate) use {behaviour::Claimed, scoped::Scope, scoped::in_scope, twin::typed_local, value::shared};
 
 #[cfg(doc)]
 use super::System;

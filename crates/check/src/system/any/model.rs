@@ -4,7 +4,8 @@ use super::behaviour::{Behaviour, Claimed, Untyped, seen, typed};
 use super::cells::{AnyCells, Lately, in_words};
 use super::digested::{Digested, Kept, values};
 use super::parameters::Resizable;
-use super::value::{Value, shared};
+use super::twin::{erased_envelope, erased_local, typed_local};
+use super::value::shared;
 use crate::event::{Data, Module};
 use crate::system::fault::Death;
 use crate::system::global::{Standing, Step};
@@ -50,7 +51,7 @@ pub struct AnySystem {
 
 impl<A: Module, H: Data> From<System<A, H>> for AnySystem {
     fn from(system: System<A, H>) -> Self {
-        AnySystem::new(Arc::new(system))
+        AnySystem::new(system.erased())
     }
 }
 
@@ -225,8 +226,9 @@ pub struct AnyStep(Step<Digested, Digested>);
 impl AnyStep {
     /// Erases the type of a step.
     pub fn of<A: Module>(step: &Action<A>) -> Self {
-        let digested = |value: Value| Digested::from(value);
-        AnyStep(step.map(&|envelope| digested(envelope.clone()), &|local| digested(local.clone())))
+        AnyStep(step.map(&|envelope| erased_envelope::<A>((**envelope).clone()).into(), &|local| {
+            erased_local((**local).clone()).into()
+        }))
     }
 
     /// Converts the step to its typed form.
@@ -235,7 +237,7 @@ impl AnyStep {
     ///
     /// Panics if `A` is not the system's actor type.
     pub fn typed<A: Module>(&self) -> Action<A> {
-        self.0.map(&|envelope| shared(&envelope.value), &|local| shared(&local.value))
+        self.0.map(&|envelope| shared(&envelope.value), &|local| typed_local(&local.value))
     }
 }
 
