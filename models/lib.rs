@@ -1,31 +1,31 @@
 //! Models of the algorithms in [`synod`]. Each *system* states the faults that may occur, the properties that must hold
 //! and the expected number of states.
 //!
+//! Each family is a package, which this one re-exports.
+//!
 //! [`algorithms`] returns the registry of all algorithms. `synod_mutants::algorithms` returns the same registry with
 //! each algorithm's mutants added.
 
-#[macro_use]
-extern crate synod_testkit;
-
-pub mod batch;
-pub mod broadcast;
-pub mod commit;
-pub mod consensus;
-pub mod crdt;
-pub mod detector;
-pub mod election;
-pub mod generals;
-pub mod link;
-pub mod mutex;
-pub mod register;
-pub mod replication;
-pub mod service;
-pub mod shared_memory;
-pub mod snapshot;
-pub mod time;
 mod topics;
-pub mod transaction;
 
+pub use synod_models_batch as batch;
+pub use synod_models_broadcast as broadcast;
+pub use synod_models_broadcast::broadcasts;
+pub use synod_models_commit as commit;
+pub use synod_models_consensus as consensus;
+pub use synod_models_crdt as crdt;
+pub use synod_models_detector as detector;
+pub use synod_models_election as election;
+pub use synod_models_generals as generals;
+pub use synod_models_link as link;
+pub use synod_models_mutex as mutex;
+pub use synod_models_register as register;
+pub use synod_models_replication as replication;
+pub use synod_models_service as service;
+pub use synod_models_shared_memory as shared_memory;
+pub use synod_models_snapshot as snapshot;
+pub use synod_models_time as time;
+pub use synod_models_transaction as transaction;
 pub use synod_testkit::*;
 pub use topics::{TOPICS, topic};
 

@@ -1,8 +1,6 @@
 //! The systems of [`synod::broadcast::agreed`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use synod::broadcast::agreed::{Agreed, Indication, Order};
@@ -12,6 +10,8 @@ use synod::event::{Data, Module};
 use synod::stack::Linked;
 use synod::stateright::actor::{Actor, Id};
 use synod::system::{Faults, Limit, Network, Observation, Script, System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -26,6 +26,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("total order broadcast over Raft", &["total-order", "total-order-broadcast", "atomic-broadcast", "tob"])
 }
 
 systems! {

@@ -1,8 +1,6 @@
 //! The systems of [`synod::broadcast::fifo`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, causal, delivery, happens, runs};
-use crate::Algorithm;
-use crate::conformance::{Conformance, Suite};
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::fifo::{Fifo, Numbered};
@@ -11,6 +9,8 @@ use synod::event::{Data, Module};
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, Stack, linked};
 use synod::system::{Limit, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for FIFO broadcast.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("FIFO broadcast", &["fifo-broadcast"])
 }
 
 /// The states of `in_order`: p0 has not broadcast; has broadcast once, and p1 has received it or not; or twice, and p1

@@ -3,14 +3,14 @@
 use super::{
     Broadcasting, Deliveries, Payload, agreement, broadcasting, delivery, happens, ordered_system, runs, validity,
 };
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::broadcast::Message;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::full_history::FullHistory;
 use synod::stack::Stack;
 use synod::system::{Limit, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for causal broadcast by full history.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("causal broadcast by full history", &["no-waiting-causal-broadcast"])
 }
 
 systems! {

@@ -1,13 +1,13 @@
 //! The systems of [`synod::broadcast::gossip`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
-use crate::Algorithm;
-use crate::conformance::{Conformance, Suite};
 use std::collections::BTreeSet;
 use synod::broadcast::gossip::Gossip;
 use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Faults, Network, Processes, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for gossip (epidemic) broadcast.
 pub fn algorithm() -> Algorithm {
@@ -20,6 +20,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("gossip (epidemic) broadcast", &["epidemic", "probabilistic-broadcast"])
 }
 
 /// The states of `three`. Before the broadcast, and while its sender chooses whom to tell: 2. Then for either of the

@@ -1,8 +1,6 @@
 //! The systems of [`synod::broadcast::rounds`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, fifo_order, happens, in_total_order, runs};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use std::ops::Range;
 use std::time::Duration;
 use synod::broadcast::eager::Eager;
@@ -16,6 +14,8 @@ use synod::quorum::Majority;
 use synod::received::Received;
 use synod::stack::{Both, Either, Forgetting, Instance, Linked, Many, Stack};
 use synod::system::{Faults, Network, System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -30,6 +30,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("consensus-based total order broadcast", &["consensus-broadcast"])
 }
 
 systems! {

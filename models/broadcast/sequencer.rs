@@ -1,8 +1,6 @@
 //! The systems of [`synod::broadcast::sequencer`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::broadcast::sequencer::{Message, Sequencer};
 use synod::event::Data;
 use synod::link::ordered::OrderedLinks;
@@ -10,6 +8,8 @@ use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("total order broadcast with a fixed sequencer", &["fixed-sequencer"])
 }
 
 systems! {
@@ -57,17 +58,7 @@ systems! {
 
 /// Returns the suite that checks conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    suite_of(group)
-}
-
-/// Returns the conformance suite for a broadcast in which process 0 determines the order. `group` creates a given
-/// number of processes.
-pub fn suite_of<A: Broadcasting>(group: fn(usize) -> Vec<A>) -> Suite {
-    let asked = |processes, scripts| {
-        let system = delivery::asking(group(processes), Network::fifo(), scripts);
-        delivery::ordered("MCDeliveryTotal", system.crash_stop(Faults::at_most(1).among(1..processes)))
-    };
-    Suite::in_full_view(asked(3, &[&[1, 3], &[2], &[]]).taking(626), asked(4, &[&[1, 3], &[2], &[], &[4]]))
+    delivery::sequenced(group)
 }
 
 /// Creates one process of a group of `processes`. It requires FIFO links.

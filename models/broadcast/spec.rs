@@ -2,12 +2,12 @@
 //! crashed ones.
 
 use super::{Broadcasting, Payload};
-use crate::conformance::value::*;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::broadcast::{Broadcast, Deliver, Message};
 use synod::event::Module;
 use synod::system::{Envelope, Limit, Network, Observation, ObservationOf, Process, Script, System, View};
+use synod_testkit::conformance::value::*;
 use tla_eval::Value;
 
 /// The history of requests and deliveries that the specifications refer to.

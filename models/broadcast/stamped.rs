@@ -1,14 +1,14 @@
 //! The systems of [`synod::broadcast::stamped`].
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, delivery, happens, runs};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::broadcast::stamped::{Message, Stamped, State};
 use synod::event::Data;
 use synod::link::ordered::OrderedLinks;
 use synod::link::perfect::PerfectLinks;
 use synod::stack::{Linked, linked};
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 pub use super::delivery::in_total_order as conformance;
 
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("total order broadcast with Lamport timestamps", &["lamport-broadcast"])
 }
 
 systems! {

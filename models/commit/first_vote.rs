@@ -4,8 +4,6 @@ use super::runs::{
     ANY, YES, eventually_terminating, faultless, independent, repeating, terminating, two_transactions, voting,
 };
 use super::{Outcomes, spec};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::broadcast::sequencer::Sequencer;
 use synod::commit::Vote;
@@ -13,6 +11,8 @@ use synod::commit::first_vote::{FirstVote, Message};
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for atomic commit by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("atomic commit over total order broadcast", &["total-order-commit"])
 }
 
 systems! {

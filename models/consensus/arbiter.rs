@@ -2,11 +2,11 @@
 
 use super::runs::{deciding, terminating, three_proposals, two_proposals};
 use super::{Decisions, Value, spec, system, terminating_fairly};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::consensus::Propose;
 use synod::consensus::arbiter::Arbiter;
 use synod::system::{Faults, Network, Script, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for centralized consensus.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("centralized consensus", &["centralized-consensus"])
 }
 
 /// The states of `pair`. Nothing is decided, and process 1 has proposed or not: 2. Its proposal has won; the arbiter

@@ -2,9 +2,6 @@
 
 use super::runs::{deciding, terminating, three_proposals, two_proposals};
 use super::{Decisions, Value, spec, system, terminating_fairly};
-use crate::Algorithm;
-use crate::broadcast::Broadcasting;
-use crate::conformance::Suite;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::sequencer::Sequencer;
 use synod::broadcast::stamped::Stamped;
@@ -12,6 +9,9 @@ use synod::consensus::Propose;
 use synod::consensus::first_delivered::FirstDelivered;
 use synod::stack::Stack;
 use synod::system::{Faults, Network, Script, System};
+use synod_models_common::broadcast::Broadcasting;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for consensus from total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("consensus from total order broadcast", &["total-order-consensus"])
 }
 
 systems! {

@@ -4,13 +4,13 @@ use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs::{briefly, logged, lossy, putting, restarting, unordered, whole};
 use super::spec::{LOSSY, held};
 use super::{Copies, lossless, single_valued};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::live::over_fair_links;
 use synod::crdt::last_writer::LastWriter;
 use synod::crdt::merged::Merged;
 use synod::event::Module;
 use synod::system::{Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the last-writer-wins (LWW) map.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("last-writer-wins (LWW) map", &["lww", "lww-map", "last-writer-wins"])
 }
 
 /// The states of `pair`. The keys differ, so the replicas do not depend on the order: each edit is not made, in flight,

@@ -4,9 +4,6 @@ use super::replicas::{eventually_identical, identical, is_saved, mirrored};
 use super::runs::{lossy, putting, recovering, restarting};
 use super::spec::{LOSSLESS, LOSSY, held};
 use super::{Copies, lossless, map, single_valued};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::live::over_fair_links;
 use std::time::Duration;
 use synod::crdt::last_writer::{LastWriter, Write};
 use synod::crdt::merged::{Merged, MerkleExchange, Probing};
@@ -16,6 +13,9 @@ use synod::shared_map::SharedMap;
 use synod::system::{Limit, Network, System, Timing};
 use synod::time::lamport::Timestamp;
 use synod::time::vector::VectorClock;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for state-based CRDT replication.
 pub fn algorithm() -> Algorithm {
@@ -28,6 +28,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("state-based CRDT replication", &["state-based", "cvrdt", "anti-entropy"])
 }
 
 systems! {

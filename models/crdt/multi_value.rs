@@ -4,13 +4,13 @@ use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs::{briefly, causal, logged, lossy, putting, restarting, unordered, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, lossless, map};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::live::over_fair_links;
 use synod::crdt::merged::Merged;
 use synod::crdt::multi_value::MultiValue;
 use synod::event::Module;
 use synod::system::System;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the multi-value register (MVR) map.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("multi-value register (MVR) map", &["mvr", "mv-register"])
 }
 
 systems! {

@@ -2,7 +2,6 @@
 
 use super::replicas::OnLog;
 use super::{Copies, Edits};
-use crate::live::over_fair_links;
 use std::time::Duration;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::{Causal, Clocked};
@@ -12,6 +11,7 @@ use synod::crdt::{Crdt, Mergeable, OnBroadcast, Put, Replica, Splice};
 use synod::event::Module;
 use synod::stack::Stack;
 use synod::system::{Limit, Network, System};
+use synod_testkit::live::over_fair_links;
 
 /// Returns `n` replicas of `first` over unordered best-effort broadcast. No process may crash.
 pub fn unordered<T: Crdt>(n: usize, first: T) -> Vec<Stack<Replica<T, OnBroadcast>, BestEffort<T::Update>>> {

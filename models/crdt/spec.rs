@@ -1,11 +1,11 @@
 //! Conformance of CRDTs to the problem specification `tla/crdt/Convergence.tla`.
 
 use super::{Copies, Editor};
-use crate::conformance::Conformance;
-use crate::conformance::value::*;
 use synod::event::{Module, processes};
 use synod::system::System;
 use synod::time::vector::VectorClock;
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use tla_eval::Value;
 
 /// The TLC configuration in which no edit is lost.

@@ -4,14 +4,14 @@ use super::replicas::{eventually_identical, identical, log_based, state_based};
 use super::runs::{briefly, causal, logged, lossy, restarting, splicing, typing, whole};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::live::over_fair_links;
 use synod::crdt::merged::Merged;
 use synod::crdt::text::Text;
 use synod::crdt::{Crdt, Dot, Splice};
 use synod::event::Module;
 use synod::system::System;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for the text (sequence) CRDT.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("text (sequence) CRDT", &["text-crdt", "sequence-crdt"])
 }
 
 systems! {

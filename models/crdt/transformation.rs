@@ -4,13 +4,13 @@ use super::replicas::mirrored;
 use super::runs::{splicing, typing};
 use super::spec::{LOSSLESS, held};
 use super::{Copies, Edits, list};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::broadcast::sequencer::Sequencer;
 use synod::crdt::transformation::{Transformed, Update};
 use synod::crdt::{OnBroadcast, Replica, Splice};
 use synod::stack::Stack;
 use synod::system::{Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for operational transformation (OT).
 pub fn algorithm() -> Algorithm {
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("operational transformation (OT)", &["ot", "operational-transformation"])
 }
 
 systems! {

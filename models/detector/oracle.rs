@@ -1,12 +1,12 @@
 //! The systems of [`synod::detector::oracle`].
 
 use super::{Suspicions, accurate, accurate_in_the_end, spec, system, tracked};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::conformance::value::number;
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::stateright::actor::Id;
 use synod::system::{System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::conformance::value::number;
 
 /// Returns the registry entry for the failure detector oracle.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("failure detector oracle", &[])
 }
 
 systems! {

@@ -1,10 +1,10 @@
 //! The systems of [`synod::detector::ping`].
 
 use super::{DELAY, Suspicions, accurate, spec, system, tracked};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::detector::ping::Ping;
 use synod::system::{System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the perfect failure detector.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +17,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("perfect failure detector", &["perfect-failure-detector", "heartbeat"])
 }
 
 systems! {

@@ -1,9 +1,9 @@
 //! Conformance of failure detectors to the problem specification `tla/detector/Detector.tla`.
 
 use super::{Detecting, Suspicions};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use synod::system::System;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
 
 /// Returns a conformance suite that explores the system `two` exhaustively and samples the system `three`. Every

@@ -1,9 +1,6 @@
 //! The systems of [`synod::election::monarch`].
 
 use super::{Reigns, in_ticks, one_at_a_time, orderly, spec, succeeded, system, tracked};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::detector::{DELAY, Detecting};
 use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::detector::ping::Ping;
@@ -13,6 +10,9 @@ use synod::quorum::ProcessSet;
 use synod::stack::Stack;
 use synod::stateright::actor::Id;
 use synod::system::System;
+use synod_models_common::detector::{DELAY, Detecting};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for monarchical leader election.
 pub fn algorithm() -> Algorithm {
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("monarchical leader election", &["monarchical", "omega"])
 }
 
 systems! {

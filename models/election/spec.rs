@@ -1,9 +1,9 @@
 //! Conformance of leader election to the problem specification `tla/election/Election.tla`.
 
 use super::{Electing, Reigns};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Value};
 use synod::system::System;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Value};
 
 /// Returns a check that `system` conforms to the specification, with the constants of the TLC configuration `config`.
 pub fn conformance<A: Electing>(config: &'static str, system: System<A, Reigns>) -> Conformance {

@@ -1,13 +1,13 @@
 //! The systems of [`synod::generals::oral_messages`].
 
 use super::{Campaign, DELAY, ROUND, eventually_terminating, held, system};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use std::time::Duration;
 use synod::event::others;
 use synod::generals::commander;
 use synod::generals::oral_messages::{OralMessages, Report};
 use synod::system::{Faults, Script, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for Byzantine generals with oral messages (OM).
 pub fn algorithm() -> Algorithm {
@@ -20,6 +20,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("Byzantine generals with oral messages (OM)", &["om", "byzantine-generals"])
 }
 
 systems! {

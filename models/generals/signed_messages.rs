@@ -1,14 +1,14 @@
 //! The systems of [`synod::generals::signed_messages`].
 
 use super::{Campaign, ROUND, eventually_terminating, held, system};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::event::{others, processes};
 use synod::generals::commander;
 use synod::generals::signed_messages::{Chain, SignedMessages};
 use synod::signature::{Ideal, Signatures};
 use synod::system::{Faults, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for Byzantine generals with signed messages (SM).
 pub fn algorithm() -> Algorithm {
@@ -21,6 +21,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("Byzantine generals with signed messages (SM)", &["sm"])
 }
 
 systems! {

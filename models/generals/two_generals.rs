@@ -1,10 +1,10 @@
 //! The systems of [`synod::generals::two_generals`].
 
-use crate::Algorithm;
-use crate::broadcast::{Deliveries, Payload, broadcasting, delivery, system, validity};
-use crate::conformance::Suite;
 use synod::generals::two_generals::General;
 use synod::system::{Network, System};
+use synod_models_common::broadcast::{Deliveries, Payload, broadcasting, delivery, system, validity};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the two generals problem.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +17,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("two generals problem", &["coordinated-attack"])
 }
 
 const TOGETHER: &str = "all generals attack, or none";

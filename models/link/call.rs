@@ -1,12 +1,12 @@
 //! The systems of [`synod::link::call`].
 
-use crate::Algorithm;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Instance, Suite};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::link::call::{Answer, Call, Calls, Saved};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Observation, ObservationOf, Script, System, View, everything, history};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Instance, Suite};
 
 /// Returns the registry entry for remote procedure calls (RPC).
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("remote procedure call (RPC)", &["rpc", "remote-procedure-call"])
 }
 
 /// The states of two calls, each of which is not made, made, applied, or answered. Where the called process crashes
@@ -207,7 +208,7 @@ fn answered_eventually(system: System<Process, Seen>) -> System<Process, Seen> {
 }
 
 fn falls_silent(system: System<Process, Seen>) -> System<Process, Seen> {
-    super::silence_eventually(answered_eventually(crate::live::over_fair_links(system)))
+    super::silence_eventually(answered_eventually(synod_testkit::live::over_fair_links(system)))
 }
 
 fn ended(system: System<Process, Seen>) -> System<Process, Seen> {

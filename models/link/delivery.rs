@@ -3,8 +3,8 @@
 //! ```
 //! use synod::link::perfect::PerfectLinks;
 //! use synod::system::Network;
-//! use synod_models::conformance::Report;
-//! use synod_models::link::{delivery, sending, system};
+//! use synod_testkit::conformance::Report;
+//! use synod_models_link::{delivery, sending, system};
 //!
 //! // Messages are retransmitted forever. Keeping one copy of each in flight makes the state space finite.
 //! let system = system([PerfectLinks::new(), PerfectLinks::new()]).network(Network::unordered().copies(1));
@@ -13,13 +13,13 @@
 //! ```
 
 use super::{Linking, Messages, Payload, Traffic};
-use crate::conformance::Conformance;
-use crate::conformance::value::*;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use synod::event::processes;
 use synod::system::System;
 use synod_problems::broadcast::spec::Numbers;
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use tla_eval::{State, Value};
 
 /// Returns a check that `system` conforms to `Delivery`, with the delivery order of the TLC configuration `run`, in
@@ -63,9 +63,9 @@ fn messages(all: &Messages, to_whom: impl Fn(Id) -> bool) -> BTreeMap<(Id, Said)
 mod tests {
     use super::super::{sending, system};
     use super::*;
-    use crate::conformance::Report;
     use synod::link::perfect::PerfectLinks;
     use synod::system::Network;
+    use synod_testkit::conformance::Report;
 
     /// Each of two processes sends to the other, on links that lose without limit; one of them crashes once, and may
     /// recover.

@@ -1,12 +1,12 @@
 //! The systems of [`synod::link::handshake`].
 
-use crate::Algorithm;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::link::handshake::{Connection, Handshake, Open, Opened, Unanswered};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, Observation, ObservationOf, Processes, Script, System, history, processes};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for the three-way handshake.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("three-way handshake", &["three-way-handshake"])
 }
 
 systems! {

@@ -1,14 +1,14 @@
 //! The systems of [`synod::link::mailbox`].
 
 use super::{Payload, Traffic, delivery, happens, in_order, sending, system};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::link::mailbox::Mailboxes;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, Network, System, View};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for links over shared memory.
 pub fn algorithm() -> Algorithm {
@@ -21,6 +21,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("links over shared memory", &["shared-memory-links"])
 }
 
 const RELIABLE: &str = "reliable delivery eventually";

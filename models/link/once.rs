@@ -1,12 +1,12 @@
 //! The systems of [`synod::link::once`].
 
 use super::{Payload, Traffic, delivery, happens, reliable_delivery, sending, system};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::link::once::{Numbered, Once};
 use synod::link::stubborn::StubbornLinks;
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for message deduplication.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("message deduplication", &["dedup", "deduplication"])
 }
 
 /// The states of one direction: of two messages none was sent, one, which was delivered or not, or both. What is sent
@@ -87,6 +88,6 @@ fn three_processes(system: System<Process, Traffic>) -> System<Process, Traffic>
 }
 
 fn eventually() -> System<Process, Traffic> {
-    let system = sending(crate::live::over_fair_links(links(2)), 0, [(1, 1), (1, 2), (1, 3)]);
+    let system = sending(synod_testkit::live::over_fair_links(links(2)), 0, [(1, 1), (1, 2), (1, 3)]);
     super::reliable_delivery_eventually(happens::everything_arrives(system, 3))
 }

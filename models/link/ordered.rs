@@ -1,12 +1,12 @@
 //! The systems of [`synod::link::ordered`].
 
 use super::{Linking, Payload, Traffic, delivery, happens, sending};
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::live::{any_links, over_fair_links};
 use synod::link::ordered::{Incoming, OrderedLinks};
 use synod::link::perfect::{Frame, Outgoing, PerfectLinks};
 use synod::system::{Faults, Network, Processes, System, processes};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::{any_links, over_fair_links};
 
 /// Returns the registry entry for FIFO perfect links.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("FIFO perfect links", &["fifo-links"])
 }
 
 systems! {

@@ -1,10 +1,10 @@
 //! The systems of [`synod::link::plain`].
 
 use super::{Payload, Traffic, delivery, happens, sending};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::link::plain::PlainLinks;
 use synod::system::{Limit, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for fair-loss links.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +17,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("fair-loss links", &["fair-loss"])
 }
 
 /// The states of `reliable`: of the two messages to the other process none was sent, one, which has arrived or not, or

@@ -1,8 +1,6 @@
 //! The systems of [`synod::link::sealed`].
 
 use super::{Linking, Payload, Traffic, delivery, happens, reliable_delivery, sending, system};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use synod::event::{Data, Emit, Event};
@@ -12,6 +10,8 @@ use synod::link::{Deliver, Send};
 use synod::stack::Stack;
 use synod::stateright::actor::{Actor, Id, Out};
 use synod::system::System;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for authenticated links.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("authenticated links", &["authenticated-links", "hmac"])
 }
 
 systems! {

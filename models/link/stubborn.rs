@@ -1,12 +1,12 @@
 //! The systems of [`synod::link::stubborn`].
 
 use super::{Payload, Traffic, delivery, happens, no_creation, sending, system};
-use crate::conformance::Suite;
-use crate::live::any_links;
-use crate::{Algorithm, live};
 use synod::link::stubborn::StubbornLinks;
 use synod::stateright::actor::Id;
 use synod::system::{System, history};
+use synod_testkit::conformance::Suite;
+use synod_testkit::live::any_links;
+use synod_testkit::{Algorithm, live};
 
 /// Returns the registry entry for stubborn links.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("stubborn links", &["stubborn-links", "retransmission"])
 }
 
 /// The states of two messages, of which the second is sent after the first. Each is in flight or not, and was delivered

@@ -92,8 +92,8 @@ impl<'a> Original<'a> {
         // Until the end, a mark stands for the copy's module.
         source
             .replace(&format!("synod::{family}::{algorithm}::"), "\u{1}algorithm::")
-            .replace(&format!("crate::{family}::{algorithm}::"), "\u{1}systems::")
-            .replace("crate::", "::synod_models::")
+            .replace(&format!("crate::{algorithm}::"), "\u{1}systems::")
+            .replace("crate::", &format!("::synod_models::{family}::"))
             .replace("\nsystems! {", "\n::synod_models::systems! {")
             .replace("\nmod ", "\npub(crate) mod ")
             .replace("\npub fn suite(", "\npub(crate) fn suite(")

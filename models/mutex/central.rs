@@ -1,13 +1,13 @@
 //! The systems of [`synod::mutex::central`].
 
 use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::link::perfect::PerfectLinks;
 use synod::mutex::Place;
 use synod::mutex::central::{Central, State};
 use synod::stack::linked;
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for centralized mutual exclusion.
 pub fn algorithm() -> Algorithm {
@@ -20,6 +20,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("centralized mutual exclusion", &["centralized-mutex", "lock-server"])
 }
 
 systems! {

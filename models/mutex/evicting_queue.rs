@@ -1,8 +1,6 @@
 //! The systems of [`synod::mutex::evicting_queue`].
 
 use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, script, spec, system, tracked, visiting};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::broadcast::sequencer::Sequencer;
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::event::Data;
@@ -12,6 +10,8 @@ use synod::rename::Rename;
 use synod::stack::{Both, Either, Stack};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, Observation, ObservationOf, Script, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for fault-tolerant mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("fault-tolerant mutual exclusion over total order broadcast", &["fault-tolerant-mutex"])
 }
 
 /// The states of `evicted`. Until the sequencer has the request: not asked or asked, and 0 has not suspected 1 yet,

@@ -1,13 +1,13 @@
 //! The systems of [`synod::mutex::queue`].
 
 use super::{Visits, cleaned_up, entry, entry_eventually, runs, spec, system, tracked};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::broadcast::sequencer::Sequencer;
 use synod::mutex::Request;
 use synod::mutex::queue::Queue;
 use synod::stack::Stack;
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for mutual exclusion by total order broadcast.
 pub fn algorithm() -> Algorithm {
@@ -20,6 +20,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("mutual exclusion over total order broadcast", &["total-order-mutex"])
 }
 
 systems! {

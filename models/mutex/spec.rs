@@ -1,10 +1,10 @@
 //! Conformance of mutual exclusion to the problem specification `tla/mutex/Mutex.tla`.
 
 use super::{Excluding, Visits, system, visiting};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use synod::mutex::Place;
 use synod::system::{Network, Processes, System};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns a suite that checks two processes exhaustively and samples three, on `network`. Each process enters twice,

@@ -1,12 +1,12 @@
 //! The systems of [`synod::mutex::token`].
 
 use super::{Visits, entry_eventually, runs, spec, system, tracked, visiting};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::mutex::Place;
 use synod::mutex::token::Token;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for token ring mutual exclusion.
 pub fn algorithm() -> Algorithm {
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("token ring mutual exclusion", &["token-ring"])
 }
 
 /// The states of `three_enter`. Each process has not asked yet, waits, or has left, if it is not inside.

@@ -7,14 +7,14 @@ use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, TWO_WRITERS, doing, hurr
 use super::runs::{restarted_reader, restarted_writer};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Majority, Quorums};
 use synod::register::abd;
 use synod::register::announcing::{Announcing, Message};
 use synod::system::System;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for ABD with fast reads.
 pub fn algorithm() -> Algorithm {
@@ -27,6 +27,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("ABD register with fast reads", &["fast-reads"])
 }
 
 // `twice` omits "a new read would be consistent", which would take most of its time.
@@ -111,7 +112,7 @@ impl Replicated for Process {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::{Keeping, abd, cost::Measure};
+    use crate::{Keeping, abd, cost::Measure};
     use synod::by_hand::Cluster;
     use synod::quorum::ProcessSet;
     use synod::register::abd::Timestamp;

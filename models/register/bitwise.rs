@@ -4,8 +4,6 @@ use super::properties::live;
 use super::runs::{Scripts, doing, hurried};
 use super::spec::{SAFE, held, recording};
 use super::{Operations, Value, operating, safe};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::consistency::Safe;
@@ -13,6 +11,8 @@ use synod::register::bitwise::Bitwise;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the bitwise register.
 pub fn algorithm() -> Algorithm {
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("multi-valued register from binary registers", &["bitwise-register"])
 }
 
 /// The two values differ in their lowest two bits and in the highest one.
@@ -79,8 +80,8 @@ mod tests {
     fn readable(written: u8) -> BTreeSet<u8> {
         let (writes, read) = ([Write(9), Write(written)], [Read]);
         let system = System::new(group(2))
-            .script(0, Script::in_turn(crate::register::numbered(&writes), |_, _| true))
-            .script(1, Script::at_any_time(crate::register::numbered(&read)))
+            .script(0, Script::in_turn(crate::numbered(&writes), |_, _| true))
+            .script(1, Script::at_any_time(crate::numbered(&read)))
             .observing((false, None), |(is_nine, result), seen| match seen {
                 Observation::Indication { indication: Indication::Written { .. }, .. } => *is_nine = true,
                 Observation::Indication { indication: Indication::Value { value, .. }, .. } => *result = *value,

@@ -4,12 +4,12 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWICE, doing};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic, impatient, termination};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::invalidation::Invalidation;
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for write-invalidate caching.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +22,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("write-invalidate cache coherence", &["write-invalidate", "cache-coherence"])
 }
 
 const ALL: Scripts = &[&[Read, Write(1)], &[Read, Read], &[Write(2), Read]];

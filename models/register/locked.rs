@@ -4,14 +4,14 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_READERS, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Quorums, ReadWrite};
 use synod::register::abd::timestamp;
 use synod::register::locked::Locked;
 use synod::system::{Faults, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the quorum register with locks.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("quorum register with locking", &["quorum-locking"])
 }
 
 const THREE: Scripts = &[&[Write(1), Read], &[Write(2)], &[Read, Read]];
@@ -94,7 +95,7 @@ fn checked(n: usize, read: usize) -> System<Locked<Value, ReadWrite>, Atomic> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::cost::{Cost, Measure};
+    use crate::cost::{Cost, Measure};
     use synod::by_hand::Cluster;
     use synod::quorum::ProcessSet;
 

@@ -4,14 +4,14 @@ use super::properties::{live, new_reads};
 use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::register::abd::Version;
 use synod::register::many_readers::ManyReaders;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the multi-reader register.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("single-writer multi-reader (SWMR) register", &["swmr"])
 }
 
 systems! {

@@ -5,8 +5,6 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::abd::Version;
@@ -14,6 +12,8 @@ use synod::register::many_writers::ManyWriters;
 use synod::shared_memory::single_copy::{Cells, SingleCopy};
 use synod::stack::Stack;
 use synod::system::{Faults, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the multi-writer register.
 pub fn algorithm() -> Algorithm {
@@ -26,6 +26,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("multi-writer multi-reader (MWMR) register", &["mwmr"])
 }
 
 const THREE: Scripts = &[&[Write(1)], &[Write(2)], &[Read, Read]];

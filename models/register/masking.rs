@@ -7,8 +7,6 @@ use super::properties::live;
 use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{SAFE, held, recording};
 use super::{Operations, Value, regular, safe};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::consistency::Safe;
@@ -17,6 +15,8 @@ use synod::quorum::Byzantine;
 use synod::register::abd::{self, Phase};
 use synod::register::masking::Masking;
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the masking quorum register.
 pub fn algorithm() -> Algorithm {
@@ -29,6 +29,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("Byzantine register with masking quorums", &["masking-quorums"])
 }
 
 /// The writer reads its own write.

@@ -4,8 +4,6 @@ use super::properties::{live, new_reads};
 use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_only};
 use super::spec::{REGULAR, held, recording};
 use super::{AtLeastRegular, Value, atomic, regular};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::event::Data;
@@ -13,6 +11,8 @@ use synod::link::plain::PlainLinks;
 use synod::register::read_one::{Message, ReadOne};
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the read-one write-all register.
 pub fn algorithm() -> Algorithm {
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("read-one write-all (ROWA) register", &["rowa", "read-one-write-all"])
 }
 
 /// The states of `pair`. The write is not asked for, under way, stored, or answered, and the read is made or not. One

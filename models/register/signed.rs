@@ -7,8 +7,6 @@ use super::properties::live;
 use super::runs::{DESCENDING, PAIR, Scripts, TWICE, doing, hurried, read_only, restarted_reader, restarted_writer};
 use super::spec::{History, REGULAR, held, recording};
 use super::{AtLeastRegular, JudgeOfRegisters, Operations, Value, atomic, regular};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::{Data, processes};
@@ -17,6 +15,8 @@ use synod::register::abd::{self, Message, Version};
 use synod::register::signed::Signed;
 use synod::signature::{Ideal, Signatures};
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the signed register.
 pub fn algorithm() -> Algorithm {
@@ -29,6 +29,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("Byzantine register with signatures", &["byzantine-register", "dissemination-quorums"])
 }
 
 systems! {

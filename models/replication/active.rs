@@ -1,8 +1,5 @@
 //! The systems of [`synod::replication::active`].
 
-use crate::Algorithm;
-use crate::broadcast::{Broadcasting, Payload, sequencer};
-use crate::conformance::Suite;
 use synod::broadcast::agreed::Agreed;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::Causal;
@@ -13,6 +10,9 @@ use synod::consensus::raft::Role;
 use synod::replication::active::Active;
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Observation, Processes, Script, System};
+use synod_models_common::broadcast::{Broadcasting, Payload, delivery};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for state machine replication.
 pub fn algorithm() -> Algorithm {
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("state machine replication (SMR)", &["smr", "state-machine-replication", "active-replication"])
 }
 
 systems! {
@@ -55,7 +56,7 @@ systems! {
 /// Returns the checks of conformance to the specification of total order broadcast. The state machine is a list that
 /// outputs each appended command, and each output counts as a delivery.
 pub fn suite() -> Suite {
-    sequencer::suite_of(|processes| {
+    delivery::sequenced(|processes| {
         vec![Stack::new(Active::new(List::new(), append), Sequencer::new(processes)); processes]
     })
 }

@@ -1,8 +1,6 @@
 //! A workload for view-based replication in which a member restarts and is removed from the view because it crashed.
 
 use super::views::{Replicating, as_command};
-use crate::register::runs::{Scripts, doing};
-use crate::register::{Atomic, Value, atomic};
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::link::{Deliver, Send, plain::PlainLinks};
@@ -10,6 +8,8 @@ use synod::register::{Indication, Request};
 use synod::replication::view::{self, View};
 use synod::stack::{Both, Either, Layer, Outputs, Stack};
 use synod::system::{Faults, Limit, Network, System};
+use synod_models_common::register::runs::{Scripts, doing};
+use synod_models_common::register::{Atomic, Value, atomic};
 
 /// The application of two members. Process 0 issues the planned views when it starts.
 ///

@@ -2,7 +2,6 @@
 //! request must get its response.
 
 use super::views::{Host, Make, Replicating, as_command};
-use crate::register::Value;
 use Action::{Announce, Await, Call, Join, Restart, Start};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
@@ -14,6 +13,7 @@ use synod::register::Request;
 use synod::replication::view::{self, Indication, View};
 use synod::stack::{Layer, Stack, inner};
 use synod::system::{Network, Observation, Processes, Script, System};
+use synod_models_common::register::Value;
 
 /// A step of a script.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,9 +1,6 @@
 //! Workloads for view-based replication. The state machine is a register; the last process is a client and issues the
 //! views.
 
-use crate::register::journal::Journal;
-use crate::register::runs::{Scripts, doing};
-use crate::register::{Atomic, Value, atomic};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -17,8 +14,11 @@ use synod::register::{Indication, Request};
 use synod::replication::view::{self, View};
 use synod::stack::{Both, Either, Layer, Outputs, Stack};
 use synod::system::{Faults, Network, System};
+use synod_models_common::register::journal::Journal;
+use synod_models_common::register::runs::{Scripts, doing};
+use synod_models_common::register::{Atomic, Value, atomic};
 
-/// An actor that replicates a [journal](crate::register::journal).
+/// An actor that replicates a [journal](synod_models_common::register::journal).
 pub trait Replicating:
     Module<Request = view::Request<Option<Value>>, Indication = view::Indication<Option<Value>>> + Clone
 {

@@ -1,10 +1,10 @@
 //! The systems of [`synod::service::job_handler`].
 
-use crate::Algorithm;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use synod::service::job_handler::{Handle, Indication, JobHandler};
 use synod::system::{Limit, Network, Observation, Script, System};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the registry entry for the job handler.
 pub fn algorithm() -> Algorithm {
@@ -17,6 +17,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("job handler", &["jobs"])
 }
 
 const PROCESSED: &str = "every confirmed job is processed";

@@ -1,17 +1,17 @@
 //! The systems of [`synod::shared_memory::single_copy`].
 
-use crate::Algorithm;
-use crate::conformance::Suite;
-use crate::register::properties::{live, new_reads};
-use crate::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
-use crate::register::spec::{ATOMIC, held, recording};
-use crate::register::{Atomic, Value, atomic, impatient, numbered, termination};
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::register::Indication;
 use synod::shared_memory::single_copy::{Cells, Register, SingleCopy};
 use synod::stack::Keyed;
 use synod::system::{Faults, Observation, Script, System};
+use synod_models_common::register::properties::{live, new_reads};
+use synod_models_common::register::runs::{PAIR, TWICE, TWO_WRITERS, doing};
+use synod_models_common::register::spec::{ATOMIC, held, recording};
+use synod_models_common::register::{Atomic, Value, atomic, impatient, numbered, termination};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for the single-copy object.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("single-copy (central server) object", &["central-server"])
 }
 
 /// The states of `pair`. The write is not asked for, under way, applied, or answered. The read is not asked for: 4. It

@@ -6,10 +6,10 @@ use super::runs::{
 };
 use super::spec::held;
 use super::{Outcomes, Scripts, progressing};
-use crate::Algorithm;
-use crate::conformance::Suite;
 use synod::system::{Network, System};
 use synod::transaction::optimistic::Optimistic;
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::Suite;
 
 /// Returns the registry entry for optimistic concurrency control.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +22,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("optimistic concurrency control (OCC)", &["occ", "optimistic-concurrency-control"])
 }
 
 systems! {

@@ -1,11 +1,11 @@
 //! Conformance of transactions to the problem specification `tla/transaction/Transactions.tla`.
 
 use super::{Among, Ended, Scripts, Submit, Transacting, Transaction, submitting};
-use crate::conformance::Conformance;
-use crate::conformance::value::*;
 use stateright::actor::Id;
 use synod::system::{Observation, System};
 use synod::transaction::{Abort, Expectation, Values};
+use synod_testkit::conformance::Conformance;
+use synod_testkit::conformance::value::*;
 use tla_eval::Value;
 
 /// A transaction in a recorded history.

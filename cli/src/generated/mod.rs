@@ -41,7 +41,7 @@ pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
         Ok(generated::Target {
             name: name.to_string(),
             algorithms: vec![algorithm],
-            harmless: project.join("models").join(parent).join(name).join("harmless.txt"),
+            harmless: project.join("models/mutants").join(name).join("harmless.txt"),
             other_files: Vec::new(),
             host: Box::new(Runner { project: project.clone(), directory: generated.join(name), target, sources }),
         })

@@ -44,10 +44,6 @@ impl Target {
         let mutated = Module::at(mutated);
         let mut copied = vec![Module::at(&format!("src/{family}/{algorithm}"))];
         copied.extend((algorithm == "raft").then(|| Module::at(LOG)));
-        if mutated.name == "stack" {
-            // Stacks call functions of these modules that are private to the library.
-            copied.extend(["src/actor/step", "src/actor/crash_stop"].map(Module::at));
-        }
         if !copied.contains(&mutated) {
             copied.push(mutated.clone());
         }

@@ -1,7 +1,7 @@
 //! Rewrites an algorithm and its systems to compile outside the library, as modules of the runner.
 //!
-//! The runner takes the place of `synod_models`: it re-exports all of that crate at its root, and replaces the systems
-//! in the algorithm's family with the rewritten ones. The library is unchanged, and the mutated algorithm is a separate
+//! The runner takes the place of the family's package: it re-exports all of that crate at its root, and replaces the
+//! algorithm's systems with the rewritten ones. The library is unchanged, and the mutated algorithm is a separate
 //! module, `altered`.
 
 use super::target::Target;
@@ -31,21 +31,18 @@ pub fn root(target: &Target, altered: &Path, systems: &Path) -> String {
     let Target { family, algorithm: name, copied, .. } = target;
     let declare = |name: &String| format!("#[path = {:?}] pub mod {name};\n", altered.join(name).join("mod.rs"));
     format!(
-        "pub use ::synod_models::*;
+        "pub use ::synod_models::{family}::*;
 
 pub mod altered {{
     pub use ::synod::{family}::*;
     {modules}
 }}
 
-pub mod {family} {{
-    pub use ::synod_models::{family}::*;
-    #[path = {systems:?}]
-    pub mod {name};
-}}
+#[path = {systems:?}]
+pub mod {name};
 
-fn systems() -> Vec<Case> {{
-    {family}::{name}::algorithm().systems
+fn systems() -> Vec<::synod_testkit::Case> {{
+    {name}::algorithm().systems
 }}
 ",
         modules = copied.iter().map(|module| declare(&module.name)).collect::<String>(),

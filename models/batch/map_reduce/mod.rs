@@ -1,6 +1,5 @@
 //! The systems of [`synod::batch::map_reduce`]. Process 0 is the coordinator, and the others are workers.
 
-use crate::Algorithm;
 use hosts::{CoordinatorHost, Fault, File, Input, Program, Wire, WorkerHost};
 use properties::{History, draining, ending, safe, succeeding};
 use std::num::NonZeroU32;
@@ -10,6 +9,7 @@ use synod::batch::map_reduce::{Job, Phase, Worker};
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod_testkit::Algorithm;
 
 pub mod hosts;
 pub mod properties;
@@ -26,6 +26,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("MapReduce", &["mapreduce"])
 }
 
 systems! {

@@ -3,13 +3,13 @@
 use super::hosts::{Fault, File, Program, Wire};
 use super::properties::History;
 use super::{MapReduce, Process, Setup, any_network, faulty};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use synod::batch::map_reduce::coordinator::{Slot, Status};
 use synod::batch::map_reduce::{Assignment, Message, Outcome, Phase, Task};
 use synod::stack::Either;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns a suite that checks each fault in a small system, and samples combinations of them in larger ones.

@@ -5,11 +5,11 @@ pub mod spec;
 pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
-use crate::Algorithm;
 use synod::broadcast::best_effort::BestEffort;
 use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Limit, Network, System};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for best-effort broadcast.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +22,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("best-effort broadcast", &["beb", "best-effort-broadcast"])
 }
 
 /// The states of [`runs::pair`].

@@ -1,11 +1,11 @@
 //! The refinement mapping to `tla/broadcast/BestEffort.tla`.
 
-use crate::broadcast::Payload;
-use crate::broadcast::spec::{Applications, crashed, script, system};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use crate::Payload;
+use crate::spec::{Applications, crashed, script, system};
 use synod::broadcast::best_effort::{BestEffort, Message};
 use synod::system::{Envelope, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns the suite that checks conformance to the TLA+ specification.

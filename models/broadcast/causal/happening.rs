@@ -1,7 +1,7 @@
 //! Reachability properties that keep the systems of causal broadcast from holding vacuously.
 
 use super::{Below, Carried, Over};
-use crate::broadcast::{Deliveries, Payload};
+use crate::{Deliveries, Payload};
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::{Deliver, Message};

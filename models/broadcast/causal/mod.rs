@@ -6,7 +6,6 @@ pub mod spec;
 pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
-use crate::Algorithm;
 use synod::broadcast::best_effort::BestEffort;
 use synod::broadcast::causal::{Causal, Clocked};
 use synod::broadcast::eager::Eager;
@@ -17,6 +16,7 @@ use synod::link::perfect::PerfectLinks;
 use synod::quorum::Majority;
 use synod::stack::{Linked, Stack, linked};
 use synod::system::{Limit, Network, System};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for causal broadcast.
 pub fn algorithm() -> Algorithm {
@@ -29,6 +29,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("causal broadcast", &["causal-broadcast", "causal-order"])
 }
 
 /// What a broadcast below the layer carries.

@@ -1,9 +1,7 @@
 //! The refinement mapping to `tla/broadcast/Causal.tla`.
 
-use crate::broadcast::Payload;
-use crate::broadcast::spec::{Applications, crashed, script, system};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use crate::Payload;
+use crate::spec::{Applications, crashed, script, system};
 use stateright::actor::{Actor, Id};
 use std::collections::BTreeSet;
 use synod::broadcast::Message;
@@ -12,6 +10,8 @@ use synod::broadcast::eager::Eager;
 use synod::stack::Stack;
 use synod::system::View;
 use synod::time::vector::VectorClock;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns the conformance suite for causal order over eager broadcast. One step of the whole stack (layer and

@@ -6,11 +6,11 @@ pub mod spec;
 pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
-use crate::Algorithm;
 use synod::broadcast::eager::Eager;
 use synod::event::Data;
 use synod::stack::Linked;
 use synod::system::{Limit, Network, Parameter, System};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for eager reliable broadcast.
 pub fn algorithm() -> Algorithm {
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("eager reliable broadcast", &["rb", "reliable-broadcast"])
 }
 
 /// The states of [`runs::pair`].

@@ -1,12 +1,12 @@
 //! The refinement mapping to `tla/broadcast/Eager.tla`.
 
-use crate::broadcast::Payload;
-use crate::broadcast::spec::{Applications, crashed, identity, relayed, script, system};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use crate::Payload;
+use crate::spec::{Applications, crashed, identity, relayed, script, system};
 use std::collections::BTreeSet;
 use synod::broadcast::eager::{Eager, State as Local};
 use synod::system::View;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -1,6 +1,6 @@
 //! The application that the systems run on logged broadcast.
 
-use crate::broadcast::Payload;
+use crate::Payload;
 use stateright::actor::Id;
 use std::hash::{Hash, Hasher};
 use std::time::Duration;

@@ -7,11 +7,11 @@ pub mod spec;
 use self::application::{Collector, Part, Process};
 use self::properties::{Incarnations, invariants, safety};
 use super::{Deliveries, Payload, agreement, broadcasting, happens, ordered_system, uniform_agreement, validity};
-use crate::Algorithm;
 use std::time::Duration;
 use synod::broadcast::logged::{Body, INTERVAL, Log, Logged};
 use synod::stack::Stack;
 use synod::system::{Faults, Limit, Network, Processes, System, Timing};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for crash-recovery causal broadcast.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("crash-recovery causal broadcast", &["logged-broadcast", "durable-broadcast"])
 }
 
 /// The states of `pair`: the update is not yet broadcast, is in flight, or is delivered.

@@ -1,7 +1,7 @@
 //! The invariants of logged broadcast, and the history of processes that restart.
 
 use super::application::{Part, Process};
-use crate::broadcast::Payload;
+use crate::Payload;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::broadcast::logged::{Log, Snapshot};
 use synod::broadcast::{Broadcast, Deliver};

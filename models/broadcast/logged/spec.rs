@@ -3,10 +3,7 @@
 use super::application::{Collector, Part, Process};
 use super::properties::{Incarnations, safety};
 use super::{NEVER, one_per_message};
-use crate::broadcast::Payload;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite, Transition};
-use crate::live::any_network;
+use crate::Payload;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,6 +12,9 @@ use synod::event::{others, processes};
 use synod::stack::Stack;
 use synod::system::{Envelope, System, View};
 use synod::time::vector::VectorClock;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite, Transition};
+use synod_testkit::live::any_network;
 use tla_eval::{State, Value};
 
 type Scripts = &'static [&'static [Payload]];

@@ -5,13 +5,13 @@ pub mod spec;
 pub use spec::broadcasting as conformance;
 
 use super::{Broadcasting, Deliveries, Payload, broadcasting, happens, runs};
-use crate::Algorithm;
 use synod::broadcast::Message;
 use synod::broadcast::uniform::{State, Uniform};
 use synod::event::Data;
 use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::stack::Linked;
 use synod::system::{Envelope, Faults, Limit, Network, Parameter, Processes, System};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for uniform reliable broadcast (URB).
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("uniform reliable broadcast (URB)", &["urb", "uniform-reliable-broadcast"])
 }
 
 /// The states of [`pair`], one after the other: before the broadcast; p0 waits; p1 has delivered; so has p0.

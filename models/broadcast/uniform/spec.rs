@@ -1,12 +1,12 @@
 //! The refinement mapping to `tla/broadcast/Uniform.tla`.
 
-use crate::broadcast::Payload;
-use crate::broadcast::spec::{Applications, crashed, relayed, script, system};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use crate::Payload;
+use crate::spec::{Applications, crashed, relayed, script, system};
 use synod::broadcast::uniform::{State as Local, Uniform};
 use synod::quorum::Majority;
 use synod::system::View;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns the suite that checks conformance to the TLA+ specification.

@@ -1,6 +1,6 @@
 //! The invariants of every system of Paxos Commit.
 
-use crate::commit::{Committing, Outcomes};
+use crate::{Committing, Outcomes};
 use stateright::actor::Id;
 use synod::commit::paxos_commit::{Log, Record, State};
 use synod::commit::{Transaction, Vote, Voter};

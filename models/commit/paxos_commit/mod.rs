@@ -6,8 +6,6 @@ pub mod spec;
 
 use super::runs::{ANY, YES, faultless, independent, repeating, terminating, two_of, two_transactions, voting};
 use super::{Committing, Outcomes};
-use crate::Algorithm;
-use crate::live::over_fair_links;
 use answering::Answering;
 use invariants::{Lens, checked, is_open};
 use stateright::actor::{Actor, Id};
@@ -22,6 +20,8 @@ use synod::link::plain::PlainLinks;
 use synod::quorum::Majority;
 use synod::stack::{Both, Forgetting, Instance, Many, Part, Stack};
 use synod::system::{Faults, Limit, Network, Processes, Script, System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::live::over_fair_links;
 
 /// Returns the registry entry for Paxos Commit.
 pub fn algorithm() -> Algorithm {
@@ -34,6 +34,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Paxos Commit", &[])
 }
 
 systems! {

@@ -4,16 +4,16 @@
 //! the proposals and the chosen votes can be read from it.
 
 use super::{On, on_an_arbiter, transaction};
-use crate::commit::runs::{ANY, voting};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::live::any_network;
+use crate::runs::{ANY, voting};
 use stateright::actor::Id;
 use synod::commit::paxos_commit::{Log, Message};
 use synod::commit::{Decision, Request, Vote, Voter};
 use synod::consensus::arbiter::Arbiter;
 use synod::stack::{Either, Keyed};
 use synod::system::{EnvelopeOf, Faults, Script};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::live::any_network;
 use tla_eval::Value;
 
 type Process = On<Arbiter<Vote>>;

@@ -6,7 +6,6 @@ use super::Outcomes;
 use super::runs::{
     ANY, YES, eventually_terminating, faultless, independent, repeating, terminating, two_transactions, voting,
 };
-use crate::Algorithm;
 use stateright::actor::Id;
 use synod::commit::three_phase::{Awaited, Message, Record, ThreePhase};
 use synod::commit::{Decision, Vote};
@@ -15,6 +14,7 @@ use synod::link::plain::PlainLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System, View};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for three-phase commit.
 pub fn algorithm() -> Algorithm {
@@ -27,6 +27,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("three-phase commit (3PC)", &["3pc", "three-phase-commit"])
 }
 
 /// The states of `pair`. The coordinator is not asked, or its request is under way, and the participant has voted or

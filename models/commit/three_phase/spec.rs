@@ -1,15 +1,15 @@
 //! The refinement mapping to `tla/commit/ThreePhase.tla`.
 
 use super::{Process, group};
-use crate::commit::runs::{ANY, voting};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use crate::runs::{ANY, voting};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
 use synod::detector::oracle::Obituary;
 use synod::event::{Emit, others};
 use synod::stack::{Either, Part, inner};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value;
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -22,7 +22,7 @@ fn held(processes: usize) -> Conformance {
     let system = voting(actors, 0, &Vec::from_iter(1..processes), ANY);
     Conformance::new("ThreePhase", "MCThreePhase", system, move |view| {
         let records = || view.processes.states().map(|(_, (state, _))| state.layer.records.values().next());
-        let mut state = crate::commit::spec::state(view.history, processes);
+        let mut state = crate::spec::state(view.history, processes);
         state.extend(variables([
             (
                 "stopped",

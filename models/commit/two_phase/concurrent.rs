@@ -1,12 +1,12 @@
 //! Small systems of two-phase commit with two transactions, in which progress is required.
 
 use super::{INTERVAL, PATIENCE, checked, checked_scalable, group, properties};
-use crate::commit::runs::{independent, two_transactions};
-use crate::commit::{Committing, Outcomes};
-use crate::live::over_fair_links;
+use crate::runs::{independent, two_transactions};
+use crate::{Committing, Outcomes};
 use synod::commit::two_phase::TwoPhase;
 use synod::commit::two_phase::scalable::Scalable;
 use synod::system::System;
+use synod_testkit::live::over_fair_links;
 
 systems! {
     /// two coordinators use the same number, and only one of the two transactions gets a no

@@ -8,14 +8,14 @@ pub mod properties;
 pub mod spec;
 
 use super::{Committing, Outcomes};
-use crate::Algorithm;
-use crate::live::any_network;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::commit::two_phase::scalable::Scalable;
 use synod::commit::two_phase::{Joined, TwoPhase};
 use synod::commit::{Decision, Indication, Request, Transaction, Vote};
 use synod::system::{Faults, Limit, Network, Observation, Parameter, Script, System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::live::any_network;
 
 /// Returns the registry entry for two-phase commit.
 pub fn algorithm() -> Algorithm {
@@ -31,6 +31,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("two-phase commit (2PC)", &["2pc", "two-phase-commit"])
 }
 
 /// The coordinator and its participants.

@@ -1,6 +1,6 @@
 //! Properties specific to two-phase commit: consistent stable storage, termination without crashes, and reachability.
 
-use crate::commit::{Committing, Outcomes};
+use crate::{Committing, Outcomes};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::commit::two_phase::{Joined, Log, Message, Round, State, Timer, TwoPhase};

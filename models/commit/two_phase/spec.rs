@@ -1,15 +1,15 @@
 //! The refinement mapping to `tla/commit/TwoPhase.tla`.
 
 use super::{any_network, first, one_transaction, three};
-use crate::commit::Outcomes;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use crate::Outcomes;
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use synod::commit::two_phase::{Joined, Message, Round, TwoPhase, Unvoted};
 use synod::commit::{Decision, Transaction, Vote};
 use synod::quorum::ProcessSet;
 use synod::system::{Envelope, Process, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -20,12 +20,12 @@ pub fn suite() -> Suite {
 
 /// A coordinator and two participants, of which one may crash once.
 pub fn one_crash(actors: Vec<TwoPhase>) -> Conformance {
-    let system = crate::commit::system(actors).network(any_network()).crash_recovery(1);
+    let system = crate::system(actors).network(any_network()).crash_recovery(1);
     in_the_words_of("MCTwoPhaseOneCrash", one_transaction(system, &[1, 2]), the_first())
 }
 
 fn four_processes() -> Conformance {
-    let system = crate::commit::system(super::group(4)).network(any_network()).crash_recovery(2);
+    let system = crate::system(super::group(4)).network(any_network()).crash_recovery(2);
     in_the_words_of("MCTwoPhaseOneCrash", one_transaction(system, &[1, 2, 3]), the_first())
         .constant("N", number(4))
         .constant("Participants", record([("T", set((1..=3).map(number)))]))

@@ -1,7 +1,7 @@
 //! The invariants of every system of Ben-Or's consensus.
 
 use super::Until;
-use crate::consensus::{Decisions, Value};
+use crate::{Decisions, Value};
 use synod::consensus::ben_or::{Message, State};
 use synod::quorum::majority;
 use synod::system::{Processes, System, View};
@@ -9,7 +9,7 @@ use synod::system::{Processes, System, View};
 /// Creates a system with the properties of consensus, and the invariants that they follow from.
 pub(super) fn system(group: Vec<Until>) -> System<Until, Decisions> {
     let (quorum, phases) = (majority(group.len()), group[0].phases);
-    crate::consensus::system(group)
+    crate::system(group)
         .always("a round has at most one proposed value, and every report has a value")
         .everything(|view| {
             votes(view).all(|(phase, vote)| match (phase % 2, vote) {

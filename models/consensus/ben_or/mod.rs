@@ -4,7 +4,6 @@ mod invariants;
 pub mod spec;
 
 use super::{Decisions, Value, terminating_fairly};
-use crate::Algorithm;
 use invariants::system;
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
@@ -12,6 +11,7 @@ use synod::consensus::ben_or::{BenOr, Message, State};
 use synod::consensus::{Decide, Propose};
 use synod::event::{Data, Emit, Event};
 use synod::system::{Life, Network, Parts, Script, System};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Ben-Or's consensus.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Ben-Or's randomized consensus", &["benor", "randomized-consensus"])
 }
 
 systems! {

@@ -1,12 +1,12 @@
 //! The refinement mapping to `tla/consensus/BenOr.tla`.
 
 use super::{Until, group, proposing};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::consensus::{Decisions, Value, Word, system};
+use crate::{Decisions, Value, Word, system};
 use synod::consensus::ben_or::{Message, State};
 use synod::quorum::majority;
 use synod::system::{Envelope, Process, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value as Spec;
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -4,9 +4,6 @@
 //! internal state, and are violated by the step that prepares a divergence.
 
 use super::server::{Disk, Server};
-use crate::register::journal::Journal;
-use crate::register::runs::Scripts;
-use crate::register::{Atomic, Value};
 use stateright::actor::Id;
 use synod::consensus::multi_paxos::{Body, Role, State, Timer, Votes};
 use synod::consensus::replicated_log::compaction::restore;
@@ -15,6 +12,9 @@ use synod::consensus::replicated_log::{Clients, Payload, Sessions};
 use synod::consistency::{Judge, Operation};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::system::{EnvelopeOf, Processes, System};
+use synod_models_common::register::journal::Journal;
+use synod_models_common::register::runs::Scripts;
+use synod_models_common::register::{Atomic, Value};
 
 type Servers<'a> = Processes<'a, Server>;
 

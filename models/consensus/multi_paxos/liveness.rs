@@ -2,14 +2,14 @@
 
 use super::server::{Server, each, servers};
 use super::{ONE, decided_by_either, guarantees, majorities, recovery};
-use crate::register::Atomic;
-use crate::register::runs::Scripts;
 use std::time::Duration;
 use synod::consensus::multi_paxos::{Body, Timer};
 use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::Configuration;
 use synod::system::{Faults, Network, System, Timing};
+use synod_models_common::register::Atomic;
+use synod_models_common::register::runs::Scripts;
 
 const UNIT: Duration = Duration::from_millis(10);
 

@@ -6,10 +6,6 @@ mod recovery;
 mod server;
 pub mod spec;
 
-use crate::Algorithm;
-use crate::live::any_network;
-use crate::register::runs::{Scripts, doing};
-use crate::register::{Atomic, atomic, impatient};
 use liveness::{lost_fetch, probed, timely};
 use server::{Server, each, servers};
 use synod::consensus::multi_paxos::{Body, Timer};
@@ -18,6 +14,10 @@ use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, ProcessSet};
 use synod::system::{Faults, Network, Parameter, System};
+use synod_models_common::register::runs::{Scripts, doing};
+use synod_models_common::register::{Atomic, atomic, impatient};
+use synod_testkit::Algorithm;
+use synod_testkit::live::any_network;
 
 /// Returns the registry entry for Multi-Paxos.
 pub fn algorithm() -> Algorithm {
@@ -30,6 +30,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Multi-Paxos", &["multipaxos"])
 }
 
 const ONE: Scripts = &[&[Write(1)]];
@@ -271,9 +272,9 @@ fn sessions() -> System<Server, Atomic> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::runs::long;
     use synod::runtime::simulation::Simulation;
     use synod::system::Limit;
+    use synod_models_common::register::runs::long;
 
     /// The invariants also hold with more servers, ballots and faults than a search can cover.
     #[test]

@@ -5,14 +5,14 @@
 
 use super::server::{Disk, Server, each, servers};
 use super::{decided_by_the_second, guarantees, majorities, safe, settles};
-use crate::live::any_network;
-use crate::register::{Atomic, Value};
 use stateright::actor::Id;
 use synod::consensus::multi_paxos::{Role, Span, Votes};
 use synod::consensus::replicated_log::{Entry, Operation, Payload, Proposal, Turn};
 use synod::consistency::Operation::Write;
 use synod::quorum::ProcessSet;
 use synod::system::{Faults, Limit, Network, System};
+use synod_models_common::register::{Atomic, Value};
+use synod_testkit::live::any_network;
 
 /// Returns the disk of a server that has promised `promised` in its first incarnation.
 ///

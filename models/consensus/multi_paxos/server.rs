@@ -1,7 +1,5 @@
 //! The actor of the systems: a server that is used as a register, in an environment that each system can restrict.
 
-use crate::register::Value;
-use crate::register::journal::Journal;
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use synod::consensus::multi_paxos::{MultiPaxos, State, Timer};
@@ -9,6 +7,8 @@ use synod::consensus::replicated_log as log;
 use synod::event::{Emit, Event, Module};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::register::{Indication, Refusal, Request};
+use synod_models_common::register::Value;
+use synod_models_common::register::journal::Journal;
 
 pub(super) type Paxos = MultiPaxos<Journal, Configuration>;
 

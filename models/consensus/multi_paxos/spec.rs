@@ -3,10 +3,6 @@
 mod messages;
 
 use super::{RIVALS, Server, quorums, servers};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, SpecState, Suite, Transition, Value as Spec};
-use crate::register::runs::Scripts;
-use crate::register::{Value, numbered};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -14,6 +10,10 @@ use synod::consensus::multi_paxos::Body;
 use synod::consensus::replicated_log::{Entry, Operation, Payload, Proposal};
 use synod::stack::inner;
 use synod::system::{Limit, Network, Script, System, View};
+use synod_models_common::register::runs::Scripts;
+use synod_models_common::register::{Value, numbered};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Transition, Value as Spec};
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {

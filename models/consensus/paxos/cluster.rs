@@ -1,10 +1,10 @@
 //! A system of Paxos of any size, checked with symmetry reduction and without dead messages.
 
 use super::{ACCEPTORS, Decisions, Paxos, Value, group, invariants, properties, proposing};
-use crate::live::any_network;
 use synod::consensus::paxos::{Message, Phase, State};
 use synod::quorum::Majority;
 use synod::system::{Envelope, Parameter, System};
+use synod_testkit::live::any_network;
 
 const SIZES: [Parameter; 4] = [
     ACCEPTORS,

@@ -4,7 +4,7 @@
 //! the states of this run never repeat. But behavior depends only on the differences between ballots, so states are
 //! normalized to make the lowest round the first. In the normalized states, the livelock is a cycle.
 
-use crate::consensus::{Decisions, Value};
+use crate::{Decisions, Value};
 use std::sync::Arc;
 use std::time::Duration;
 use synod::consensus::Propose;
@@ -23,7 +23,7 @@ pub type Duellist = Stack<Impatient<Value>, Paxos<Value, Majority>>;
 /// found within these bounds also exists without them.
 pub fn duel() -> System<Duellist, Decisions> {
     let duellists = vec![Stack::new(Impatient::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
-    crate::consensus::system(duellists)
+    crate::system(duellists)
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))
         .normalise("the least round is the first", renumber)

@@ -2,7 +2,7 @@
 
 use super::duel::Duellist;
 use super::properties::Synod;
-use crate::consensus::{Decisions, Value};
+use crate::{Decisions, Value};
 use stateright::actor::Id;
 use synod::consensus::paxos::{Acceptor, Ballot, Phase, Proposal, State, Vote};
 use synod::event::Module;

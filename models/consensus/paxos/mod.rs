@@ -10,14 +10,14 @@ pub mod spec;
 
 use self::properties::Synod;
 use super::{Decisions, Value};
-use crate::live::any_network;
-use crate::{Algorithm, live};
 use synod::consensus::Propose;
 use synod::consensus::paxos::Paxos;
 use synod::link::perfect::PerfectLinks;
 use synod::quorum::{Grid, Majority, Quorums, ReadWrite};
 use synod::stack::{self, Linked};
 use synod::system::{Faults, Network, Parameter, Script, System};
+use synod_testkit::live::any_network;
+use synod_testkit::{Algorithm, live};
 
 /// Returns the registry entry for Paxos.
 pub fn algorithm() -> Algorithm {
@@ -33,6 +33,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("single-decree Paxos", &["single-decree-paxos", "basic-paxos", "synod"])
 }
 
 /// The states of [`spent`] with one ballot: not asked for; with each of its five messages, one after the other, in

@@ -1,6 +1,6 @@
 //! Properties specific to Paxos: the key invariant of its source, and reachability.
 
-use crate::consensus::{Decisions, Value};
+use crate::{Decisions, Value};
 use stateright::actor::{Actor, Id};
 use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, State, Vote};
 use synod::consensus::{Decide, Propose};

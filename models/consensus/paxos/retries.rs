@@ -2,7 +2,7 @@
 
 use super::duel::{Duellist, each_ballot};
 use super::invariants;
-use crate::consensus::{Decisions, system};
+use crate::{Decisions, system};
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::consensus::Propose;

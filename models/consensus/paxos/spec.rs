@@ -4,13 +4,13 @@
 mod larger;
 
 use super::{any_network, three};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::consensus::{Value, Word};
+use crate::{Value, Word};
 use synod::consensus::Propose;
 use synod::consensus::paxos::{Ballot, Message, Paxos, Phase, Proposal, Vote};
 use synod::quorum::Majority;
 use synod::system::{Envelope, Script, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value as Spec};
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -113,7 +113,7 @@ fn message<V: Word>(envelope: &Envelope<Message<V>>, n: usize) -> Spec {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::conformance::Manifest;
+    use synod_testkit::conformance::Manifest;
 
     /// One process, which has two ballots to make and may crash once: being a quorum by itself, it decides in one step.
     fn one_process() -> System<Paxos<Value, Majority>> {

@@ -10,10 +10,10 @@ use super::linearizable::{Judged, judged};
 use super::live::{first_leads, in_step};
 use super::reads::{one_after_the_other, propose, read};
 use super::{Answers, FIRST, Known, Server, answered, contested, properties, proposing, without_retransmission};
-use crate::live::over_fair_links;
 use synod::event::Data;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, View};
+use synod_testkit::live::over_fair_links;
 
 systems! {
     /// a learner receives two commands and may crash between them, then learn the result of the first (candidates: 0)

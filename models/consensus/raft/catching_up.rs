@@ -6,9 +6,9 @@
 use super::asked::answered_eventually;
 use super::live::{everyone_applies, first_leads, in_step};
 use super::*;
-use crate::live::over_fair_links;
 use synod::consensus::raft::snapshot::Arrival;
 use synod::system::Faults;
+use synod_testkit::live::over_fair_links;
 
 systems! {
     /// a learner that lags or was down eventually catches up with the leader, by snapshot if necessary (candidates: 0)

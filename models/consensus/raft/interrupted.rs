@@ -8,10 +8,10 @@ use super::membership::{members, voters};
 use super::outcomes::{Outcomes, keeping};
 use super::reads::read;
 use super::{Answers, CLEAR, IN_TURN, Known, Server, answered, contested, following, servers};
-use crate::live::over_fair_links;
 use synod::consensus::raft::{Body, Indication, Request};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Network, Processes, Script, System};
+use synod_testkit::live::over_fair_links;
 
 systems! {
     /// synchronous; the leader's next snapshot has fewer parts than the one that it is sending (candidates: 0)

@@ -3,10 +3,10 @@
 
 use super::asked::{Asking, answered_eventually};
 use super::*;
-use crate::live::over_unfair_links;
 use std::ops::Range;
 use std::time::Duration;
 use synod::system::{Fair, Fairness, Processes, Timing, history, processes};
+use synod_testkit::live::over_unfair_links;
 
 /// What a message takes at most.
 pub(super) const DELAY: Duration = Duration::from_millis(1);

@@ -51,7 +51,6 @@ mod transfer;
 
 pub use answers::Answers;
 
-use crate::{Algorithm, Case};
 use answers::answered;
 use std::collections::BTreeMap;
 use synod::consensus::raft::{
@@ -62,6 +61,7 @@ use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::stateright::actor::Id;
 use synod::system::{Envelope, Limit, Network, Parameter, Script, System};
+use synod_testkit::{Algorithm, Case};
 
 /// The [`Journal`] command with weight 3. All other commands have weight 1.
 pub const HEAVY: u8 = u8::MAX;
@@ -129,6 +129,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Raft", &[])
 }
 
 /// Each Raft feature, a system that exercises it, and the `sometimes` property that observes its effect.

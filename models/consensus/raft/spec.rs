@@ -23,9 +23,9 @@ mod scenarios;
 mod words;
 
 use super::*;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use synod::system::{AnySystem, Processes, SmallMap};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value;
 
 /// Returns the suite that checks Raft's conformance to its specification.

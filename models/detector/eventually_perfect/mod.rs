@@ -1,10 +1,10 @@
 //! The systems of [`synod::detector::eventually_perfect`].
 
 use super::{DELAY, Suspicions, accurate_in_the_end, system, tracked};
-use crate::Algorithm;
-use crate::live::over_fair_links;
 use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::system::{Faults, Limit, Network, System, Timing, history};
+use synod_testkit::Algorithm;
+use synod_testkit::live::over_fair_links;
 
 mod spec;
 
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("eventually perfect failure detector", &["eventually-perfect-failure-detector", "diamond-p"])
 }
 
 systems! {

@@ -1,13 +1,13 @@
 //! The refinement mapping to `tla/detector/EventuallyPerfect.tla`.
 
 use super::group;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, SpecState, Suite, Value};
-use crate::detector::{DELAY, Suspicions, system};
+use crate::{DELAY, Suspicions, system};
 use synod::detector::Message;
 use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::quorum::ProcessSet;
 use synod::system::{Envelope, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {

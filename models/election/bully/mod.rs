@@ -1,10 +1,10 @@
 //! The systems of [`synod::election::bully`].
 
 use super::{Reigns, in_ticks, one_at_a_time, orderly, succeeded, tracked};
-use crate::Algorithm;
-use crate::detector::DELAY;
 use synod::election::bully::{Bully, Role};
 use synod::system::{System, Timing};
+use synod_models_common::detector::DELAY;
+use synod_testkit::Algorithm;
 
 mod spec;
 
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("bully leader election", &["bully-election"])
 }
 
 systems! {

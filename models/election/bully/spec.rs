@@ -1,11 +1,11 @@
 //! The refinement mapping to `tla/election/Bully.tla`.
 
 use super::checked;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, SpecState, Suite, Value};
-use crate::election::{Reigns, spec as problem};
+use crate::{Reigns, spec as problem};
 use synod::election::bully::{Bully, Message, Role};
 use synod::system::{Envelope, Process, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 
 /// Returns the checks of conformance to the specifications of the protocol and of the problem.
 pub fn suite() -> Suite {

@@ -1,8 +1,6 @@
 //! The systems of [`synod::election::ring`].
 
 use super::{Reigns, in_ticks, one_at_a_time, orderly, succeeded, system, tracked};
-use crate::Algorithm;
-use crate::detector::{DELAY, Detecting};
 use synod::detector::eventually_perfect::EventuallyPerfect;
 use synod::detector::oracle::{Obituary, Oracle};
 use synod::detector::ping::Ping;
@@ -11,6 +9,8 @@ use synod::link::plain::PlainLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
 use synod::system::System;
+use synod_models_common::detector::{DELAY, Detecting};
+use synod_testkit::Algorithm;
 
 mod spec;
 
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("ring leader election", &["ring-election"])
 }
 
 systems! {

@@ -1,15 +1,15 @@
 //! The refinement mapping to `tla/election/Ring.tla`.
 
 use super::{Process, perfect, told};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, SpecState, Suite, Value};
-use crate::election::{Reigns, spec as problem};
+use crate::{Reigns, spec as problem};
 use std::collections::BTreeMap;
 use synod::detector::oracle::Oracle;
 use synod::election::ring::Message;
 use synod::quorum::ProcessSet;
 use synod::stack::Either;
 use synod::system::View;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 
 /// Returns the checks of conformance to the specifications of the protocol and of the problem.
 pub fn suite() -> Suite {

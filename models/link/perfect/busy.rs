@@ -3,7 +3,7 @@
 //!
 //! This property depends on elapsed time, so the system is synchronous.
 
-use crate::link::Payload;
+use crate::Payload;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::link::perfect::PerfectLinks;

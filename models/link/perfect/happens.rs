@@ -1,7 +1,7 @@
 //! Further reachability properties for the systems of perfect links.
 
 use super::properties::Links;
-use crate::link::{Payload, Traffic};
+use crate::{Payload, Traffic};
 use synod::link::perfect::{Frame, Incoming, Outgoing, State};
 use synod::system::{System, View};
 

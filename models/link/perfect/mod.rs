@@ -8,10 +8,10 @@ pub mod spec;
 use self::properties::Links;
 use super::happens as link;
 use super::{Traffic, sending};
-use crate::Algorithm;
-use crate::live::{any_links, over_fair_links};
 use synod::link::perfect::{Incoming, PerfectLinks};
 use synod::system::{Faults, Limit, Network, System, history, processes};
+use synod_testkit::Algorithm;
+use synod_testkit::live::{any_links, over_fair_links};
 
 /// Returns the registry entry for perfect (reliable) links.
 pub fn algorithm() -> Algorithm {
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("perfect (reliable) links", &["perfect-links", "reliable-links"])
 }
 
 /// The states of [`lossy`]: D and A are copies of the message and of its acknowledgement in flight, one of each at

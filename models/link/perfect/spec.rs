@@ -2,9 +2,7 @@
 
 use super::properties::Links;
 use super::{any_links, links};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::link::Payload;
+use crate::Payload;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -12,6 +10,8 @@ use synod::event::processes;
 use synod::link::perfect::{Frame, Incoming, Outgoing};
 use synod::link::{Deliver, Send};
 use synod::system::{Envelope, Observation, ObservationOf, Script, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns the suite that checks conformance to the TLA+ specification.

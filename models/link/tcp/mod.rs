@@ -4,12 +4,12 @@ pub mod history;
 pub mod spec;
 
 use self::history::{Connections, Outcome};
-use crate::Algorithm;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::link::handshake::Unanswered;
 use synod::link::tcp::{Message, Request, Role, Socket, State, Tcp, Timer};
 use synod::system::{Faults, Network, Script, System, Timing};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for TCP.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +22,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("TCP connections with data and FIN", &["transmission-control-protocol"])
 }
 
 systems! {

@@ -2,8 +2,8 @@
 
 use super::history::{Connections, End, Outcome};
 use super::{Processes, reordering, session, socket, system};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::State;
 
 /// Returns the suite that checks conformance to the TLA+ specification.

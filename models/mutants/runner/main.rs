@@ -6,7 +6,7 @@
 
 // The systems use its macros.
 #[macro_use]
-extern crate synod_models;
+extern crate synod_testkit;
 extern crate self as erring;
 
 include!(env!("SYNOD_MUTATED_ROOT"));

@@ -1,10 +1,10 @@
 //! The systems of [`synod::mutex::lamport`].
 
 use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
-use crate::Algorithm;
 use synod::mutex::Place;
 use synod::mutex::lamport::{Lamport, State};
 use synod::system::{Faults, Network, System};
+use synod_testkit::Algorithm;
 
 mod spec;
 
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Lamport's mutual exclusion", &["lamport-mutex"])
 }
 
 systems! {

@@ -1,13 +1,13 @@
 //! The refinement mapping to `tla/mutex/LamportMutex.tla`.
 
 use super::group;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, SpecState, Suite, Value};
-use crate::mutex::spec::{self as problem, visited};
-use crate::mutex::{Visits, system};
+use crate::spec::{self as problem, visited};
+use crate::{Visits, system};
 use synod::event::processes;
 use synod::mutex::lamport::{Lamport, Message, State};
 use synod::system::{Network, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 
 /// Returns the checks of conformance to the specifications of the protocol and of the problem.
 pub fn suite() -> Suite {

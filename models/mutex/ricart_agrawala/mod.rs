@@ -1,10 +1,10 @@
 //! The systems of [`synod::mutex::ricart_agrawala`].
 
 use super::{Visits, cleaned_up, entry, entry_eventually, runs, system, tracked};
-use crate::Algorithm;
 use synod::mutex::Place;
 use synod::mutex::ricart_agrawala::{Message, RicartAgrawala};
 use synod::system::{Faults, System};
+use synod_testkit::Algorithm;
 
 mod spec;
 
@@ -19,6 +19,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Ricart-Agrawala mutual exclusion", &[])
 }
 
 systems! {

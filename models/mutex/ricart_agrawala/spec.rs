@@ -1,12 +1,12 @@
 //! The refinement mapping to `tla/mutex/RicartAgrawala.tla`.
 
 use super::group;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, SpecState, Suite, Value};
-use crate::mutex::spec::{self as problem, visited};
-use crate::mutex::{Visits, system};
+use crate::spec::{self as problem, visited};
+use crate::{Visits, system};
 use synod::mutex::ricart_agrawala::{Message, RicartAgrawala, State};
 use synod::system::{Envelope, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, SpecState, Suite, Value};
 
 /// Returns the checks of conformance to the specifications of the protocol and of the problem.
 pub fn suite() -> Suite {

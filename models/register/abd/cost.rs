@@ -1,8 +1,8 @@
 //! Checks the documented cost of fault-free operations.
 
 use super::{owned, shared};
-use crate::register::cost::{Cost, Measure};
-use crate::register::{regular, runs};
+use crate::cost::{Cost, Measure};
+use crate::{regular, runs};
 use stateright::actor::Id;
 use synod::by_hand::Cluster;
 use synod::check::check;

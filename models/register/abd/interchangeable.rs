@@ -4,7 +4,7 @@
 
 use super::invariants::checked;
 use super::{owned, properties};
-use crate::register::{Atomic, Value, atomic, operating, termination};
+use crate::{Atomic, Value, atomic, operating, termination};
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::Majority;
 use synod::register::abd::Abd;

@@ -1,8 +1,8 @@
 //! The invariants of ABD, for its systems and for those of the registers that are built on it.
 
 use super::properties::Abdlike;
-use crate::register::properties::new_reads;
-use crate::register::{JudgeOfRegisters, Operations, Value};
+use crate::properties::new_reads;
+use crate::{JudgeOfRegisters, Operations, Value};
 use stateright::actor::Id;
 use synod::event::{Data, Module};
 use synod::quorum::{Majority, ProcessSet, Quorums};

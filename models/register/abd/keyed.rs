@@ -4,9 +4,8 @@
 use super::invariants::{Replicated, timer_is_armed};
 use super::owned;
 use super::properties::Abdlike;
-use crate::live::any_links;
-use crate::register::properties::ending_eventually;
-use crate::register::{Atomic, Operations, Value, numbered};
+use crate::properties::ending_eventually;
+use crate::{Atomic, Operations, Value, numbered};
 use synod::consistency::Operation::{self, Read, Write};
 use synod::consistency::{Judge, Linearizable, Register};
 use synod::quorum::Majority;
@@ -14,6 +13,7 @@ use synod::register::abd::{Abd, Message, Replica, State, Stubborn};
 use synod::register::{Indication, Request};
 use synod::stack::{Instance, Keyed, Many};
 use synod::system::{Observation, Script, System};
+use synod_testkit::live::any_links;
 
 /// The one key that anybody asks for.
 type Key = ();

@@ -5,15 +5,15 @@
 
 use super::invariants::{Replicated, checked};
 use super::{owned, properties};
-use crate::live;
-use crate::register::properties::{EVENTUALLY, ending_eventually};
-use crate::register::{Atomic, Value, atomic, operating};
+use crate::properties::{EVENTUALLY, ending_eventually};
+use crate::{Atomic, Value, atomic, operating};
 use synod::consistency::Operation::{Read, Write};
 use synod::link::perfect::{Frame, PerfectLinks};
 use synod::quorum::Majority;
 use synod::register::abd::{Abd, Message, Replica, State};
 use synod::stack::{self, Linked};
 use synod::system::System;
+use synod_testkit::live;
 
 systems! {
     /// perfect links over fair-loss links: every operation eventually completes

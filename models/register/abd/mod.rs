@@ -16,13 +16,13 @@ pub use self::workloads::*;
 use self::invariants::{checked, checked_with, replicas};
 use super::Value;
 use super::runs::{DESCENDING, Scripts, TWICE, doing};
-use crate::Algorithm;
 use stateright::actor::Id;
 use synod::consistency::Judge;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, Grid, Majority, ProcessSet, Quorums, ReadWrite};
 use synod::register::abd::Abd;
 use synod::system::{Network, Parameter, System};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for ABD.
 pub fn algorithm() -> Algorithm {
@@ -41,6 +41,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("ABD quorum register", &["attiya-bar-noy-dolev", "quorum-register", "atomic-register"])
 }
 
 /// The states of [`one_process`], which ends each operation in the step of its request.

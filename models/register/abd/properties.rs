@@ -1,7 +1,7 @@
 //! Reachability properties, which show that the systems of ABD are not vacuous.
 
 use super::invariants::{Replicated, stored_at, versions};
-use crate::register::{JudgeOfRegisters, Keeping, Operations, Value};
+use crate::{JudgeOfRegisters, Keeping, Operations, Value};
 use stateright::actor::{Actor, Id};
 use synod::event::{Data, Module};
 use synod::quorum::Quorums;

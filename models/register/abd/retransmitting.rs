@@ -2,15 +2,15 @@
 
 use super::invariants::{checked, checked_with, timer_is_armed};
 use super::{keyed, properties, read_all_write_one, read_one_write_all};
-use crate::live::any_links;
-use crate::register::properties::ending_eventually;
-use crate::register::runs::{PAIR, Scripts, doing};
-use crate::register::{Atomic, Value, atomic, operating, termination};
+use crate::properties::ending_eventually;
+use crate::runs::{PAIR, Scripts, doing};
+use crate::{Atomic, Value, atomic, operating, termination};
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Majority, Quorums, ReadWrite};
 use synod::register::abd::{Abd, Stubborn};
 use synod::system::System;
+use synod_testkit::live::any_links;
 
 systems! {
     /// a write needs two acknowledgments, which may arrive between different retransmissions: it eventually completes
@@ -54,7 +54,7 @@ fn stubborn() -> System<Stubborn<Value, Majority>, Atomic> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::register::runs::long;
+    use crate::runs::long;
     use synod::runtime::simulation::Simulation;
 
     #[test]

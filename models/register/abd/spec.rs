@@ -1,16 +1,16 @@
 //! The refinement mapping to `tla/register/Abd.tla`.
 
 use super::{owned, shared};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::live::any_network;
-use crate::register::{Value, numbered};
+use crate::{Value, numbered};
 use std::collections::BTreeSet;
 use synod::consistency::Operation::{self, Read, Write};
 use synod::quorum::{Majority, ProcessSet};
 use synod::register::abd::{Abd, Message, Operation as Running, Phase, Query, Timestamp, Version};
 use synod::register::{Indication, Request};
 use synod::system::{Envelope, Observation, ObservationOf, Process, Script, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
+use synod_testkit::live::any_network;
 use tla_eval::{State, Value as Spec};
 
 /// Returns the checks of conformance to the TLA+ specification.
@@ -193,7 +193,7 @@ fn message(envelope: &Envelope<Message<Value>>, n: usize) -> Spec {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::conformance::Manifest;
+    use synod_testkit::conformance::Manifest;
 
     /// Being a quorum by itself, a process writes and reads in one step each, and may die in it.
     #[test]

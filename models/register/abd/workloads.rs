@@ -2,12 +2,12 @@
 
 use super::owned;
 use super::properties::{self, Abdlike};
-use crate::live::any_network;
-use crate::register::{Atomic, JudgeOfRegisters, Operations, Value, atomic, impatient, operating, termination};
+use crate::{Atomic, JudgeOfRegisters, Operations, Value, atomic, impatient, operating, termination};
 use synod::consistency::Operation::{self, Read, Write};
 use synod::quorum::Majority;
 use synod::register::abd::Abd;
 use synod::system::{Faults, Limit, Network, System};
+use synod_testkit::live::any_network;
 
 pub(super) fn one_process() -> System<Abd<Value, Majority>, Atomic> {
     let system = atomic(owned(Majority::new(1))).network(any_network()).crash_recovery(1);

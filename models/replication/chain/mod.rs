@@ -6,8 +6,6 @@ use super::primary_backup::properties::{Member, in_views, members, served, settl
 use super::restarts::restarting;
 use super::scenarios;
 use super::views::{Host, READERS, THREE, TWO, changing, stopping};
-use crate::Algorithm;
-use crate::register::journal::Journal;
 use stateright::actor::Actor;
 use synod::event::Data;
 use synod::link::{ordered::OrderedLinks, perfect::PerfectLinks, plain::PlainLinks};
@@ -16,6 +14,8 @@ use synod::replication::primary_backup::{MessageOf, State};
 use synod::replication::view::View;
 use synod::stack::Stack;
 use synod::system::System;
+use synod_models_common::register::journal::Journal;
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for chain replication.
 pub fn algorithm() -> Algorithm {
@@ -28,6 +28,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("chain replication", &["chain-replication"])
 }
 
 systems! {

@@ -1,13 +1,13 @@
 //! The refinement mapping to `tla/replication/Chain.tla`.
 
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::register::journal::Journal;
 use stateright::actor::Id;
 use synod::event::processes;
 use synod::replication::primary_backup::{Body, Message, MessageOf, Phase};
 use synod::replication::view::{Request, View};
 use synod::system::{Network, Script, System};
+use synod_models_common::register::journal::Journal;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value;
 
 /// Three processes that may be members. A fourth makes the commands, and a fifth gives the views.

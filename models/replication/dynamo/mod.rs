@@ -7,7 +7,6 @@ pub mod client;
 pub mod properties;
 pub mod spec;
 
-use crate::Algorithm;
 use client::Operation::{self, AddItem, Delete, Get, Join, Leave, Put, RemoveItem};
 use client::{Cart, Node};
 use properties::{Cluster, History, Properties, observe};
@@ -16,6 +15,7 @@ use std::ops::Range;
 use std::time::Duration;
 use synod::replication::dynamo::Dynamo;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Dynamo.
 pub fn algorithm() -> Algorithm {
@@ -28,6 +28,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Dynamo", &["leaderless", "sloppy-quorum", "hinted-handoff"])
 }
 
 systems! {

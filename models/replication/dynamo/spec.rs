@@ -4,13 +4,13 @@ use super::client::Operation::{self, Delete, Get, Join, Leave, Put};
 use super::client::{Cart, Node, Saved};
 use super::properties::{Cluster, History};
 use super::{PERIOD, nodes, scripted};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite, Transition};
 use std::sync::Arc;
 use synod::event::processes;
 use synod::replication::dynamo::{Dynamo, Versions};
 use synod::system::{Network, View};
 use synod::time::vector::VectorClock;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite, Transition};
 use tla_eval::{State, Value};
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -2,7 +2,6 @@
 //!
 //! The master is one process here. [`assembled`] replicates it, and is simulated.
 
-use crate::Algorithm;
 use disk::{ServerHost, ServerInput};
 use hosts::{ClientHost, MasterHost, MasterInput, TERM, UNIT};
 use properties::{DURABLE, FRESH, History, agreeing, current, ending, every_replica, restoring, safe, succeeding};
@@ -13,6 +12,7 @@ use synod::replication::gfs::{Access, Answer, ChunkServer, Client, Error, Failur
 use synod::stack::{Either, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod_testkit::Algorithm;
 
 pub mod assembled;
 pub mod disk;
@@ -31,6 +31,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Google File System", &["record-append", "distributed-file-system"])
 }
 
 const APPEND: Operation = Operation::Append(1, 1);

@@ -6,12 +6,12 @@ use super::disk::{Cell, Replica, ServerInput};
 use super::hosts::Wire;
 use super::properties::{History, disks, master, server};
 use super::{APPEND, Gfs, Process, Setup, at_master, at_server, damaged, suspect};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use synod::replication::gfs::{Answer, Chunk, Message, Mutation};
 use synod::stack::Either;
 use synod::stateright::actor::Id;
 use synod::system::{Limit, Network, Processes, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns a suite that explores two appends and two faults, and samples combinations in a larger system.

@@ -10,8 +10,6 @@ pub mod properties;
 pub mod protocols;
 pub mod spec;
 
-use crate::Algorithm;
-use crate::live::any_network;
 use ideal::{Ideal, crashing};
 use invariants::Durable;
 use probe::Request::{self, Cancel, Ping, Set, SetBoth, Toss, Withdraw};
@@ -28,6 +26,8 @@ use synod::event::{Data, Module};
 use synod::quorum::Majority;
 use synod::replication::group::{Group, Layout, Log, Machine, Replicable};
 use synod::system::{Faults, Limit, Network, Script, System, Timing};
+use synod_testkit::Algorithm;
+use synod_testkit::live::any_network;
 
 /// Returns the registry entry for replicated groups.
 pub fn algorithm() -> Algorithm {
@@ -40,6 +40,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("replicated group", &["replicated-actor", "paxos-group", "raft-group"])
 }
 
 systems! {

@@ -3,11 +3,11 @@
 use super::ideal::{self, Entry, Ideal};
 use super::probe::Request::{self, Cancel, Ping, Set};
 use super::probe::{self, Input, Probe};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use stateright::actor::Id;
 use synod::event::processes;
 use synod::replication::group::{Command, CommandOf, LogState, Message, Timer};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value;
 
 /// Returns the checks of conformance to the TLA+ specification.

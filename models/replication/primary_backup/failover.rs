@@ -1,9 +1,7 @@
 //! Primary-backup replication whose members obtain their views from an arbitration server. The last process is a client
 //! and hosts the server.
 
-use crate::register::runs::{Scripts, doing};
-use crate::register::{Atomic, Value, atomic};
-use crate::replication::views::as_command;
+use crate::views::as_command;
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::consensus::replicated_log::StateMachine;
@@ -16,6 +14,8 @@ use synod::shared_memory::single_copy::SingleCopy;
 use synod::stack::Either::{First, Second};
 use synod::stack::{Both, Either, Layer, Outputs, Stack};
 use synod::system::{Faults, Network, System};
+use synod_models_common::register::runs::{Scripts, doing};
+use synod_models_common::register::{Atomic, Value, atomic};
 
 /// For each member, the member lists that it proposes one after another, at any time.
 type Plans = &'static [&'static [&'static [usize]]];

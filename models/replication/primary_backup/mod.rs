@@ -7,8 +7,6 @@ pub mod spec;
 use super::restarts::restarting;
 use super::scenarios;
 use super::views::{Host, READERS, THREE, TWO, changing, stopping};
-use crate::Algorithm;
-use crate::register::journal::Journal;
 use properties::{safe, settling};
 use stateright::actor::Actor;
 use synod::event::Data;
@@ -17,6 +15,8 @@ use synod::replication::primary_backup::{MessageOf, Primary, PrimaryBackup, Stat
 use synod::replication::view::View;
 use synod::stack::Stack;
 use synod::system::System;
+use synod_models_common::register::journal::Journal;
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for primary-backup replication.
 pub fn algorithm() -> Algorithm {
@@ -30,6 +30,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("primary-backup replication", &["passive-replication"])
 }
 
 systems! {

@@ -1,14 +1,14 @@
 //! The invariants of replication in views, which chain replication shares, and those of the primary.
 
-use crate::register::Value;
-use crate::register::journal::Journal;
-use crate::replication::views::Host;
+use crate::views::Host;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::event::Data;
 use synod::replication::primary_backup::{Phase, Primary, Replica, State};
 use synod::replication::view::Request;
 use synod::system::{Processes, System};
+use synod_models_common::register::Value;
+use synod_models_common::register::journal::Journal;
 
 /// A live process, and the state of its replication layer.
 pub type Member<'a, S> = (Id, &'a State<Journal, S>);

@@ -1,15 +1,15 @@
 //! The refinement mapping to `tla/replication/PrimaryBackup.tla`.
 
 use super::properties::members;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::register::journal::Journal;
-use crate::replication::scenarios::Action::{self, Announce, Call, Start};
-use crate::replication::scenarios::scenario;
+use crate::scenarios::Action::{self, Announce, Call, Start};
+use crate::scenarios::scenario;
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::event::processes;
 use synod::replication::primary_backup::{Body, Message, MessageOf, Phase, Primary, State};
+use synod_models_common::register::journal::Journal;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value;
 
 /// Returns the checks of conformance to the TLA+ specification.

@@ -4,7 +4,6 @@
 //! scan is a cycle.
 
 use super::Process;
-use crate::register::Value;
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::register::{Indication, Request};
@@ -12,6 +11,7 @@ use synod::shared_memory::atomic_snapshot::{AtomicSnapshot, View};
 use synod::shared_memory::single_copy::{Message, SingleCopy};
 use synod::stack::{Keyed, Layer, Outputs, Stack};
 use synod::system::{Life, Network, Parts, Script, System};
+use synod_models_common::register::Value;
 
 systems! {
     /// a writer updates forever: a scan eventually completes

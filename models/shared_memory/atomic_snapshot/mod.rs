@@ -2,12 +2,6 @@
 
 mod endless;
 
-use crate::Algorithm;
-use crate::conformance::{Suite, value};
-use crate::register::properties::EVENTUALLY;
-use crate::register::runs::{PAIR, Scripts};
-use crate::register::spec::{ATOMIC, History, held};
-use crate::register::{Value, numbered};
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
 use synod::consistency::{Call, Judge, Linearizable, Object};
@@ -19,6 +13,12 @@ use synod::shared_memory::atomic_snapshot::{AtomicSnapshot, Segment, State, View
 use synod::shared_memory::single_copy::{Cells, Message, SingleCopy};
 use synod::stack::{Keyed, Many, Stack};
 use synod::system::{Faults, Observation, Script, System, history};
+use synod_models_common::register::properties::EVENTUALLY;
+use synod_models_common::register::runs::{PAIR, Scripts};
+use synod_models_common::register::spec::{ATOMIC, History, held};
+use synod_models_common::register::{Value, numbered};
+use synod_testkit::Algorithm;
+use synod_testkit::conformance::{Suite, value};
 
 /// Returns the registry entry for the atomic snapshot.
 pub fn algorithm() -> Algorithm {
@@ -31,6 +31,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: suite,
     }
+    .known_as("atomic snapshot object", &["snapshot-object"])
 }
 
 const WRITERS: usize = 2;

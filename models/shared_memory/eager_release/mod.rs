@@ -2,13 +2,13 @@
 
 pub mod spec;
 
-use crate::Algorithm;
-use crate::shared_memory::release::{LockState, Programs, Run, race_free, runs, system, with_locks};
+use crate::release::{LockState, Programs, Run, race_free, runs, system, with_locks};
 use synod::shared_memory::eager_release::{EagerRelease, Message, State};
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
 use synod::shared_memory::release::{Config, Lock};
 use synod::stateright::actor::Id;
 use synod::system::System;
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for eager release consistency.
 pub fn algorithm() -> Algorithm {
@@ -21,6 +21,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("eager release consistency", &["erc"])
 }
 
 type Eager = EagerRelease<usize>;

@@ -1,13 +1,13 @@
 //! Conformance of eager release consistency to `tla/shared_memory/Release.tla`.
 
 use super::Eager;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::shared_memory::lazy_release::spec::{Local, mapped, waiter, with_programs, words};
-use crate::shared_memory::release::{Programs, recording, runs};
+use crate::lazy_release::spec::{Local, mapped, waiter, with_programs, words};
+use crate::release::{Programs, recording, runs};
 use synod::shared_memory::eager_release::Message;
 use synod::shared_memory::release::Config;
 use synod::time::vector::VectorClock;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {

@@ -2,14 +2,14 @@
 
 pub mod spec;
 
-use crate::Algorithm;
-use crate::shared_memory::release::{LockState, Programs, Run, race_free, runs, system, with_locks};
+use crate::release::{LockState, Programs, Run, race_free, runs, system, with_locks};
 use std::num::NonZeroU64;
 use synod::shared_memory::lazy_release::{LazyRelease, State};
 use synod::shared_memory::release::Operation::{Acquire, Read, Release, Write};
 use synod::shared_memory::release::{Config, Lock};
 use synod::stateright::actor::Id;
 use synod::system::System;
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for lazy release consistency.
 pub fn algorithm() -> Algorithm {
@@ -22,6 +22,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("lazy release consistency (LRC)", &["lrc", "treadmarks"])
 }
 
 type Lazy = LazyRelease<usize>;

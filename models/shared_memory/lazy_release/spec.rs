@@ -2,9 +2,7 @@
 //! variables, and uses the public functions here.
 
 use super::{Lazy, TWICE, collecting};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::shared_memory::release::{LOCKS, Programs, Run, recording, runs};
+use crate::release::{LOCKS, Programs, Run, recording, runs};
 use stateright::actor::Id;
 use synod::event::{Module, processes};
 use synod::shared_memory::lazy_release::{Entry, Log, Message, Purpose};
@@ -12,6 +10,8 @@ use synod::shared_memory::multiple_writer::{Process, Waiter};
 use synod::shared_memory::release::{Address, Config, Operation};
 use synod::system::View;
 use synod::time::vector::VectorClock;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// The number of addresses in the specification's runs.

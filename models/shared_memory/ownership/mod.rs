@@ -2,10 +2,6 @@
 
 pub mod spec;
 
-use crate::Algorithm;
-use crate::register::properties::{live, new_reads};
-use crate::register::runs::{PAIR, Scripts, TWO_READERS, doing};
-use crate::register::{Atomic, Value, atomic, impatient, termination};
 use stateright::actor::Id;
 use std::time::Duration;
 use synod::consistency::Operation::{Read, Write};
@@ -14,6 +10,10 @@ use synod::shared_memory::ownership::{Message, Ownership, Page, Right};
 use synod::shared_memory::{Access, Accessed};
 use synod::stack::{Keyed, Layer, Outputs, Stack};
 use synod::system::{Faults, System};
+use synod_models_common::register::properties::{live, new_reads};
+use synod_models_common::register::runs::{PAIR, Scripts, TWO_READERS, doing};
+use synod_models_common::register::{Atomic, Value, atomic, impatient, termination};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for page-based shared memory.
 pub fn algorithm() -> Algorithm {
@@ -26,6 +26,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("distributed shared memory (DSM)", &["dsm", "distributed-shared-memory"])
 }
 
 const ALL: Scripts = &[&[Write(1), Read], &[Write(2), Read], &[Read, Read]];

@@ -1,11 +1,6 @@
 //! The refinement mapping to `tla/shared_memory/Ownership.tla`.
 
 use super::group;
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::register::Value;
-use crate::register::runs::TWO_WRITERS;
-use crate::register::spec::{ATOMIC, held, recording};
 use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
@@ -15,6 +10,11 @@ use synod::shared_memory::ownership::{Fault, Message, Ownership, Page, Right, St
 use synod::shared_memory::{Access, Accessed};
 use synod::stack::Keyed;
 use synod::system::{Observation, ObservationOf, Script, System, View};
+use synod_models_common::register::Value;
+use synod_models_common::register::runs::TWO_WRITERS;
+use synod_models_common::register::spec::{ATOMIC, held, recording};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::Value as Spec;
 
 /// The accesses of each process: a variable, and the value to write, or 0 for a read.

@@ -1,10 +1,10 @@
 //! The variables of the problem specification `tla/shared_memory/ReleaseConsistency.tla`.
 
 use super::Effect;
-use crate::conformance::value::*;
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::shared_memory::release::{Address, Operation};
+use synod_testkit::conformance::value::*;
 use tla_eval::{State, Value};
 
 /// Writes, each identified by its process and its position among that process's writes, from 1.

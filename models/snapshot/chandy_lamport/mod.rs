@@ -1,14 +1,14 @@
 //! The systems of [`synod::snapshot::chandy_lamport`].
 
-use crate::Algorithm;
-use crate::snapshot::purse::{Coin, Purse};
-use crate::snapshot::{Snapshots, late, system};
+use crate::purse::{Coin, Purse};
+use crate::{Snapshots, late, system};
 use synod::link::plain::PlainLinks;
 use synod::snapshot::Request;
 use synod::snapshot::chandy_lamport::{ChandyLamport, Message};
 use synod::stack::Stack;
 use synod::stateright::actor::Id;
 use synod::system::{Network, Script, System};
+use synod_testkit::Algorithm;
 
 pub mod spec;
 
@@ -23,6 +23,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Chandy-Lamport distributed snapshot", &["distributed-snapshot"])
 }
 
 systems! {

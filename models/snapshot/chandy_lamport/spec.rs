@@ -1,14 +1,14 @@
 //! The refinement mapping to `tla/snapshot/Snapshot.tla`.
 
 use super::{Process, group};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::snapshot::purse::Coin;
-use crate::snapshot::{Part, Snapshots, system};
+use crate::purse::Coin;
+use crate::{Part, Snapshots, system};
 use synod::event::processes;
 use synod::quorum::ProcessSet;
 use synod::snapshot::chandy_lamport::Message;
 use synod::system::{Network, System, View};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns a suite that checks two processes exhaustively and samples three.

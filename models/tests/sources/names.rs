@@ -7,7 +7,7 @@ fn every_algorithm_has_a_usual_name_of_its_own() {
     let all = algorithms();
     for algorithm in &all {
         let usual = algorithm.usual_name();
-        assert_ne!(usual, algorithm.name, "add a row to testkit/src/names.rs");
+        assert_ne!(usual, algorithm.name, "call `known_as` in its `algorithm()`");
         assert_eq!(all.iter().filter(|other| other.usual_name() == usual).count(), 1, "{usual}");
     }
 }

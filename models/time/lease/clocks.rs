@@ -1,6 +1,6 @@
 //! The application of a lease system: it reads a clock at each tick, and wants the lease for a while.
 
-use crate::time::TICK;
+use crate::TICK;
 use std::time::Duration;
 use synod::stack::{Layer, Outputs};
 use synod::stateright::actor::Id;

@@ -1,7 +1,6 @@
 //! The systems of [`synod::time::lease`]. Process 0 is the grantor.
 
-use crate::Algorithm;
-use crate::time::TICK;
+use crate::TICK;
 use clocks::{DOWNTIME, Host, Use};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -9,6 +8,7 @@ use synod::stack::Stack;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, Observation, System, Timing, View};
 use synod::time::lease::{Fence, Leases};
+use synod_testkit::Algorithm;
 
 pub mod clocks;
 pub mod spec;
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("leases with fencing tokens", &["leases", "fencing"])
 }
 
 systems! {

@@ -1,12 +1,12 @@
 //! The refinement mapping to `tla/time/Lease.tla`. Its times are ticks.
 
 use super::{EAGER, History, IDLE, Lease, Process, lagging, now, restarting, system, wants};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::time::TICK;
+use crate::TICK;
 use synod::stateright::actor::Id;
 use synod::system::{Network, View};
 use synod::time::lease::{Grant, Message};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns a suite that checks two holders and a restart of the grantor, and samples longer runs with three holders.
@@ -33,7 +33,7 @@ pub fn suite() -> Suite {
 
 /// The first process to count a tick advances the true time, in a step of its own.
 fn conformance(config: &'static str, system: Lease) -> Conformance {
-    Conformance::new("Lease", config, system, |view| state(&view)).between(crate::time::tick_first)
+    Conformance::new("Lease", config, system, |view| state(&view)).between(crate::tick_first)
 }
 
 fn grant(to: Id, grant: Grant) -> Value {

@@ -1,6 +1,6 @@
 //! The applications of an NTP system: they read the clocks of the client and the servers at each tick.
 
-use crate::time::TICK;
+use crate::TICK;
 use std::collections::BTreeSet;
 use std::mem::{replace, take};
 use std::time::Duration;

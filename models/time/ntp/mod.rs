@@ -1,7 +1,6 @@
 //! The systems of [`synod::time::ntp`]. Process 0 is the client, and the others are servers.
 
-use crate::Algorithm;
-use crate::time::TICK;
+use crate::TICK;
 use clocks::{EPOCH, Host, Oscillator, server_time};
 use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
@@ -9,6 +8,7 @@ use synod::stateright::actor::Id;
 use synod::system::{Faults, Limit, Network, System, Timing, View};
 use synod::time::clock::Reading;
 use synod::time::ntp::{Client, Message, Origin, STEP, Server, Time, client};
+use synod_testkit::Algorithm;
 
 pub mod clocks;
 pub mod spec;
@@ -24,6 +24,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Network Time Protocol (NTP)", &["network-time-protocol", "clock-synchronization"])
 }
 
 systems! {

@@ -2,14 +2,14 @@
 
 use super::clocks::EPOCH;
 use super::{Ntp, Process, Setup, client, elapsed, last_read, restarting, time};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
 use std::time::Duration;
 use synod::stack::Either;
 use synod::stateright::actor::Id;
 use synod::system::View;
 use synod::time::clock::Reading;
 use synod::time::ntp::{Message, Origin, ServerTime};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 /// Returns a suite that checks a falseticker and a restart, and samples five servers with two falsetickers.
@@ -35,7 +35,7 @@ pub fn suite() -> Suite {
 }
 
 fn conformance(config: &'static str, system: Ntp) -> Conformance {
-    Conformance::new("Ntp", config, system, |view| state(&view)).between(crate::time::tick_first)
+    Conformance::new("Ntp", config, system, |view| state(&view)).between(crate::tick_first)
 }
 
 fn millis(time: Duration) -> Value {

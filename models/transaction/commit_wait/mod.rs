@@ -5,7 +5,6 @@ pub mod spec;
 
 use super::runs::{lost_update, placement, read, write};
 use super::{Ended, Outcomes, Scripts, Submit, Transaction, serializable, submitting};
-use crate::Algorithm;
 use readings::Workload;
 use stateright::actor::Id;
 use std::time::Duration;
@@ -16,6 +15,7 @@ use synod::system::{Observation, Processes, System, Timing};
 use synod::time::clock::{Clock, Reading};
 use synod::transaction::Abort;
 use synod::transaction::commit_wait::{CommitWait, Note, State};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for commit wait.
 pub fn algorithm() -> Algorithm {
@@ -28,6 +28,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("commit wait (Spanner)", &["truetime"])
 }
 
 systems! {

@@ -2,8 +2,8 @@
 //! timestamps, so equal timestamps and the edge of the retention occur.
 
 use super::{Behind, Process, Request, TICK};
-use crate::transaction::runs::placement;
-use crate::transaction::{Submit, Transaction};
+use crate::runs::placement;
+use crate::{Submit, Transaction};
 use std::time::Duration;
 use synod::event::Data;
 use synod::stack::{Either, Stack};

@@ -2,16 +2,16 @@
 
 use super::readings::{SHARDS, Workload};
 use super::{Process, TICK, group};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::transaction::Transaction;
-use crate::transaction::runs::{lost_update, read, write};
-use crate::transaction::spec::{Submitted, held, history, pairs, recording, transaction};
+use crate::Transaction;
+use crate::runs::{lost_update, read, write};
+use crate::spec::{Submitted, held, history, pairs, recording, transaction};
 use stateright::actor::Id;
 use std::iter::successors;
 use std::time::Duration;
 use synod::system::{self, System, Timing};
 use synod::transaction::commit_wait::Message;
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 type View<'v> = system::View<'v, Process, Vec<Submitted>>;

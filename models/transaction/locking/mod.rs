@@ -7,12 +7,12 @@ mod status;
 use super::runs::{lost_update, read, recovering, remote_then_local, retrying, torn_read, two_keys, two_participants};
 use super::runs::{write, write_skew};
 use super::{Outcomes, Transacting, Transaction, progressing, requests};
-use crate::Algorithm;
 use properties::{Sharding, WithList, WithTable, checked, ending, live, with_list, with_table};
 use status::{asking, forgetting};
 use synod::system::{Network, Script, System};
 use synod::transaction::Abort;
 use synod::transaction::locking::Locking::{self, AtOnce, InOrder};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for two-phase locking.
 pub fn algorithm() -> Algorithm {
@@ -25,6 +25,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("two-phase locking (2PL)", &["2pl", "two-phase-locking"])
 }
 
 systems! {

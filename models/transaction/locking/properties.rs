@@ -1,7 +1,7 @@
 //! The properties of shards. They hold with any concurrency control, with or without a lock table.
 
-use crate::transaction::runs::{KEYS, below, commit, placement};
-use crate::transaction::{Outcomes, Scripts, Transacting, Transaction, serializable, terminating};
+use crate::runs::{KEYS, below, commit, placement};
+use crate::{Outcomes, Scripts, Transacting, Transaction, serializable, terminating};
 use stateright::actor::{Actor, Id, Out};
 use synod::commit::two_phase::{self, TwoPhase};
 use synod::consistency::{Call, Judge};

@@ -4,11 +4,9 @@
 //! as if it had restarted.
 
 use super::properties::{WithList, with_list, with_table};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite};
-use crate::transaction::runs::{KEYS, lost_update, torn_read, write};
-use crate::transaction::spec::{Submitted, held, pairs, recording, transaction};
-use crate::transaction::{Transaction, submitting};
+use crate::runs::{KEYS, lost_update, torn_read, write};
+use crate::spec::{Submitted, held, pairs, recording, transaction};
+use crate::{Transaction, submitting};
 use stateright::actor::Id;
 use synod::commit::{Decision, two_phase};
 use synod::stack::Either;
@@ -16,6 +14,8 @@ use synod::system::{self, Envelope, Limit, Network, System};
 use synod::transaction::Values;
 use synod::transaction::locking::Locking::{self, InOrder};
 use synod::transaction::locking::{Message, Name};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite};
 use tla_eval::{State, Value};
 
 const SHARDS: usize = 2;

@@ -1,8 +1,8 @@
 //! The systems in which a client asks for the status of its transactions.
 
 use super::properties::{Links, Sharding, WithTable, invariants};
-use crate::transaction::runs::{commit, placement};
-use crate::transaction::{Submit, Transaction};
+use crate::runs::{commit, placement};
+use crate::{Submit, Transaction};
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::link::plain::PlainLinks;

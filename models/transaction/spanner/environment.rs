@@ -1,6 +1,6 @@
 //! What surrounds the actors in a model: an ideal log, the servers' clocks, and the clients' application.
 
-use crate::transaction::Transaction;
+use crate::Transaction;
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! The invariants on the state of the servers. Every system has them.
 
 use super::properties::{Database, History, shards};
-use crate::transaction::Transaction;
+use crate::Transaction;
 use std::time::Duration;
 use synod::stack::Either;
 use synod::transaction::spanner::Name;

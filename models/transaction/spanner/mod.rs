@@ -10,7 +10,6 @@ pub mod properties;
 pub mod spec;
 
 use super::Transaction;
-use crate::Algorithm;
 use environment::{Application, IdealLog, Kind, Run, ServerClock, time};
 use invariants::invariants;
 use properties::{Database, History, Properties, observe, shards};
@@ -18,6 +17,7 @@ use std::time::Duration;
 use synod::stack::{Either, Role, Stack};
 use synod::system::{Faults, Limit, Network, Script, System};
 use synod::transaction::spanner::{Client, Config, Error, Server};
+use synod_testkit::Algorithm;
 
 /// Returns the registry entry for Spanner.
 pub fn algorithm() -> Algorithm {
@@ -30,6 +30,7 @@ pub fn algorithm() -> Algorithm {
         mutants: Vec::new(),
         conformance: spec::suite,
     }
+    .known_as("Spanner", &["wound-wait", "safe-time"])
 }
 
 systems! {

@@ -2,12 +2,12 @@
 
 use super::properties::{Database, History, Node, shards};
 use super::{Step, single, snapshot, update};
-use crate::conformance::value::*;
-use crate::conformance::{Conformance, Suite, Transition};
 use std::time::Duration;
 use synod::stack::Either;
 use synod::system::{Limit, Network, View};
 use synod::transaction::spanner::{Message, shard};
+use synod_testkit::conformance::value::*;
+use synod_testkit::conformance::{Conformance, Suite, Transition};
 use tla_eval::{State, Value};
 
 const SHARDS: usize = 2;

@@ -221,8 +221,4 @@ impl<A: Module, H: Data> System<A, H> {
     pub fn properties(&self) -> &[Property<A, H>] {
         &self.properties
     }
-
-    pub(crate) fn cuts(&self) -> &[(&'static str, Predicate<A, H>)] {
-        &self.cuts
-    }
 }

@@ -1,11 +1,11 @@
 //! The refinement mapping of messages, which the specification splits by slot.
 
 use super::{Server, Spec, Votes, command, vote};
-use crate::conformance::SpecState;
-use crate::conformance::value::*;
 use synod::consensus::multi_paxos::{Body, Message};
 use synod::event::Module;
 use synod::system::Envelope;
+use synod_testkit::conformance::SpecState;
+use synod_testkit::conformance::value::*;
 
 const TYPES: [&str; 6] = ["prepare", "promise", "report", "accept", "accepted", "decided"];
 

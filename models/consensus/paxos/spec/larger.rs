@@ -1,7 +1,7 @@
 //! `Paxos.tla` is proved for any number of processes. These tests check the code against it with five and seven.
 
 use super::*;
-use crate::conformance::Walks;
+use synod_testkit::conformance::Walks;
 
 /// Two proposers with one value each, majorities, and two crashes.
 fn assert_conforms_and_decides(count: usize, walks: Walks) {

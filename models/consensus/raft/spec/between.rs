@@ -5,8 +5,8 @@
 //! persisting the step, or after sending some of its messages early, is treated as crashing after all of these.
 
 use super::*;
-use crate::conformance::Transition;
 use synod::system::AnySystem;
+use synod_testkit::conformance::Transition;
 use tla_eval::State as Spec;
 
 /// Returns the intermediate states in order. `remembering` is `system` with snapshots disabled.

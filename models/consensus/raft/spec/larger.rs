@@ -2,7 +2,7 @@
 //! every voter.
 
 use super::*;
-use crate::conformance::{Report, Walks};
+use synod_testkit::conformance::{Report, Walks};
 
 /// All servers vote. The first ones start one election each, and the first receives `commands`.
 fn cluster(count: usize, candidates: usize, commands: &[u8], crashes: u8) -> Conformance {

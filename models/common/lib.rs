@@ -1,0 +1,5 @@
+//! What the models of several families share, so that no family depends on another.
+
+pub mod broadcast;
+pub mod detector;
+pub mod register;

@@ -1,0 +1,281 @@
+//! The properties of CRDTs, over a history that all algorithms of the family share.
+//!
+//! The history models each value as a list of letters, none of which is added twice. A map has two keys: one for
+//! uppercase letters and one for lowercase letters.
+
+#[macro_use]
+extern crate synod_testkit;
+
+use std::collections::BTreeSet;
+use synod::crdt::{Dot, Indication, Put, Request, Splice};
+use synod::event::{Data, Module};
+use synod::system::{Observation, Script, System, history};
+use synod::time::vector::VectorClock;
+
+pub mod last_writer;
+pub mod merged;
+pub mod multi_value;
+pub mod replicas;
+pub mod runs;
+pub mod spec;
+pub mod text;
+pub mod transformation;
+
+/// Returns the family's algorithms.
+pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
+    vec![
+        last_writer::algorithm(),
+        multi_value::algorithm(),
+        merged::algorithm(),
+        text::algorithm(),
+        transformation::algorithm(),
+    ]
+}
+
+/// An edit or a change that can be applied to a plain list of letters.
+pub trait Effect: Data {
+    /// Applies the effect to `letters`. Returns `false` if it is not valid for that list.
+    fn on(&self, letters: &mut Vec<char>) -> bool;
+
+    /// Returns the key that an edit of a map writes.
+    fn key(&self) -> Option<bool> {
+        None
+    }
+}
+
+impl Effect for Splice {
+    fn on(&self, letters: &mut Vec<char>) -> bool {
+        self.apply_to(letters).is_ok()
+    }
+}
+
+impl Effect for (bool, Vec<char>) {
+    fn on(&self, letters: &mut Vec<char>) -> bool {
+        letters.retain(|letter| letter.is_uppercase() != self.0);
+        letters.extend(&self.1);
+        letters.sort_by_key(|letter| letter.is_lowercase());
+        true
+    }
+}
+
+impl Effect for Put<bool, char> {
+    fn on(&self, letters: &mut Vec<char>) -> bool {
+        (self.key, Vec::from_iter(self.value)).on(letters)
+    }
+
+    fn key(&self) -> Option<bool> {
+        Some(self.key)
+    }
+}
+
+/// The history that the properties of CRDTs are checked against: each replica's edits and value.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Copies {
+    first: Vec<char>,
+    editors: Vec<Editor>,
+    /// The letters that have been neighbours in a copy, the left one first; where one order is claimed.
+    neighbours: Option<BTreeSet<(char, char)>>,
+    /// Whether a key has one value, so that the editors record their writes.
+    has_one_value: bool,
+    /// Whether an edit or a change has done something else than it says.
+    is_garbled: bool,
+}
+
+/// The application of a process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+struct Editor {
+    /// The letters that each of its edits has added, and removed.
+    edits: Vec<(BTreeSet<char>, BTreeSet<char>)>,
+    /// The key of each edit, and the version on which it was made; if a key has one value.
+    writes: Vec<(bool, VectorClock)>,
+    version: VectorClock,
+    letters: Vec<char>,
+    /// What the edit that is not answered yet is to make of the letters.
+    intended: Option<Vec<char>>,
+    /// The number of its edits up to the last one that was answered.
+    answered: u64,
+    is_down: bool,
+}
+
+impl Copies {
+    fn observe<E: Effect, T, C: Effect>(&mut self, seen: &Observation<Request<E>, Indication<T, C>>) {
+        let (Observation::Request { process, .. }
+        | Observation::Indication { process, .. }
+        | Observation::Crash { process }
+        | Observation::Recovery { process }
+        | Observation::Corruption { process }) = seen;
+        let editor = &mut self.editors[usize::from(*process)];
+        match seen {
+            Observation::Request { request: Request::Edit { edit, .. }, .. } => {
+                let mut intended = editor.letters.clone();
+                if edit.on(&mut intended) {
+                    let [before, after] =
+                        [&editor.letters, &intended].map(|letters| BTreeSet::from_iter(letters.clone()));
+                    // An edit that a crash has cut off may have had no effect.
+                    editor.edits.truncate(editor.version.get(*process) as usize);
+                    editor.writes.truncate(editor.edits.len());
+                    editor
+                        .writes
+                        .extend(edit.key().filter(|_| self.has_one_value).map(|key| (key, editor.version.clone())));
+                    editor.edits.push((&after - &before, &before - &after));
+                    editor.intended = Some(intended);
+                }
+            }
+            Observation::Indication { indication: Indication::Changed { version, changes }, .. } => {
+                self.is_garbled |= !changes.iter().all(|change| change.on(&mut editor.letters));
+                editor.version = version.clone();
+                if let Some(neighbours) = &mut self.neighbours {
+                    neighbours.extend(neighbours_in(&editor.letters));
+                }
+            }
+            Observation::Indication { indication: Indication::Edited(_), .. } => {
+                self.is_garbled |= editor.intended.take().as_ref() != Some(&editor.letters);
+                editor.answered = editor.edits.len() as u64;
+            }
+            Observation::Crash { .. } => {
+                (editor.version, editor.intended) = Default::default();
+                (editor.letters, editor.is_down) = (self.first.clone(), true);
+            }
+            Observation::Recovery { .. } => editor.is_down = false,
+            _ => {}
+        }
+    }
+
+    /// Returns each replica's value as a string.
+    pub fn texts(&self) -> impl Iterator<Item = String> {
+        self.editors.iter().map(|editor| editor.letters.iter().collect())
+    }
+
+    fn up(&self) -> impl Iterator<Item = &Editor> {
+        self.editors.iter().filter(|editor| !editor.is_down)
+    }
+
+    /// The letters that the edits of a version have added, and not removed.
+    fn left_by(&self, version: &VectorClock) -> BTreeSet<char> {
+        let edits = || {
+            self.editors
+                .iter()
+                .zip(version.iter())
+                .flat_map(|(editor, (_, count))| editor.edits.iter().take(count as usize))
+        };
+        let added = self.first.iter().chain(edits().flat_map(|(added, _)| added));
+        added.filter(|letter| edits().all(|(_, removed)| !removed.contains(letter))).copied().collect()
+    }
+
+    /// Whether a copy has the result of a write to `key` that no other write of its version has overwritten.
+    fn keeps_a_latest_write(&self, copy: &Editor, key: bool) -> bool {
+        let seen = self.editors.iter().zip(copy.version.iter()).flat_map(|(editor, (author, count))| {
+            (1..=count).map(move |number| Dot { author, number }).zip(editor.edits.iter().zip(&editor.writes))
+        });
+        let writes = Vec::from_iter(seen.filter(|(_, (_, (written, _)))| *written == key));
+        let is_latest = |dot: Dot| writes.iter().all(|(_, (_, (_, after)))| !dot.is_in(after));
+        let value = || copy.letters.iter().filter(|letter| letter.is_uppercase() == key);
+        writes.is_empty() || writes.iter().any(|(dot, ((added, _), _))| is_latest(*dot) && value().eq(added))
+    }
+
+    fn keeps_own_edits(&self) -> bool {
+        let mut editors = self.editors.iter().enumerate().filter(|(_, editor)| !editor.is_down);
+        !self.is_garbled
+            && editors.all(|(id, editor)| editor.intended.is_none() && editor.version.get(id.into()) >= editor.answered)
+    }
+
+    fn has_one_order(&self) -> bool {
+        let mut pairs = self.neighbours.clone().unwrap_or_default();
+        while let Some(&first) = pairs.iter().find(|(left, _)| pairs.iter().all(|(_, right)| right != left)) {
+            pairs.remove(&first);
+        }
+        pairs.is_empty()
+    }
+
+    /// Whether two copies have had the same edits, and there are some.
+    fn has_met(&self) -> bool {
+        self.up()
+            .any(|one| one.version.events() > 0 && self.up().filter(|other| other.version == one.version).count() > 1)
+    }
+}
+
+fn neighbours_in(letters: &[char]) -> impl Iterator<Item = (char, char)> {
+    letters.windows(2).map(|pair| (pair[0], pair[1]))
+}
+
+/// A script for each process. Each step of a script lists the edits from which the process chooses one.
+pub type Edits<E> = Vec<Vec<Vec<E>>>;
+
+/// Builds a system of map replicas with the properties common to all CRDTs, such as convergence.
+pub fn map<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, char>>) -> System<A, Copies>
+where
+    A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
+{
+    converging(actors, None, false, edits)
+}
+
+/// Like [`map`], for a map with one value per key: a write may be lost only to a concurrent write to the same key.
+pub fn single_valued<A, T, C: Effect>(actors: Vec<A>, edits: Edits<Put<bool, char>>) -> System<A, Copies>
+where
+    A: Module<Request = Request<Put<bool, char>>, Indication = Indication<T, C>>,
+{
+    converging(actors, None, true, edits).always("a latest write wins").history(|copies| {
+        copies.up().all(|editor| [false, true].into_iter().all(|key| copies.keeps_a_latest_write(editor, key)))
+    })
+}
+
+/// Builds a system of text replicas that start as `first`. Besides the properties common to all CRDTs, no insertion may
+/// be lost, and all replicas must be consistent with one order of the characters.
+pub fn list<A, T>(actors: Vec<A>, first: &str, edits: Edits<Splice>) -> System<A, Copies>
+where
+    A: Module<Request = Request<Splice>, Indication = Indication<T, Splice>>,
+{
+    lossless(converging(actors, Some(first), false, edits)).always("one order").history(Copies::has_one_order)
+}
+
+/// Adds the invariant that a replica contains every element that the edits it has seen added and did not remove.
+pub fn lossless<A: Module>(system: System<A, Copies>) -> System<A, Copies> {
+    system.always("nothing is lost").history(|copies| {
+        copies.up().all(|editor| copies.left_by(&editor.version).iter().all(|letter| editor.letters.contains(letter)))
+    })
+}
+
+fn converging<A, E: Effect, T, C: Effect>(
+    actors: Vec<A>,
+    text: Option<&str>,
+    has_one_value: bool,
+    edits: Edits<E>,
+) -> System<A, Copies>
+where
+    A: Module<Request = Request<E>, Indication = Indication<T, C>>,
+{
+    let (first, all) = (Vec::from_iter(text.unwrap_or_default().chars()), edits.iter().flatten().count() as u64);
+    let editors = vec![Editor { letters: first.clone(), ..Editor::default() }; actors.len()];
+    let copies = Copies {
+        neighbours: text.map(|_| neighbours_in(&first).collect()),
+        first,
+        editors,
+        has_one_value,
+        is_garbled: false,
+    };
+    let place = |(number, edits): (u64, Vec<E>)| edits.into_iter().map(move |edit| Request::Edit { number, edit });
+    (0..)
+        .zip(edits)
+        .fold(System::new(actors), |system, (id, script)| {
+            system.script(id, Script::choosing((1..).zip(script).map(place)))
+        })
+        .observing(copies, |copies, seen| copies.observe(seen))
+        .always("convergence")
+        .given(history(Copies::has_met))
+        .history(|copies| {
+            copies.up().all(|one| copies.up().all(|other| one.version != other.version || one.letters == other.letters))
+        })
+        .always("own edits")
+        .history(Copies::keeps_own_edits)
+        .always("nothing comes back")
+        .history(|copies| {
+            copies.up().all(|editor| {
+                let mut left = copies.left_by(&editor.version);
+                editor.letters.iter().all(|letter| left.remove(letter))
+            })
+        })
+        .finally("all have seen the same")
+        .history(|copies| copies.up().all(|one| copies.up().all(|other| one.version == other.version)))
+        .sometimes("every edit is everywhere")
+        .history(move |copies| copies.editors.iter().all(|editor| editor.version.events() == all))
+}

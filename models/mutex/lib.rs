@@ -1,0 +1,160 @@
+//! Models of mutual exclusion: its properties, and the history that all mutual exclusion algorithms share.
+
+#[macro_use]
+extern crate synod_testkit;
+
+use synod::event::Module;
+use synod::mutex::{Indication, Place, Request, Visitor};
+use synod::quorum::ProcessSet;
+use synod::rename::Rename;
+use synod::system::{Observation, ObservationOf, Script, System, history};
+
+pub mod central;
+pub mod evicting_queue;
+pub mod lamport;
+pub mod queue;
+pub mod ricart_agrawala;
+pub mod runs;
+pub mod spec;
+pub mod token;
+
+/// Returns the algorithms of this family.
+pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
+    vec![
+        central::algorithm(),
+        token::algorithm(),
+        ricart_agrawala::algorithm(),
+        lamport::algorithm(),
+        queue::algorithm(),
+        evicting_queue::algorithm(),
+    ]
+}
+
+/// An actor that implements mutual exclusion: one of the library's, or a mutant of it.
+pub trait Excluding: Module<Request = Request, Indication = Indication> {}
+impl<A: Module<Request = Request, Indication = Indication>> Excluding for A {}
+
+/// The history of a run, as the mutual exclusion properties need it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]
+pub struct Visits {
+    /// The position of each application, indexed by process ID. A crashed process counts as outside.
+    #[rename(indexed)]
+    pub places: Vec<Place>,
+    /// The processes that have crashed.
+    pub stopped: ProcessSet,
+    /// The number of the last entry, if there was one.
+    pub number: Option<u64>,
+    /// Whether an entry's number was not larger than that of the previous entry.
+    pub is_out_of_order: bool,
+    /// Whether an application entered without having requested it.
+    pub is_unasked: bool,
+}
+
+impl Visits {
+    /// Creates an empty history for `processes` processes.
+    pub fn among(processes: usize) -> Self {
+        Visits {
+            places: vec![Place::Outside; processes],
+            stopped: ProcessSet::new(),
+            number: None,
+            is_out_of_order: false,
+            is_unasked: false,
+        }
+    }
+
+    /// Records an observation.
+    pub fn observe<A: Excluding>(&mut self, seen: &ObservationOf<A>) {
+        let (Observation::Request { process, .. }
+        | Observation::Indication { process, .. }
+        | Observation::Crash { process }
+        | Observation::Recovery { process }
+        | Observation::Corruption { process }) = seen;
+        let place = &mut self.places[usize::from(*process)];
+        match (seen, *place) {
+            (Observation::Request { request: Request::Enter, .. }, Place::Outside) => *place = Place::Waiting,
+            (Observation::Request { request: Request::Leave, .. }, Place::Inside) => *place = Place::Outside,
+            (Observation::Indication { indication: Indication::Entered { number }, .. }, before) => {
+                *place = Place::Inside;
+                self.is_unasked |= before != Place::Waiting;
+                self.is_out_of_order |= self.number >= Some(*number);
+                self.number = Some(*number);
+            }
+            (Observation::Indication { indication: Indication::Left, .. }, _) => *place = Place::Outside,
+            (Observation::Crash { .. }, _) => {
+                *place = Place::Outside;
+                self.stopped.insert(*process);
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the number of applications at `place`.
+    pub fn count(&self, place: Place) -> usize {
+        self.places.iter().filter(|other| **other == place).count()
+    }
+}
+
+/// Creates a system of `actors` with the safety properties of mutual exclusion.
+pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Visits> {
+    let actors: Vec<A> = actors.into_iter().collect();
+    let first = Visits::among(actors.len());
+    let some_inside = || history(|visits: &Visits| visits.count(Place::Inside) > 0);
+    System::new(actors)
+        .observing(first, |visits: &mut Visits, seen| visits.observe::<A>(seen))
+        .always("mutual exclusion")
+        .given(some_inside())
+        .history(|visits| visits.count(Place::Inside) <= 1)
+        .always("growing numbers")
+        .given(some_inside())
+        .history(|visits| !visits.is_out_of_order)
+        .always("nobody is let in unasked")
+        .given(some_inside())
+        .history(|visits| !visits.is_unasked)
+}
+
+/// Adds the invariants that tie a process to its application. `visitor` returns the process's record of it.
+pub fn tracked<A: Excluding>(system: System<A, Visits>, visitor: fn(&A::State) -> Visitor) -> System<A, Visits> {
+    system
+        .always("the recorded status is the indicated one")
+        .everything(move |view| {
+            view.processes.states().all(|(id, state)| visitor(state).place == view.history.places[usize::from(id)])
+        })
+        .always("a release is acknowledged at once")
+        .everything(|view| {
+            let mut unanswered = view.processes.iter().filter(|(_, it)| it.is_up() && it.waiting.is_some());
+            unanswered.all(|(id, _)| view.history.places[usize::from(id)] == Place::Waiting)
+        })
+}
+
+/// Adds the property that every process is idle in a final state without crashes, holders or waiters.
+pub fn cleaned_up<A: Excluding>(system: System<A, Visits>, is_idle: fn(&A::State) -> bool) -> System<A, Visits> {
+    system.finally("no request is left over").everything(move |view| {
+        let is_over = view.history.stopped.is_empty() && view.history.count(Place::Outside) == view.processes.count();
+        !is_over || view.processes.states().all(|(_, state)| is_idle(state))
+    })
+}
+
+/// Adds the property that in every final state, each request to enter has been granted. For systems in which every
+/// process leaves.
+pub fn entry<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
+    system.finally("entry").history(|visits| visits.count(Place::Waiting) == 0)
+}
+
+/// Adds starvation freedom as a liveness property: from some point on, no process waits.
+pub fn entry_eventually<A: Excluding>(system: System<A, Visits>) -> System<A, Visits> {
+    system.eventually_always("entry eventually").history(|visits| visits.count(Place::Waiting) == 0)
+}
+
+/// Makes the application of `process` enter and leave `times` times. It waits for each response.
+pub fn visiting<A: Excluding>(system: System<A, Visits>, process: usize, times: usize) -> System<A, Visits> {
+    system.script(process, script(times))
+}
+
+/// Returns the script of an application that enters and leaves `times` times.
+pub fn script(times: usize) -> Script<Request, Indication> {
+    let requests = [Request::Enter, Request::Leave].into_iter().cycle().take(2 * times);
+    let answers = |request: &Request, answer: &Indication| {
+        matches!((request, answer), (Request::Enter, Indication::Entered { .. }) | (Request::Leave, Indication::Left))
+    };
+    Script::in_turn(requests, answers)
+}

@@ -1,0 +1,18 @@
+//! An instance for each key behaves like the actor itself.
+
+use synod::check::check;
+use synod::consistency::Operation::{Read, Write};
+use synod::quorum::Majority;
+use synod_models_register::algorithms;
+use synod_models_register::{abd, atomic, operating};
+
+/// Instances number their starts as one register numbers its queries, and nothing else tells the two apart.
+#[test]
+fn registers_at_rest_have_the_states_of_one_that_is_not() {
+    let register = operating(atomic(abd::owned(Majority::new(3))), 0, &[Write(1)]);
+    let states = check(&operating(register, 1, &[Read, Read])).verified().unique;
+    let algorithms = algorithms();
+    let systems = algorithms.iter().find(|algorithm| algorithm.name == "abd").map(|abd| &abd.systems);
+    let at_rest = systems.and_then(|systems| systems.iter().find(|case| case.name == "at_rest"));
+    assert_eq!(at_rest.map(|case| case.unique), Some(states));
+}

@@ -1,0 +1,23 @@
+//! Models of shared objects over message passing. They use the properties and the specification of
+//! [registers](synod_models_common::register), or those of [`release`] consistency.
+
+#[macro_use]
+extern crate synod_testkit;
+
+pub mod atomic_snapshot;
+pub mod eager_release;
+pub mod lazy_release;
+pub mod ownership;
+pub mod release;
+pub mod single_copy;
+
+/// Returns the algorithms of this family.
+pub fn algorithms() -> Vec<synod_testkit::Algorithm> {
+    vec![
+        single_copy::algorithm(),
+        atomic_snapshot::algorithm(),
+        ownership::algorithm(),
+        eager_release::algorithm(),
+        lazy_release::algorithm(),
+    ]
+}

@@ -1,0 +1,7 @@
+//! Tests that span all families.
+
+mod explorer;
+mod reductions;
+mod registry;
+mod simulation;
+mod symmetry;

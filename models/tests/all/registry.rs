@@ -1,0 +1,37 @@
+//! Every algorithm has the checks that its family's tests run.
+
+use std::collections::BTreeSet;
+use synod::system::Kind;
+use synod_models::conformance::{Instance, Manifest};
+use synod_models::{Algorithm, Expectation, algorithms};
+use synod_models_harness::PROBLEMS;
+
+/// A property that holds because nothing happens is a failure.
+#[test]
+fn every_verified_system_shows_that_something_happens() {
+    for algorithm in algorithms() {
+        for case in algorithm.systems.iter().filter(|case| case.expects == Expectation::Verified) {
+            let sometimes = case.system.properties().iter().any(|(_, kind)| *kind == Kind::Sometimes);
+            assert!(sometimes, "{}/{} states no `sometimes`", algorithm.name, case.name);
+        }
+    }
+}
+
+/// Nobody is left out: neither an algorithm, nor a number in the manifest.
+#[test]
+fn every_algorithm_is_held_against_its_spec() {
+    let mut explored = BTreeSet::new();
+    for Algorithm { name, spec, conformance: suite, .. } in algorithms() {
+        let instances = suite().instances;
+        assert!(!instances.is_empty(), "{name} is held against no specification");
+        for Instance { conformance, .. } in &instances {
+            assert_eq!(format!("{}.tla", conformance.spec()), spec, "the specification of {name}");
+            if !PROBLEMS.contains(&conformance.spec()) {
+                explored.insert(conformance.config());
+            }
+        }
+    }
+    let manifest = Manifest::read();
+    let pinned: BTreeSet<_> = manifest.mapped().map(|run| run.config.as_str()).collect();
+    assert_eq!(pinned, explored, "the manifest's runs with mapped_states (found: right)");
+}
