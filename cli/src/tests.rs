@@ -2,7 +2,7 @@
 
 use super::*;
 use clap::ArgMatches;
-use synod_kv::usage;
+use synod_console::usage;
 use synod_models::{Algorithm, algorithms};
 use synod_tool::select;
 

@@ -1,9 +1,13 @@
-//! Sets `cfg(unoptimized)`, so that a slow search can name its cause.
+//! Sets `cfg(unoptimized)` and `cfg(dev_build)`, so that a slow search can name its cause.
+
+use std::env;
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rustc-check-cfg=cfg(unoptimized)");
-    if std::env::var("OPT_LEVEL").is_ok_and(|level| level == "0") {
-        println!("cargo::rustc-cfg=unoptimized");
+    println!("cargo::rustc-check-cfg=cfg(unoptimized, dev_build)");
+    for (variable, value, cfg) in [("OPT_LEVEL", "0", "unoptimized"), ("PROFILE", "debug", "dev_build")] {
+        if env::var(variable).is_ok_and(|actual| actual == value) {
+            println!("cargo::rustc-cfg={cfg}");
+        }
     }
 }

@@ -1,5 +1,5 @@
-//! Finds a source checkout and runs cargo in it. Mutants take minutes to compile and most commands do not need them,
-//! so they are a feature of this package, which cargo builds on demand.
+//! Finds a source checkout and runs cargo in it. Some commands need code that takes minutes to compile, so a program
+//! can leave it out, and have cargo build it on demand.
 
 use crate::exit::{Exit, Refusal};
 use std::io::IsTerminal;
@@ -10,12 +10,17 @@ use std::{env, fs};
 /// The package's directory at build time. It may no longer exist.
 const BUILT_FROM: &str = env!("CARGO_MANIFEST_DIR");
 
+/// Builds the program that `options` select for `cargo run`, and runs the current command again in it. An error says
+/// that `what` cannot be built, and suggests `installation`.
+pub fn run_in(options: &[&str], what: &str, installation: &str) -> Result<Exit, Refusal> {
+    checkout(&format!("build {what}")).map_err(|Refusal(why)| Refusal(format!("{why}, or install {installation}")))?;
+    end_as(cargo("run").args(options).arg("--").args(env::args_os().skip(1)))
+}
+
 /// Builds the program with this feature, and runs the current command again in it.
 pub fn run_with(feature: &str) -> Result<Exit, Refusal> {
-    checkout(&format!("build {feature}"))
-        .map_err(|Refusal(why)| Refusal(format!("{why}, or install synod with --features {feature}")))?;
-    let mut cargo = cargo("run");
-    end_as(cargo.args(["--features", &format!("synod-cli/{feature}"), "--"]).args(env::args_os().skip(1)))
+    let options = ["--package=synod-quick", "--features", feature, "--bin", &format!("synod-{feature}")];
+    run_in(&options, feature, &format!("synod with --features {feature}"))
 }
 
 /// Returns the source checkout, or an error that says that the program "cannot `action`" without one.
@@ -46,7 +51,8 @@ pub fn cargo(command: &str) -> Command {
     if !std::io::stderr().is_terminal() {
         cargo.arg("--quiet");
     }
-    if !cfg!(debug_assertions) {
+    let is_dev_build = env::current_exe().is_ok_and(|program| program.parent().is_some_and(|it| it.ends_with("debug")));
+    if !is_dev_build {
         cargo.arg("--release");
     }
     if let Some(folder) = built_in() {
@@ -76,7 +82,7 @@ fn end_as(command: &mut Command) -> Result<Exit, Refusal> {
 }
 
 fn unstarted(error: &std::io::Error) -> Refusal {
-    Refusal(format!("cannot run cargo, which this command needs to build mutants: {error}"))
+    Refusal(format!("cannot run cargo, which must build a part of this command: {error}"))
 }
 
 #[cfg(test)]

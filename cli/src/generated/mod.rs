@@ -87,7 +87,7 @@ impl Runner {
 
     fn cargo(&self, command: &str, options: &[&str]) -> Command {
         let mut cargo = complete::cargo(command);
-        cargo.args(options).args(["--bin", RUNNER]).env(ROOT, self.directory.join("root.rs"));
+        cargo.args(options).args(["--package", RUNNER]).env(ROOT, self.directory.join("root.rs"));
         cargo
     }
 }

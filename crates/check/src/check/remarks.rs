@@ -1,12 +1,12 @@
 //! Progress messages of a long search on standard error, with hints on unbounded values and build settings.
 //!
-//! A caller that passes a [`Progress`](super::Progress) shows the progress itself, and gets no remarks.
+//! A caller that passes a [`Progress`](super::Progress) shows the progress itself, and gets only the hint on build settings.
 
 use super::Options;
 use super::growth::{Growth, growth};
 use super::source::{Part, Source};
 use std::fmt::Write as _;
-use std::io::{self, Write as _};
+use std::io::{self, IsTerminal, Write as _};
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -21,15 +21,18 @@ const MANY_COPIES: usize = 6;
 /// The number of characters that are shown of a value.
 const SHOWN: usize = 200;
 
-const UNOPTIMISED: &str = "\
-synod: this search is about ten times slower than necessary, because synod is compiled without optimization.
+const UNOPTIMIZED_CHECKER: &str = "\
+synod: this search is about ten times slower than necessary, because synod-check is compiled without optimization.
 Add this to your workspace's Cargo.toml:
 
-[profile.dev.package.synod]
+[profile.dev.package.synod-check]
 opt-level = 3
 debug = false
 incremental = false
 
+";
+
+const DEV_BUILD: &str = "synod: this is a dev build; with --release, optimized properties make long searches faster
 ";
 
 /// The remarks of one search.
@@ -63,11 +66,12 @@ impl Remarks {
     pub fn look(&self, source: &dyn Source, elapsed: Duration, states: usize, depth: usize) {
         static SAID: AtomicBool = AtomicBool::new(false);
         let seconds = elapsed.as_secs();
-        if seconds < WAITING || self.due.load(Ordering::Relaxed) == u64::MAX {
-            return;
-        }
-        if cfg!(unoptimized) && !SAID.swap(true, Ordering::Relaxed) {
-            say(UNOPTIMISED);
+        if let Some(hint) = build_hint(cfg!(unoptimized), cfg!(dev_build), seconds)
+            && !SAID.swap(true, Ordering::Relaxed)
+        {
+            // The caller's progress bar may be on the current line.
+            say(if io::stderr().is_terminal() { "\r\x1b[K" } else { "" });
+            say(hint);
         }
         if self.is_due(seconds) {
             say(&self.remark(source, seconds, states, depth));
@@ -118,6 +122,15 @@ impl Remarks {
             let copies = self.copies.load(Ordering::Relaxed);
             (copies >= MANY_COPIES).then(|| format!("{copies} identical messages are in flight at the same time"))
         })
+    }
+}
+
+/// Returns the advice for a search that has run for `seconds`, if another build would be faster.
+fn build_hint(is_unoptimized: bool, is_dev_build: bool, seconds: u64) -> Option<&'static str> {
+    if is_unoptimized {
+        (seconds >= WAITING).then_some(UNOPTIMIZED_CHECKER)
+    } else {
+        (is_dev_build && seconds >= LONG).then_some(DEV_BUILD)
     }
 }
 
@@ -203,5 +216,13 @@ mod tests {
         assert_eq!(spoken, [10, 30, 90, 270, 810]);
         let shown = Remarks::new(&Options { progress: Some(Default::default()), ..Options::default() });
         assert!(!(0..1000).any(|seconds| shown.is_due(seconds)));
+    }
+
+    #[test]
+    fn a_slow_search_names_the_build_setting_that_helps() {
+        assert!(build_hint(true, true, WAITING).unwrap().contains("\n[profile.dev.package.synod-check]\n"));
+        assert!(build_hint(false, true, LONG).unwrap().contains("--release"));
+        let silent = [build_hint(true, true, 1), build_hint(false, true, WAITING), build_hint(false, false, 1000)];
+        assert_eq!(silent, [None; 3]);
     }
 }
