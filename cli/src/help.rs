@@ -66,7 +66,7 @@ Examples:
 
 This command needs cargo and a source checkout, unless synod was built with --features mutants;
 --generated always needs both. It looks in the current directory and its parents, then where synod
-was built. Each algorithm's list of harmless mutants is models/FAMILY/NAME/harmless.txt.",
+was built. Each algorithm's list of harmless mutants is models/mutants/NAME/harmless.txt.",
     ),
     (
         "explore",

@@ -40,6 +40,12 @@ fn files_below(folder: &Path) -> Vec<PathBuf> {
     paths.into_iter().flat_map(files).collect()
 }
 
+/// The diffs of the algorithm's mutants.
+fn mutants(algorithm: &Algorithm) -> Vec<PathBuf> {
+    let files = files_below(&Path::new("models/mutants").join(algorithm.name));
+    files.into_iter().filter(|file| file.extension().is_some_and(|extension| extension == "diff")).collect()
+}
+
 /// The file with the algorithm's header.
 fn first_file(algorithm: &Algorithm) -> PathBuf {
     let family = Path::new("src").join(algorithm.family);
@@ -155,7 +161,7 @@ fn place(hunk: &Hunk<'_, str>, lines: &[&str]) -> Option<usize> {
 fn guards_name_the_mutants_that_alter_them() {
     let (mut guards, mut wrong) = (0, Vec::new());
     for algorithm in algorithms() {
-        let diffs = files_below(&Path::new("models/mutants").join(algorithm.name));
+        let diffs = mutants(&algorithm);
         let changes: Vec<_> = diffs.iter().flat_map(|diff| Change::all(diff)).collect();
         for file in sources(&algorithm) {
             let source = read(&file);

@@ -19,16 +19,16 @@ const RUNNER: &str = "synod-mutator-runner";
 /// The variable that gives the runner's build the path of its root file.
 const ROOT: &str = "SYNOD_MUTATED";
 
-/// Shared code: its directory below `src/`, its name, and the algorithm whose systems check it.
+/// Shared code: its directory, its name, and the algorithm whose systems check it.
 const SHARED: [(&str, &str, &str); 4] = [
-    ("util", "quorum", "paxos"),
-    ("actor", "stack", "fifo"),
-    ("consensus", "replicated_log", "raft"),
-    ("shared_memory", "multiple_writer", "lazy_release"),
+    ("crates/core/src/util", "quorum", "paxos"),
+    ("crates/core/src/actor", "stack", "fifo"),
+    ("src/consensus", "replicated_log", "raft"),
+    ("src/shared_memory", "multiple_writer", "lazy_release"),
 ];
 
-/// A module's directory below `src/`, its name, and the algorithm whose systems check it.
-type Module<'a> = (&'a str, &'a str, &'a Algorithm);
+/// A module's directory, its name, and the algorithm whose systems check it.
+type Module<'a> = (String, &'a str, &'a Algorithm);
 
 /// Returns the modules with these names, or all.
 pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<generated::Target<'a>>, Refusal> {
@@ -36,7 +36,7 @@ pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
     let project = complete::checkout("generate mutants")?;
     let generated = complete::built_in().unwrap_or_else(|| project.join("target")).join("generated");
     let target = |(parent, name, algorithm): Module<'a>| {
-        let target = Target::new(algorithm.family, algorithm.name, &format!("src/{parent}/{name}"));
+        let target = Target::new(algorithm.family, algorithm.name, &format!("{parent}/{name}"));
         let sources = Source::read_module(&project, &target.mutated.parent, name).map_err(Refusal)?;
         Ok(generated::Target {
             name: name.to_string(),
@@ -50,10 +50,10 @@ pub fn targets<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
 }
 
 fn chosen<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Module<'a>>, Refusal> {
-    let own = algorithms.iter().map(|it| (it.family, it.name, it));
+    let own = algorithms.iter().map(|it| (format!("src/{}", it.family), it.name, it));
     let shared = SHARED
         .into_iter()
-        .filter_map(|(parent, name, user)| Some((parent, name, algorithms.iter().find(|it| it.name == user)?)));
+        .filter_map(|(parent, name, user)| Some((parent.into(), name, algorithms.iter().find(|it| it.name == user)?)));
     let mut all: Vec<_> = own.chain(shared).collect();
     let own_name = |name: &String| Algorithm::find(algorithms, name).map_or(name.clone(), |it| it.name.to_string());
     let names: Vec<String> = names.iter().map(own_name).collect();

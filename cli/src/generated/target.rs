@@ -8,13 +8,13 @@ const LOG: &str = "src/consensus/replicated_log";
 /// A module of the library.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Module {
-    /// The directory that contains it: `src/util`.
+    /// The directory that contains it: `src/consensus`.
     pub parent: PathBuf,
     pub name: String,
 }
 
 impl Module {
-    /// Returns the module at `path`: `src/util/quorum`.
+    /// Returns the module at `path`: `src/consensus/paxos`.
     pub fn at(path: &str) -> Self {
         let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
         Module { parent: Path::new(parent).into(), name: name.to_string() }

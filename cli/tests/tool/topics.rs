@@ -52,7 +52,9 @@ fn is_valid(command: &str, algorithms: &[Algorithm]) -> bool {
         ["cargo", "test", "-p", "synod", "--lib", module] => has_tests("src", module),
         ["cargo", "test", "-p", "synod-proofs", module] => has_tests("proofs", module),
         ["cargo", "test", "-p", "synod-tests", "--test", test, module] => has_tests(&format!("tests/{test}"), module),
-        ["cargo", "test", "-p", "synod-models", "--test", test] => has_tests("models/tests", test),
+        ["cargo", "test", "-p", package, "--test", test] if package.starts_with("synod-models-") => {
+            has_tests(&format!("models/{}/tests", &package["synod-models-".len()..]), test)
+        }
         ["tla/check", specification] => {
             let mut families = fs::read_dir(project().join("tla")).expect("a directory").flatten();
             families.any(|family| family.path().join(format!("{specification}.tla")).exists())

@@ -13,7 +13,7 @@ use tempfile::TempDir;
 /// Takes precedence over a manifest's profiles. Optimizing would take longer than the searches.
 const CONFIG: &str = "\
 net.offline = true
-profile.dev = { debug = false, package.synod.opt-level = 0 }
+profile.dev = { debug = false, package.synod-check.opt-level = 0 }
 ";
 
 fn checkout() -> &'static Path {

@@ -35,3 +35,16 @@ fn every_algorithm_is_held_against_its_spec() {
     let pinned: BTreeSet<_> = manifest.mapped().map(|run| run.config.as_str()).collect();
     assert_eq!(pinned, explored, "the manifest's runs with mapped_states (found: right)");
 }
+
+/// `synod-problems` is packaged by itself, so it has copies. A Windows checkout would turn symbolic links into text.
+#[test]
+fn the_problems_have_the_current_specifications() {
+    let project = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let read = |path: String| std::fs::read_to_string(project.join(path)).unwrap();
+    for (family, name) in
+        [("broadcast", "Delivery"), ("commit", "Commit"), ("consensus", "Consensus"), ("register", "Histories")]
+    {
+        let is_current = read(format!("problems/tla/{name}.tla")) == read(format!("tla/{family}/{name}.tla"));
+        assert!(is_current, "copy tla/{family}/{name}.tla to problems/tla");
+    }
+}

@@ -19,7 +19,7 @@ fn sees_livelocks(kind: Kind) -> bool {
 #[test]
 fn every_algorithm_has_a_liveness_property_that_a_mutant_violates() {
     let has_both = |algorithm: &Algorithm| {
-        files_below(&Path::new("models/mutants").join(algorithm.name)).iter().any(|diff| {
+        super::mutants(algorithm).iter().any(|diff| {
             let text = read(diff);
             let head = Head::read(&text).unwrap_or_else(|why| panic!("{}: {why}", diff.display()));
             let system = verified(algorithm).find(|case| case.name == head.system && !case.slow);

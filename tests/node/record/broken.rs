@@ -91,7 +91,7 @@ fn a_number_of_processes_that_cannot_be_is_no_panic_and_takes_no_memory() {
     // A quorum system has at most 64 processes.
     let (difference, _) = start(1000, r#","out":{}"#).unwrap();
     let said = difference.expect("it differs").to_string();
-    assert!(said.contains("replayed a panic at src/util/quorum/"), "{said}");
+    assert!(said.contains("replayed a panic at crates/core/src/util/quorum/"), "{said}");
     assert!(said.ends_with(": cluster size (1000) must be between 1 and 64"), "{said}");
     let (difference, history) = start(1000, "").unwrap();
     assert_eq!(difference, None, "that it failed is what is recorded");

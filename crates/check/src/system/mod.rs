@@ -252,7 +252,7 @@ impl<A: Module, H: Data> System<A, H> {
 
     /// Notifies every other process of each crash-stop fault, with a message that appears to come from the receiver
     /// itself. The message may be delayed arbitrarily, and is lost only if the network loses messages. The failure
-    /// detector [`Oracle`](crate::detector::oracle::Oracle) consumes these messages.
+    /// detector `Oracle` consumes these messages.
     ///
     /// `obituary` builds the crash notification from the ID of the crashed process: pass `Obituary`, or `|stopped|
     /// Either::First(Obituary(stopped))` if links run beside the detector.
@@ -283,7 +283,7 @@ impl<A: Module, H: Data> System<A, H> {
     }
 
     /// Allows messages to be sent before their step is durable, if `may_precede_save` [permits it](MayPrecedeSave).
-    /// Pass the same predicate to the [node](crate::runtime::node::Builder::sending_early).
+    /// Pass the same predicate to the node.
     ///
     /// A process may then crash after sending the messages of a step up to the first one that must wait, and recover
     /// with the state that was durable before the step.

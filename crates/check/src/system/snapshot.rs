@@ -8,7 +8,7 @@ use crate::event::Module;
 use stateright::actor::Id;
 
 impl<A: Module> System<A> {
-    /// Returns the names of the `always` properties that a [snapshot](crate::snapshot) violates. `recorded` gives each
+    /// Returns the names of the `always` properties that a snapshot violates. `recorded` gives each
     /// process's state and incoming in-flight messages, in ID order.
     ///
     /// Properties may read states and messages. A snapshot contains no storage or timers.

@@ -39,8 +39,8 @@ pub fn replay<A: Runnable>(record: &Record, actor: impl Fn(usize) -> A) -> Resul
     replay_with(record, actor, Saving::whole())
 }
 
-/// Replays a recording like [`replay`], with a [`Comparison`] or the setting that the node was [recorded
-/// with](crate::runtime::node::Builder::recorded_with).
+/// Replays a recording like [`replay`], with a [`Comparison`] or the setting that the node was recorded
+/// with.
 ///
 /// # Errors
 ///

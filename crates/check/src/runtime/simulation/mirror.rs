@@ -1,7 +1,7 @@
 //! Mirrors the simulated run as a run of its [`System`], which is checked, recorded and displayed.
 //!
 //! In the mirrored run, a batch's steps happen consecutively at the moment of its commit;
-//! [`batch`](crate::runtime::batch) explains why the runs are equivalent. The system's own code applies each step, but
+//! `batch` explains why the runs are equivalent. The system's own code applies each step, but
 //! the resulting process state is taken from the simulated process, so nothing is computed twice.
 
 use super::judge::{Depth, Judge};

@@ -1,6 +1,6 @@
 //! Helpers for wrapping an arbitrary actor: they call its handlers and translate its commands.
 //!
-//! [`OverLinks`](super::OverLinks) and [`ChandyLamport`](crate::snapshot::chandy_lamport::ChandyLamport) are built with
+//! `OverLinks` and `ChandyLamport` are built with
 //! them.
 
 use super::misuse::{own_indication, refuse};

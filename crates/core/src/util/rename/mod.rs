@@ -1,6 +1,6 @@
 //! Renaming process IDs, for symmetry reduction.
 //!
-//! A system can declare processes [interchangeable](crate::system::System::interchangeable). The model checker then
+//! A system can declare processes interchangeable. The model checker then
 //! explores one representative of each class of states that differ only by a permutation of those processes. To do so,
 //! it must rename every process ID in states, messages, timers, storage and histories. Each of these types must
 //! implement [`Rename`](trait@Rename), usually by [deriving](derive@Rename) it.
