@@ -4,40 +4,10 @@ use super::graph::{self, Found, Index, Isolation, Order, Rules};
 use super::model::Consistency;
 use super::operation::History;
 use super::value::Value;
+use super::verdict::{Limit, Verdict, attempt};
 use super::witness::Witness;
 use super::{eventual, groups, intervals, lock, queue, search, views};
 use synod::consistency::models::Model;
-
-/// The search states per operation for an attempt whose failure decides nothing.
-const ATTEMPT: u64 = 50;
-
-pub enum Verdict<'a> {
-    Satisfied,
-    /// Finding a small witness may take longer than the verdict did.
-    Violated(Box<dyn FnOnce() -> Witness + 'a>),
-    Unknown(Limit),
-}
-
-/// The reason for an unknown verdict.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Limit {
-    States,
-    Time,
-    /// The search would keep too many copies of a large object.
-    Memory,
-    /// An isolation level was to be checked, and reads do not identify their writes.
-    Ambiguity,
-}
-
-impl<'a> From<Found> for Verdict<'a> {
-    fn from(found: Found) -> Self {
-        match found {
-            Found::Order => Verdict::Satisfied,
-            Found::Violation(witness) => Verdict::Violated(Box::new(|| witness)),
-            Found::Exceeded => Verdict::Unknown(Limit::States),
-        }
-    }
-}
 
 /// Checks a history. Each search visits at most `max_states` states.
 pub fn check<'a>(index: &'a Index<'a>, model: Consistency, max_states: u64) -> Result<Verdict<'a>, String> {
@@ -54,11 +24,6 @@ pub fn check<'a>(index: &'a Index<'a>, model: Consistency, max_states: u64) -> R
         }
         verdict => verdict,
     })
-}
-
-/// Returns the budget of an attempt whose failure decides nothing.
-pub fn attempt(history: &History, max_states: u64) -> u64 {
-    max_states.min(ATTEMPT * (history.operations.len() as u64 + 1000))
 }
 
 /// Without unique values, linearizability is the only model that is likely to be decided.

@@ -1,9 +1,9 @@
 //! `--model eventual`: checks the final reads of each key.
 
-use super::check::{Limit, Verdict, attempt};
 use super::graph::{self, Found, Index, Rules};
 use super::model::Consistency;
 use super::store::Store;
+use super::verdict::{Limit, Verdict, attempt};
 use super::witness::Witness;
 use super::{groups, search};
 use synod::consistency::models::{Finding, Unjudged, check_eventual, final_reads};

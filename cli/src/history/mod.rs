@@ -22,6 +22,7 @@ mod store;
 #[cfg(test)]
 mod tests;
 mod value;
+mod verdict;
 mod views;
 mod witness;
 
@@ -30,7 +31,6 @@ pub use args::Judge;
 use crate::exit::{Exit, Refusal};
 use crate::output::Output;
 use crate::svg_file::SvgFile;
-use check::Verdict;
 use progress::Watch;
 use report::{Explanation, Report, Status};
 use std::fs::File;
@@ -38,6 +38,7 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::mpsc::{Sender, channel};
 use std::thread;
+use verdict::Verdict;
 
 /// The results of the checking thread, in order.
 enum Update {

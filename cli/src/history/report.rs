@@ -1,11 +1,11 @@
 //! Describes a verdict and its evidence, as text, JSON and SVG.
 
 use super::args::Judge;
-use super::check::Limit;
 use super::model::Consistency;
 use super::operation::{History, Ignored, NEVER, Outcome};
 use super::picture::{self, Bar};
 use super::value::Value;
+use super::verdict::Limit;
 use super::witness::{Dependency, Step, Witness};
 use crate::text::{counted, grouped};
 use serde_json::{Value as Json, json};

@@ -1,11 +1,11 @@
 //! Hands the operations that no polynomial algorithm decides to the library's searches.
 
-use super::check::{Limit, Verdict};
 use super::graph::Index;
 use super::model::Consistency;
 use super::operation::{Access, Action, History};
 use super::store::Store;
 use super::value::Value;
+use super::verdict::{Limit, Verdict};
 use super::witness::Witness;
 use std::collections::{BTreeSet, HashSet};
 use synod::consistency::Object;

@@ -3,10 +3,10 @@
 //! Every search takes time for the whole history, and a history with timeouts has thousands of clients. One order
 //! usually serves many views, so they are checked together, and only those in a conflict are checked alone.
 
-use super::check::attempt;
 use super::graph::{self, Found, Index, Rules};
 use super::model::Consistency;
 use super::operation::History;
+use super::verdict::attempt;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 

@@ -6,11 +6,12 @@ mod files;
 mod properties;
 mod simulator;
 
-use super::check::{Verdict, check};
+use super::check::check;
 use super::graph::Index;
 use super::input::{Options, read};
 use super::model::{Consistency, NAMES};
 use super::operation::History;
+use super::verdict::Verdict;
 use super::witness::Witness;
 
 const MAX_STATES: u64 = 10_000_000;
