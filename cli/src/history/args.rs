@@ -1,12 +1,10 @@
 //! The arguments of `synod check-history`.
 
-use super::input::{self, Format};
-use super::model::{Consistency, NAMES};
-use super::value::Value;
 use crate::amount;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use std::path::PathBuf;
 use std::time::Duration;
+use synod_history::{Error, Format, Model, Options};
 
 /// `synod check-history`.
 #[derive(Clone, Debug, clap::Args)]
@@ -38,14 +36,14 @@ pub struct Judge {
     /// History file, or - for standard input
     pub file: PathBuf,
     /// Consistency model
-    #[arg(long, value_parser = one_of(&NAMES), default_value = "linearizable", hide_possible_values = true)]
-    pub model: Consistency,
+    #[arg(long, value_parser = model(), default_value = "linearizable", hide_possible_values = true)]
+    pub model: Model,
     /// Input format: edn, json, txt or log [default: detected]
     #[arg(long, value_parser = one_of(&FORMATS), hide_possible_values = true)]
     pub format: Option<Format>,
     /// Initial value of every key, in EDN [default: nil]
     #[arg(long, value_name = "VALUE", value_parser = value, allow_hyphen_values = true)]
-    pub initial: Option<Value>,
+    pub initial: Option<String>,
     /// A cas that fails without an error found another value
     #[arg(long)]
     pub failed_cas_is_mismatch: bool,
@@ -75,6 +73,12 @@ fn one_of<T: Copy + Send + Sync>(names: &'static [(&'static str, T)]) -> impl Ty
     PossibleValuesParser::new(names.iter().map(|(name, _)| *name)).map(named)
 }
 
-fn value(text: &str) -> Result<Value, String> {
-    if text.is_empty() { Ok(Value::Text("".into())) } else { input::parse(text.as_bytes()) }
+fn model() -> impl TypedValueParser<Value = Model> {
+    PossibleValuesParser::new(Model::names()).try_map(|name| name.parse::<Model>())
+}
+
+/// Validates a value in EDN. An empty argument stands for the empty string.
+fn value(text: &str) -> Result<String, Error> {
+    let text = if text.is_empty() { r#""""# } else { text };
+    Options::default().initial(text).map(|_| text.to_string())
 }

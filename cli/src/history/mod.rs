@@ -1,30 +1,11 @@
 //! `synod check-history`: checks a history of client operations against a consistency model.
 //!
-//! [`input`] reads the history, [`check`] chooses the algorithms, and [`report`] describes the result. That happens on
-//! a thread of its own, so that the main thread can show progress and keep the time limit.
+//! [`synod_history`] reads and checks the history, and [`report`] describes the result. The check runs on a thread of
+//! its own, so that the main thread can show progress and keep the time limit.
 
 mod args;
-mod check;
-mod eventual;
-mod graph;
-mod groups;
-mod input;
-mod intervals;
-mod lock;
-mod model;
-mod operation;
-mod picture;
 mod progress;
-mod queue;
 mod report;
-mod search;
-mod store;
-#[cfg(test)]
-mod tests;
-mod value;
-mod verdict;
-mod views;
-mod witness;
 
 pub use args::Judge;
 
@@ -32,20 +13,21 @@ use crate::exit::{Exit, Refusal};
 use crate::output::Output;
 use crate::svg_file::SvgFile;
 use progress::Watch;
-use report::{Explanation, Report, Status};
+use report::{Report, Status};
+use std::error::Error;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 use std::sync::mpsc::{Sender, channel};
 use std::thread;
-use verdict::Verdict;
+use synod_history::{History, Options, Verdict, Violation};
 
 /// The results of the checking thread, in order.
 enum Update {
     Read(Report),
     Checked(Status),
-    Explained(Explanation),
-    Suggested { initial: Option<value::Value>, rests_on_nil_reads: bool },
+    Explained(Violation),
+    Suggested { initial: Option<String>, rests_on_nil_reads: bool },
     Refused(String),
 }
 
@@ -62,7 +44,8 @@ pub fn run(args: &Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let input = watch.counting(file.map_or(Box::new(io::stdin()) as Box<dyn Read + Send>, |file| Box::new(file)));
     let job = args.clone();
     // At the time limit the thread is abandoned, and ends with the process.
-    let worker = move || work(input, &job, &sender).unwrap_or_else(|why| _ = sender.send(Update::Refused(why)));
+    let worker =
+        move || work(input, &job, &sender).unwrap_or_else(|why| _ = sender.send(Update::Refused(why.to_string())));
     thread::Builder::new().spawn(worker).map_err(|error| Refusal(format!("cannot start a thread: {error}")))?;
 
     let mut report = Report::new(args.model);
@@ -83,11 +66,11 @@ pub fn run(args: &Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
                 }
                 watch.begin("explaining");
             }
-            Update::Explained(explanation) => {
+            Update::Explained(violation) => {
                 if !args.json {
-                    out.line(explanation.text().trim_end());
+                    out.line(violation.text().trim_end());
                 }
-                report.explanation = Some(explanation);
+                report.violation = Some(violation);
             }
             Update::Suggested { initial, rests_on_nil_reads } => {
                 (report.initial, report.rests_on_nil_reads) = (initial, rests_on_nil_reads);
@@ -101,39 +84,40 @@ pub fn run(args: &Judge, out: &mut Output<'_>) -> Result<Exit, Refusal> {
         out.line(report.headline(args));
     }
     report.remarks().into_iter().for_each(|remark| out.remark(remark));
-    match (svg, &report.explanation) {
-        (Some(file), Some(explanation)) => file.write(&explanation.svg())?,
+    match (svg, &report.violation) {
+        (Some(file), Some(violation)) => file.write(&violation.svg())?,
         (Some(_), None) => out.remark("there is no violation to draw, so no SVG was written"),
         (None, _) => {}
     }
     Ok(match report.status {
         Status::Satisfied => Exit::Fine,
         Status::Violated => Exit::NotSo,
-        Status::Unknown(_) => Exit::Incomplete,
+        Status::Unknown(_) | Status::TimedOut => Exit::Incomplete,
     })
 }
 
-fn work(input: impl Read, args: &Judge, updates: &Sender<Update>) -> Result<(), String> {
+fn work(input: impl Read, args: &Judge, updates: &Sender<Update>) -> Result<(), Box<dyn Error>> {
     // Nothing is lost if the time limit has passed and the receiver is gone.
     let send = |update| _ = updates.send(update);
-    let Judge { format, failed_cas_is_mismatch, ignore_nil_reads, .. } = *args;
-    let initial = args.initial.clone().unwrap_or_default();
-    let options = input::Options { format, initial, failed_cas_is_mismatch, ignore_nil_reads };
-    let history = input::read(input, &options)?;
+    let mut options =
+        Options::default().failed_cas_is_mismatch(args.failed_cas_is_mismatch).ignore_nil_reads(args.ignore_nil_reads);
+    if let Some(format) = args.format {
+        options = options.format(format);
+    }
+    if let Some(initial) = &args.initial {
+        options = options.initial(initial)?;
+    }
+    let history = History::read(input, &options)?;
     send(Update::Read(Report::of(args.model, &history)));
-    let index = graph::Index::new(&history);
-    match check::check(&index, args.model, args.positions)? {
+    match history.check_with(args.model, args.positions, || send(Update::Checked(Status::Violated)))? {
         Verdict::Satisfied => send(Update::Checked(Status::Satisfied)),
         Verdict::Unknown(limit) => send(Update::Checked(Status::Unknown(limit))),
-        Verdict::Violated(explain) => {
-            send(Update::Checked(Status::Violated));
-            let witness = explain();
-            send(Update::Explained(Explanation::new(&history, &witness, args.model)));
-            let suggest = || check::better_initial(&history, &witness, args.model, args.positions);
-            let initial = args.initial.is_none().then(suggest).flatten();
-            let rests_on_nil_reads = check::rests_on_nil_reads(&history, &witness, args.model, args.positions);
-            send(Update::Suggested { initial, rests_on_nil_reads });
+        Verdict::Violated(violation) => {
+            send(Update::Explained(violation.clone()));
+            let initial = args.initial.is_none().then(|| violation.suggested_initial()).flatten();
+            send(Update::Suggested { initial, rests_on_nil_reads: violation.rests_on_nil_reads() });
         }
+        verdict => return Err(format!("unexpected verdict: {verdict}").into()),
     }
     Ok(())
 }

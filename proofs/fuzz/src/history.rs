@@ -1,18 +1,8 @@
 //! The client histories that `synod check-history` reads.
-//!
-//! The readers are private to the tool, and depend on nothing else in it, so their source is included here.
 
 use crate::memory::within;
 use crate::one_line;
-use tool::input::{self, Format, Options};
-
-#[allow(dead_code, unused_imports)]
-#[path = "../../../cli/src/history"]
-mod tool {
-    pub mod input;
-    pub mod operation;
-    pub mod value;
-}
+use synod_history::{Format, History, Options};
 
 /// Reads a history in the detected format and in each given one. An accepted history is well formed, and of any other
 /// a single line says what is wrong.
@@ -22,17 +12,12 @@ mod tool {
 /// Panics if it is otherwise, or if reading takes more memory than the input explains.
 pub fn read(bytes: &[u8]) {
     for format in [None, Some(Format::Edn), Some(Format::Json), Some(Format::Text), Some(Format::Log)] {
-        let options = Options { format, failed_cas_is_mismatch: bytes.len().is_multiple_of(2), ..Options::default() };
-        match within((1 << 20) + 1000 * bytes.len(), || input::read(bytes, &options)) {
-            Ok(history) => {
-                assert!(history.operations.is_sorted_by_key(|operation| operation.called));
-                for (index, operation) in history.operations.iter().enumerate() {
-                    assert!(operation.called < operation.answered);
-                    assert_eq!(operation.results.len(), if operation.is_ok() { operation.accesses.len() } else { 0 });
-                    one_line(&format!("{}: {}", history.clients[operation.client as usize], history.describe(index)));
-                }
-            }
-            Err(error) => one_line(&error),
+        let options = format.into_iter().fold(Options::default(), Options::format);
+        let options = options.failed_cas_is_mismatch(bytes.len().is_multiple_of(2));
+        // With debug assertions, `read` itself checks that the history is well formed.
+        match within((1 << 20) + 1000 * bytes.len(), || History::read(bytes, &options)) {
+            Ok(history) => history.describe().for_each(|operation| one_line(&operation)),
+            Err(error) => one_line(&error.to_string()),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! One small history for each anomaly and object.
 
 use super::super::check::better_initial;
+use super::super::explanation::Explanation;
 use super::super::input::{Options, read};
-use super::super::report::Explanation;
 use super::super::value::Value;
 use super::super::witness::Anomaly;
 use super::definitions::is_satisfied;

@@ -11,6 +11,7 @@ mod syntax;
 pub use events::Format;
 pub use syntax::parse;
 
+use super::error::Error;
 use super::operation::{History, Operation};
 use super::value::Value;
 use events::{Entry, Event, Kind};
@@ -22,15 +23,40 @@ const MAX_OPERATIONS: usize = 5_000_000;
 /// The maximum number of values in all operations, counting each element of a collection and each 24 bytes of text.
 const MAX_VALUES: usize = 100_000_000;
 
+/// The options for [reading](crate::History::read) a history.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// Detected if it is `None`.
-    pub format: Option<Format>,
-    pub initial: Value,
-    /// Whether a `cas` that failed without an error found a value other than the expected one.
-    pub failed_cas_is_mismatch: bool,
-    /// Whether a read of a register that returned `nil` says nothing about its value.
-    pub ignore_nil_reads: bool,
+    pub(crate) format: Option<Format>,
+    pub(crate) initial: Value,
+    pub(crate) failed_cas_is_mismatch: bool,
+    pub(crate) ignore_nil_reads: bool,
+}
+
+impl Options {
+    /// Sets the format. By default it is detected from the first 64 KiB.
+    pub fn format(self, format: Format) -> Self {
+        Options { format: Some(format), ..self }
+    }
+
+    /// Sets the initial value of every key, in EDN. The default is `nil`.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless `edn` is exactly one value.
+    pub fn initial(self, edn: &str) -> Result<Self, Error> {
+        Ok(Options { initial: parse(edn.as_bytes()).map_err(Error)?, ..self })
+    }
+
+    /// Sets whether a `cas` that failed without an error found a value other than the expected one, as Porcupine
+    /// assumes. By default it is ignored like any failed operation.
+    pub fn failed_cas_is_mismatch(self, failed_cas_is_mismatch: bool) -> Self {
+        Options { failed_cas_is_mismatch, ..self }
+    }
+
+    /// Sets whether to ignore reads of a register that returned `nil`, as Knossos does. By default they are checked.
+    pub fn ignore_nil_reads(self, ignore_nil_reads: bool) -> Self {
+        Options { ignore_nil_reads, ..self }
+    }
 }
 
 /// Reads a history. Only the fields that are checked stay in memory.

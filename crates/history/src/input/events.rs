@@ -10,12 +10,17 @@ const SAMPLE: u64 = 64 << 10;
 /// The loggers that print events.
 const LOGGERS: [&[u8]; 2] = [b"jepsen.util", b"jepsen.print"];
 
+/// The format of a recorded history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Format {
+    /// One EDN map per event, as in Jepsen's `history.edn`.
     Edn,
+    /// One JSON object per event, in an array or one after the other.
     Json,
     /// The table in `history.txt`.
     Text,
+    /// The same table among the other lines of `jepsen.log`.
     Log,
 }
 

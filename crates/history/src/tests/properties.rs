@@ -1,8 +1,8 @@
 //! Seeded tests on generated histories. `SYNOD_SEEDS` sets the number of small histories for each workload.
 
+use super::super::explanation::Explanation;
 use super::super::model::{Consistency, NAMES};
 use super::super::operation::{Action, History};
-use super::super::report::Explanation;
 use super::definitions::is_satisfied;
 use super::simulator::{Server, Workload, simulate};
 use super::{history, model, violation};

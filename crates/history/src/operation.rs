@@ -24,8 +24,11 @@ pub struct History {
 
 /// Events or lines that are not checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Ignored {
+    /// The number of events or lines.
     pub count: u64,
+    /// The line of the first, counted from 1.
     pub first_line: usize,
 }
 

@@ -3,6 +3,7 @@
 use super::graph::Found;
 use super::operation::History;
 use super::witness::Witness;
+use std::fmt::{self, Display, Formatter};
 
 /// The search states per operation for an attempt whose failure decides nothing.
 const ATTEMPT: u64 = 50;
@@ -16,13 +17,24 @@ pub enum Verdict<'a> {
 
 /// The reason for an unknown verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Limit {
+    /// A search reached the maximum number of states.
     States,
-    Time,
     /// The search would keep too many copies of a large object.
     Memory,
     /// An isolation level was to be checked, and reads do not identify their writes.
     Ambiguity,
+}
+
+impl Display for Limit {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Limit::States => "the search exceeds the maximum number of states",
+            Limit::Memory => "the search would need too much memory; write each value only once",
+            Limit::Ambiguity => "this model needs registers, lists or sets to which each value is written once",
+        })
+    }
 }
 
 impl<'a> From<Found> for Verdict<'a> {

@@ -1,6 +1,7 @@
 //! Tests of everything between a file and its report.
 
 mod anomalies;
+mod api;
 mod definitions;
 mod files;
 mod properties;
