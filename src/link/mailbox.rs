@@ -30,8 +30,7 @@
 
 use crate::event::{Data, others};
 use crate::link::{Deliver, Send};
-use crate::register::Request;
-use crate::shared_memory::{Access, Accessed, found};
+use crate::register::{Access, Accessed, Request, found};
 use crate::stack::{Keyed, Layer, Outputs};
 use stateright::actor::Id;
 use std::collections::BTreeMap;

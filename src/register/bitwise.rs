@@ -21,8 +21,7 @@
 
 #![doc(alias("multi-valued register", "binary register"))]
 
-use crate::register::{Indication, Request};
-use crate::shared_memory::{Access, Accessed, found};
+use crate::register::{Access, Accessed, Indication, Request, found};
 use crate::stack::{Keyed, Layer, Outputs};
 use stateright::actor::Id;
 

@@ -21,8 +21,7 @@
 
 use crate::event::{Data, processes};
 use crate::register::abd::{Timestamp, Version, timestamp};
-use crate::register::{Indication, Request};
-use crate::shared_memory::{Access, Accessed, found};
+use crate::register::{Access, Accessed, Indication, Request, found};
 use crate::stack::{Keyed, Layer, Outputs};
 use stateright::actor::Id;
 use std::marker::PhantomData;

@@ -35,7 +35,9 @@
 #![doc(alias("atomic register", "regular register", "safe register"))]
 
 use crate::rename::Rename;
+use crate::stack::Keyed;
 use serde::{Deserialize, Serialize};
+use std::fmt::Debug;
 
 pub mod abd;
 pub mod announcing;
@@ -149,6 +151,28 @@ impl<V> Indication<V> {
             Indication::Value { number, .. } | Indication::Written { number } | Indication::Refused { number, .. } => {
                 *number
             }
+        }
+    }
+}
+
+/// Request: reads or writes the cell identified by a key of type `K`.
+pub type Access<K, V> = Keyed<K, Request<V>>;
+
+/// Indication: the response to a cell access.
+pub type Accessed<K, V> = Keyed<K, Indication<V>>;
+
+/// Returns the value that an access read. Returns `None` for a write, and for a cell that was never written.
+///
+/// # Panics
+///
+/// Panics if the access was rejected. This means that the cells were not configured with the writers that the layer
+/// above them needs.
+pub fn found<K: Debug, V>(Keyed { key, what }: Accessed<K, V>) -> Option<V> {
+    match what {
+        Indication::Value { value, .. } => value,
+        Indication::Written { .. } => None,
+        Indication::Refused { reason, .. } => {
+            panic!("cell {key:?} rejected an access ({reason:?}); the cells must allow the writers of the layer above")
         }
     }
 }

@@ -16,10 +16,6 @@
 
 #![doc(alias("DSM", "distributed shared memory"))]
 
-use crate::register::{Indication, Request};
-use crate::stack::Keyed;
-use std::fmt::Debug;
-
 pub mod atomic_snapshot;
 pub mod eager_release;
 pub mod lazy_release;
@@ -29,24 +25,4 @@ pub mod paging;
 pub mod release;
 pub mod single_copy;
 
-/// Request: reads or writes the cell identified by a key of type `K`.
-pub type Access<K, V> = Keyed<K, Request<V>>;
-
-/// Indication: the response to a cell access.
-pub type Accessed<K, V> = Keyed<K, Indication<V>>;
-
-/// Returns the value that an access read. Returns `None` for a write, and for a cell that was never written.
-///
-/// # Panics
-///
-/// Panics if the access was rejected. This means that the cells were not configured with the writers that the layer
-/// above them needs.
-pub fn found<K: Debug, V>(Keyed { key, what }: Accessed<K, V>) -> Option<V> {
-    match what {
-        Indication::Value { value, .. } => value,
-        Indication::Written { .. } => None,
-        Indication::Refused { reason, .. } => {
-            panic!("cell {key:?} rejected an access ({reason:?}); the cells must allow the writers of the layer above")
-        }
-    }
-}
+pub use crate::register::{Access, Accessed, found};
