@@ -2,7 +2,8 @@
 
 use super::client::Payload;
 use super::flow::PUSH_BYTES_MAX;
-use super::{Client, Error, RECORD_HEADER_BYTES, Records, records};
+use super::frame::{RECORD_HEADER_BYTES, frame};
+use super::{Client, Error};
 use crate::replication::gfs::client::Operation;
 use crate::replication::gfs::{self, Answer, FileId, Metadata, Query};
 use std::fmt;
@@ -137,21 +138,12 @@ impl File {
             let limit = limit.saturating_sub(RECORD_HEADER_BYTES) as u64;
             return Err(self.error(gfs::Error::Size { bytes: record.len() as u64, limit }));
         }
-        let frame = records::frame(self.id, self.client.new_record_id(), record);
+        let frame = frame(self.id, self.client.new_record_id(), record);
         match self.client.run(&self.path, Operation::Append(self.id, frame.len() as u32), Payload::Push(&frame)).await?
         {
             Answer::Written { index, offset } => Ok(u64::from(index) * self.chunk_bytes() + u64::from(offset)),
             _ => unreachable!("an append ends with its place"),
         }
-    }
-
-    /// Returns a reader of the appended records. It finds every record that was acknowledged before this call.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the file has been deleted.
-    pub async fn records(&self) -> Result<Records, Error> {
-        self.metadata().await.map(|_| Records::new(self.clone()))
     }
 }
 

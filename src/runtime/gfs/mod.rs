@@ -17,27 +17,32 @@ mod cluster;
 mod error;
 mod file;
 mod flow;
+mod frame;
 mod records;
 mod replicas;
 mod server;
 mod staging;
+mod start;
 #[cfg(test)]
 pub(super) mod tests;
 
 pub use client::Client;
-pub use cluster::{Address, Cluster, Endpoint};
+pub use cluster::{Address, Cluster};
 pub use error::Error;
 pub use file::File;
-pub use records::{RECORD_HEADER_BYTES, Record, RecordId, Records};
+pub use frame::{RECORD_HEADER_BYTES, RecordId};
+pub use records::{Record, Records};
 pub use server::Server;
+pub use start::Endpoint;
 
 use super::{Handle, node};
 use crate::event::Module;
 use crate::replication::gfs;
-use crate::replication::group::Group;
+use crate::replication::group::{Group, StateOf};
 use crate::stack::Role;
 
 type Process = Group<Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>>;
+type NodeState = StateOf<Role<gfs::Master, Role<gfs::ChunkServer, gfs::Client>>>;
 type Request = <Process as Module>::Request;
 type NodeHandle = Handle<Request, <Process as Module>::Indication>;
 

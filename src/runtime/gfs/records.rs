@@ -1,24 +1,10 @@
-//! The framing of appended records, by which a reader tells them from padding and from fragments of failed appends.
-//!
-//! A frame is a magic number, a CRC-32 of the file's ID and the rest of the frame, the length, the ID and the record.
+//! Reads the records that were appended to a file.
 
 use super::flow::PUSH_BYTES_MAX;
+use super::frame::{MAGIC, RECORD_HEADER_BYTES, RecordId, checksum};
 use super::{Error, File};
-use crate::replication::gfs::FileId;
 
-/// The length of the header that precedes each appended record.
-pub const RECORD_HEADER_BYTES: usize = 32;
-
-const MAGIC: [u8; 4] = *b"\xF5gfs";
 const READ_AHEAD: usize = 4 << 20;
-
-/// The ID of one call of [`File::append`]. Duplicates of a record have the same.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct RecordId {
-    pub(super) client: u32,
-    pub(super) incarnation: u64,
-    pub(super) number: u64,
-}
 
 /// An appended record.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,23 +16,6 @@ pub struct Record {
     pub offset: u64,
     /// Its content.
     pub bytes: Vec<u8>,
-}
-
-fn checksum(file: FileId, rest: &[u8]) -> [u8; 4] {
-    let mut hasher = crc32fast::Hasher::new();
-    hasher.update(&file.to_le_bytes());
-    hasher.update(rest);
-    hasher.finalize().to_le_bytes()
-}
-
-pub(super) fn frame(file: FileId, id: RecordId, record: &[u8]) -> Vec<u8> {
-    let (length, client) = ((record.len() as u32).to_le_bytes(), id.client.to_le_bytes());
-    let mut frame =
-        [&MAGIC[..], &[0; 4], &length, &client, &id.incarnation.to_le_bytes(), &id.number.to_le_bytes(), record]
-            .concat();
-    let checksum = checksum(file, &frame[8..]);
-    frame[4..8].copy_from_slice(&checksum);
-    frame
 }
 
 /// Reads the records of a file in order. It skips padding and fragments, but returns duplicates, and may return
@@ -62,8 +31,19 @@ pub struct Records {
     is_at_end: bool,
 }
 
+impl File {
+    /// Returns a reader of the appended records. It finds every record that was acknowledged before this call.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file has been deleted.
+    pub async fn records(&self) -> Result<Records, Error> {
+        self.metadata().await.map(|_| Records::new(self.clone()))
+    }
+}
+
 impl Records {
-    pub(super) fn new(file: File) -> Self {
+    fn new(file: File) -> Self {
         Records { file, buffer: Vec::new(), start: 0, used: 0, is_at_end: false }
     }
 

@@ -1,9 +1,8 @@
 //! A running master, shadow or chunk server.
 
 use super::chunk_server::ChunkServer;
-use super::cluster::NodeState;
 use super::flow::{self, Call, Shadowed};
-use super::{Cluster, Error, NodeHandle, request};
+use super::{Cluster, Error, NodeHandle, NodeState, request};
 use crate::replication::gfs::{self, master};
 use crate::runtime::clock::ClockSource;
 use crate::runtime::node;

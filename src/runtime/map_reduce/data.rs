@@ -1,6 +1,5 @@
 //! What the coordinator and the workers pass on without reading it.
 
-use super::files::{Output, Split};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::io;
@@ -30,6 +29,19 @@ impl Data {
         }
     }
 }
+
+/// The lines that begin in a range of a file.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Split {
+    pub(super) file: PathBuf,
+    pub(super) file_bytes: u64,
+    pub(super) start: u64,
+    pub(super) end: u64,
+}
+
+/// The output directory of a job.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub(super) struct Output(pub PathBuf);
 
 /// The unique name of an attempt, and of the file that it writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

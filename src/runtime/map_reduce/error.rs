@@ -2,7 +2,7 @@
 
 use crate::batch::map_reduce::coordinator::{Failure, Refusal};
 use crate::runtime::node;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fmt, io};
 
@@ -69,4 +69,9 @@ impl From<node::Error> for Error {
     fn from(error: node::Error) -> Self {
         Error::Node(error)
     }
+}
+
+/// Returns a function that adds the path to an error.
+pub(super) fn at(path: &Path) -> impl Fn(io::Error) -> io::Error {
+    move |error| io::Error::new(error.kind(), format!("{}: {error}", path.display()))
 }

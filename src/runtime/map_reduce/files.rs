@@ -1,10 +1,11 @@
 //! The splits of a job's input, and its output in a file system that all processes share.
 
+use super::data::{Output, Split};
+use super::error::at;
 use super::storage::Storage;
 use super::{Data, Error, Record};
 use crate::batch::map_reduce::coordinator::Refusal;
 use crate::batch::map_reduce::splits;
-use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, Read};
 use std::num::NonZeroU64;
@@ -16,20 +17,6 @@ pub const LINE_BYTES_MAX: usize = 16 << 20;
 
 pub(super) const TEMPORARY: &str = "_temporary";
 pub(super) const SUCCESS: &str = "_SUCCESS";
-
-/// The lines that begin in a range of a file.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Split {
-    file: PathBuf,
-    file_bytes: u64,
-    start: u64,
-    end: u64,
-}
-
-/// Returns a function that adds the path to an error.
-pub(super) fn at(path: &Path) -> impl Fn(io::Error) -> io::Error {
-    move |error| io::Error::new(error.kind(), format!("{}: {error}", path.display()))
-}
 
 /// Returns the path in a form that means the same to every process, and that can be sent to it.
 pub(super) fn absolute(path: &Path) -> io::Result<PathBuf> {
@@ -115,10 +102,6 @@ impl Split {
         read().map_err(|error| io::Error::other(format!("{}, offset {offset}: {error}", self.file.display())))
     }
 }
-
-/// The output directory of a job.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(super) struct Output(pub PathBuf);
 
 impl Output {
     /// Creates the directory, unless it has files already.

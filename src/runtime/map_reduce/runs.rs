@@ -3,7 +3,7 @@
 //! A run has one bucket for each partition. A bucket holds pairs in key order, each as two 32-bit lengths, the key and
 //! the value. The file ends with an index of the buckets in reverse order, so it can be read without their number.
 
-use super::files::at;
+use super::error::at;
 use serde::{Serialize, de::DeserializeOwned};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,6 +1,6 @@
 //! The shuffle: a reduce fetches its bucket of each map's output in chunks, over the node's own transport.
 
-use super::files::at;
+use super::error::at;
 use super::runs::{Bucket, Run};
 use super::{Attempt, ProcessHandle, blocking, request};
 use crate::bytes::Bytes;

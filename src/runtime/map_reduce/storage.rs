@@ -1,6 +1,8 @@
 //! The storage of a job's input and output: a shared file system, or GFS.
 
-use super::files::{self, Output, SUCCESS, TEMPORARY, at};
+use super::data::Output;
+use super::error::at;
+use super::files::{self, SUCCESS, TEMPORARY};
 use super::{Data, Error};
 use crate::replication::gfs::Error::{Exists, NotFound};
 use crate::runtime::gfs;

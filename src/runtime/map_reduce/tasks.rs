@@ -2,7 +2,7 @@
 
 use super::Program;
 use super::buffer::Emitter;
-use super::files::Split;
+use super::data::Split;
 use super::runs::{self, Merge, Run};
 use super::storage::Storage;
 use std::fs::File;

@@ -1,6 +1,7 @@
 //! Jobs on real files, with a coordinator and two workers in one program. No result depends on timing.
 
-use super::files::{self, Output};
+use super::data::Output;
+use super::files;
 use super::storage::Local;
 use super::*;
 use crate::runtime::store::{Disk, Owner};
