@@ -1,7 +1,6 @@
 //! The configuration of a node.
 
 use super::backend::{Engine, KEY_MAX, VALUE_MAX};
-use super::http::Limits;
 use super::{memory, refusal};
 use crate::exit::Refusal;
 use serde::Deserialize;
@@ -34,6 +33,17 @@ pub struct Settings {
     pub history: u64,
     /// Who may send requests.
     pub security: Security,
+}
+
+/// What clients may take.
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    /// How many connections there may be.
+    pub connections: NonZeroUsize,
+    /// How long a client may take to send the headers of a request, again for its body, and to take any of the answer.
+    pub patience: Duration,
+    /// How long a client waits for an answer.
+    pub timeout: Duration,
 }
 
 /// The keys of `[application]` that restrict access.

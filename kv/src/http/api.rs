@@ -1,11 +1,10 @@
 //! Builds the state of the HTTP API from a node's settings, and keeps it current.
 
-use super::Limits;
 use super::access::Access;
 use super::quota::{Quota, RegisterSize};
 use super::watchers::Watchers;
 use crate::backend::{Backend, Standing};
-use crate::config::{ClientTls, Security, Settings};
+use crate::config::{ClientTls, Limits, Security, Settings};
 use crate::endpoint::certificates;
 use crate::exit::Refusal;
 use std::fs;

@@ -11,6 +11,7 @@ use super::stream::Stream;
 use super::turn::Turn;
 use super::watch::{accepts_events, retry_if_transient};
 use super::{NOT_KEPT, refuse};
+use crate::config::Limits;
 use crate::endpoint::Connection;
 use crate::events::Answers;
 use axum::Router;
@@ -26,7 +27,7 @@ use std::convert::Infallible;
 use std::num::NonZeroUsize;
 use std::pin::pin;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use synod::runtime::transport::tcp::tls::Reloading;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -39,17 +40,6 @@ const ALWAYS: [&str; 3] = ["/healthz", "/metrics", "/status"];
 
 /// What whoever asks for anything else is told when there is no place.
 const NO_PLACE: &str = "too many client connections; nothing was done";
-
-/// What clients may take.
-#[derive(Clone, Copy, Debug)]
-pub struct Limits {
-    /// How many connections there may be.
-    pub connections: NonZeroUsize,
-    /// How long a client may take to send the headers of a request, again for its body, and to take any of the answer.
-    pub patience: Duration,
-    /// How long a client waits for an answer.
-    pub timeout: Duration,
-}
 
 /// How many files a node needs itself: its store, and connections with up to 63 others, of which each may be made
 /// twice.

@@ -24,7 +24,6 @@ mod watch;
 mod watchers;
 
 pub use api::Api;
-pub use connections::Limits;
 
 use super::backend::Backend;
 use super::backup_file;
