@@ -61,6 +61,7 @@ mod growth;
 mod hash;
 mod interned;
 mod judge;
+mod ledger;
 mod liveness;
 mod memo;
 mod memory;

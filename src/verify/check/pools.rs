@@ -5,8 +5,8 @@
 //! types, so the engine is compiled once instead of once per type of system.
 
 use super::conditions::Conditions;
+use super::ledger::{Fact, Ledger};
 use super::pool::Pool;
-use super::quotient::{Fact, Ledger};
 use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::told::told;
 use crate::system::{

@@ -5,11 +5,11 @@
 //! caches the results, and [`search`](super::search) explores the states.
 
 use super::conditions::Conditions;
-use super::quotient::Ledger;
+use super::ledger::Ledger;
 use crate::rename::Renaming;
 use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
-    Trace,
+    Timing, Trace,
 };
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -181,7 +181,7 @@ pub(super) type Item = system::Item<u32>;
 impl Reduction<'_> {
     /// Returns how the system contradicts itself, if it does, in one line that says what to change.
     pub fn contradiction(&self, rules: &Rules, conditions: &Conditions) -> Option<String> {
-        if let Some(why) = super::quotient::contradiction(rules, conditions, self) {
+        if let Some(why) = dead_messages_contradiction(rules, conditions, self) {
             return Some(why);
         }
         if rules.timing.is_in_ticks() && !matches!(self, Reduction::None) {
@@ -214,4 +214,19 @@ impl Reduction<'_> {
             _ => 0,
         }
     }
+}
+
+/// Returns why dead messages cannot be dropped in a system, in one line that says what to change.
+fn dead_messages_contradiction(rules: &Rules, conditions: &Conditions, reduction: &Reduction) -> Option<String> {
+    rules.dead.as_ref()?;
+    let why = if rules.network.is_fifo() || rules.timing != Timing::Asynchronous {
+        "on a FIFO network or with synchronous timing, where later messages or time wait for them"
+    } else if conditions.properties.iter().any(|kind| kind.is_liveness()) {
+        "in a system with a liveness property, where delivering them is a step that fairness requires"
+    } else if matches!(reduction, Reduction::NormalForm(_)) {
+        "in a system with a normal form, which could give their contents a new meaning"
+    } else {
+        return None;
+    };
+    Some(format!("dead messages cannot be dropped {why}: remove .dead_messages"))
 }

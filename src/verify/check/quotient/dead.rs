@@ -1,15 +1,14 @@
 //! Drops dead messages from states.
 //!
 //! Every step ends by dropping them ([`Cells::drop_dead_messages`](crate::system::Cells)), so quiescence and symmetry
-//! see only the reduced states. A trace replays its run without dropping. [`ledger`](super::ledger) validates the
+//! see only the reduced states. A trace replays its run without dropping. [`audit`](super::audit) validates the
 //! declaration.
 
-use super::ledger::{Fact, Ledger};
-use crate::check::conditions::Conditions;
+use crate::check::ledger::{Fact, Ledger};
 use crate::check::pools::Pools;
 use crate::check::refused::refuse;
-use crate::check::source::{Drops, Numbers, Reduction, Source};
-use crate::system::{Cause, DeadMessages, Limit, Rules, Spent, Standing, Timing, caught, reads_messages};
+use crate::check::source::{Drops, Numbers, Source};
+use crate::system::{Cause, DeadMessages, Limit, Rules, Spent, Standing, caught, reads_messages};
 
 /// Drops dead messages for one thread, and caches the declaration's results.
 pub(in crate::verify::check) struct Dead<'a> {
@@ -143,23 +142,4 @@ impl Pools<'_> {
         }
         result
     }
-}
-
-/// Returns why dead messages cannot be dropped in a system, in one line that says what to change.
-pub(in crate::verify::check) fn contradiction(
-    rules: &Rules,
-    conditions: &Conditions,
-    reduction: &Reduction,
-) -> Option<String> {
-    rules.dead.as_ref()?;
-    let why = if rules.network.is_fifo() || rules.timing != Timing::Asynchronous {
-        "on a FIFO network or with synchronous timing, where later messages or time wait for them"
-    } else if conditions.properties.iter().any(|kind| kind.is_liveness()) {
-        "in a system with a liveness property, where delivering them is a step that fairness requires"
-    } else if matches!(reduction, Reduction::NormalForm(_)) {
-        "in a system with a normal form, which could give their contents a new meaning"
-    } else {
-        return None;
-    };
-    Some(format!("dead messages cannot be dropped {why}: remove .dead_messages"))
 }

@@ -5,31 +5,30 @@
 //! declares that equivalent states have equivalent futures. `guard` tests this on the states that the search reaches,
 //! and rejects the system if it is false.
 //!
-//! States that differ only in dead messages are a class too. `dead` drops those messages, `ledger` validates the
+//! States that differ only in dead messages are a class too. `dead` drops those messages, `audit` validates the
 //! declaration, and `unsound` explains why it is false.
 
+mod audit;
 mod classes;
 mod dead;
 mod guard;
 mod images;
-mod ledger;
 mod normal;
 mod parts;
 mod permutation;
 mod unsound;
 mod values;
 
-pub(super) use dead::{Dead, contradiction};
-pub(super) use ledger::{Fact, Ledger};
+pub(super) use dead::Dead;
 pub(super) use unsound::confirm;
 
 use super::interned::Interned;
 use super::judge::Judge;
 use super::source::{Numbers, Reduction, Source};
 use crate::system::Rules;
+use audit::Auditor;
 use classes::Classes;
 use guard::Guard;
-use ledger::Auditor;
 use normal::NormalForms;
 
 /// Finds representatives for one thread, and tests the declaration.

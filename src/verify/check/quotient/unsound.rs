@@ -5,10 +5,10 @@
 
 use super::classes::Classes;
 use super::dead::Dead;
-use super::ledger::Breach;
 use crate::check::hash::Set;
 use crate::check::interned::Interned;
 use crate::check::judge::Judge;
+use crate::check::ledger::Breach;
 use crate::check::refused::{refuse, refuse_after};
 use crate::check::source::{Drops, Item, NumberedStep, Numbers, Part, Reduction, Source};
 use crate::system::{Cells, DeadMessages, Kind, Standing, Step};

@@ -9,15 +9,15 @@
 //! local states. The work depends on the number of local states, not on the number of global states. The sets are a
 //! least fixed point, so the result does not depend on the order in which threads report.
 
-use super::classes::Classes;
-use super::dead::Dead;
-use crate::check::hash::Map;
-use crate::check::source::{Drops, Item, Numbers, Source};
+use super::hash::Map;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
+/// A local state: the ID of a process, and the number of its state.
+pub(super) type Local = (usize, u32);
+
 /// A fact about a local state of process `id`.
-pub(in crate::verify::check) enum Fact {
+pub(super) enum Fact {
     /// A state that the search has visited contains it.
     Visited { id: usize, process: u32 },
     /// A step leads from it to `next`.
@@ -35,52 +35,34 @@ pub(super) struct Breach {
 
 /// The ledger that all threads of a search share.
 #[derive(Default)]
-pub(in crate::verify::check) struct Ledger {
+pub(super) struct Ledger {
     reported: Mutex<Vec<Fact>>,
     has_reports: AtomicBool,
     graph: Mutex<Graph>,
 }
 
 impl Ledger {
-    /// Records a fact. The next [audit](Auditor::audit) of any thread takes it into account.
+    /// Records a fact. The next call of [`settle`](Self::settle) by any thread takes it into account.
     pub fn report(&self, fact: Fact) {
         self.reported.lock().unwrap_or_else(PoisonError::into_inner).push(fact);
         self.has_reports.store(true, Ordering::SeqCst);
     }
-}
 
-/// Keeps the ledger up to date, for one thread.
-pub(super) struct Auditor<'a> {
-    drops: &'a dyn Drops,
-    /// For each process, by the number of its state: whether this thread has reported a visit.
-    visited: Vec<Vec<bool>>,
-}
-
-impl<'a> Auditor<'a> {
-    /// Returns `None` if the source declares no dead messages.
-    pub fn new(source: &'a dyn Source) -> Option<Self> {
-        Some(Auditor { drops: source.dead_messages()?, visited: vec![Vec::new(); source.rules().processes] })
-    }
-
-    /// Records the visit of a state that has been expanded, and checks all that follows from the facts so far.
-    pub fn audit(&mut self, state: &Numbers, dead: &mut Dead, classes: Option<&mut Classes>) -> Result<(), Breach> {
-        let ledger = self.drops.ledger();
-        for (id, (visited, process)) in self.visited.iter_mut().zip(&state.processes).enumerate() {
-            if visited.len() <= *process as usize {
-                visited.resize(*process as usize + 1, false);
-            }
-            if !std::mem::replace(&mut visited[*process as usize], true) {
-                ledger.report(Fact::Visited { id, process: *process });
-            }
-        }
-        if !ledger.has_reports.load(Ordering::SeqCst) || !ledger.has_reports.swap(false, Ordering::SeqCst) {
+    /// Checks all that follows from the facts so far. `renamed` returns the images of a local state and of its dropped
+    /// messages under symmetry. `is_sound` returns whether a message is dead and ignored in a state of its receiver.
+    pub fn settle(
+        &self,
+        renamed: impl FnMut(Local, &Bits) -> Vec<(Local, Bits)>,
+        is_sound: impl FnMut(u32, u32) -> bool,
+    ) -> Result<(), Breach> {
+        if !self.has_reports.load(Ordering::SeqCst) || !self.has_reports.swap(false, Ordering::SeqCst) {
             return Ok(());
         }
-        let facts = std::mem::take(&mut *ledger.reported.lock().unwrap_or_else(PoisonError::into_inner));
-        let mut graph = ledger.graph.lock().unwrap_or_else(PoisonError::into_inner);
+        let facts = std::mem::take(&mut *self.reported.lock().unwrap_or_else(PoisonError::into_inner));
+        let mut graph = self.graph.lock().unwrap_or_else(PoisonError::into_inner);
         facts.into_iter().for_each(|fact| graph.enter(fact));
-        graph.propagate(classes);
-        graph.check(|process, message| dead.is_dead(process, message) && self.drops.ignores(process, message))
+        graph.propagate(renamed);
+        graph.check(is_sound)
     }
 }
 
@@ -144,7 +126,7 @@ impl Graph {
     }
 
     /// Passes dropped messages on, along steps and renamings, until no set grows.
-    fn propagate(&mut self, mut classes: Option<&mut Classes>) {
+    fn propagate(&mut self, mut renamed: impl FnMut(Local, &Bits) -> Vec<(Local, Bits)>) {
         while let Some(place) = self.changed.pop() {
             let node = &mut self.nodes[place];
             let new = node.dropped.without(&node.passed);
@@ -158,11 +140,9 @@ impl Graph {
             for successor in node.successors.clone() {
                 self.add(successor, &new);
             }
-            let Some(classes) = &mut classes else { continue };
-            for swap in classes.members.adjacent_pairs() {
-                let image =
-                    self.place(classes.members.swapped_id(id, swap), classes.item(Item::Process(process), &[swap]));
-                self.add(image, &new.iter().map(|message| classes.item(Item::Message(message), &[swap])).collect());
+            for ((id, process), messages) in renamed((id, process), &new) {
+                let image = self.place(id, process);
+                self.add(image, &messages);
             }
         }
     }
@@ -183,7 +163,7 @@ impl Graph {
 
 /// A set of small numbers.
 #[derive(Clone, Default)]
-struct Bits(Vec<u64>);
+pub(super) struct Bits(Vec<u64>);
 
 impl Bits {
     /// Adds the members of `other`. Returns `true` if one of them is new.
@@ -203,7 +183,7 @@ impl Bits {
         Bits(self.0.iter().zip(other.0.iter().chain(std::iter::repeat(&0))).map(|(word, not)| word & !not).collect())
     }
 
-    fn iter(&self) -> impl Iterator<Item = u32> {
+    pub fn iter(&self) -> impl Iterator<Item = u32> {
         (0..).zip(&self.0).flat_map(|(index, word): (u32, _)| {
             let rests = std::iter::successors(Some(*word), |rest| Some(rest & rest.wrapping_sub(1)));
             rests.take_while(|rest| *rest != 0).map(move |rest| index * u64::BITS + rest.trailing_zeros())
