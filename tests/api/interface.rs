@@ -1,9 +1,11 @@
-//! The public interface of a crate, and the changes to it that break programs.
+//! The public interface of some crates, and the changes to it that break programs.
 //!
 //! The comparison is strict: a changed signature counts as a break even where every caller would still compile.
 
 use crate::Result;
+use crate::merge::MERGED;
 use rustdoc_types::{Attribute, Crate, Id, Item, ItemEnum, ItemKind, StructKind, VariantKind};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
@@ -11,35 +13,32 @@ use std::path::Path;
 /// The names of the members of an item that cannot grow, because programs match, construct or implement all of them.
 type Members = BTreeSet<String>;
 
-/// The public items of a crate.
+/// The public items of some crates.
+#[derive(Default, Serialize, Deserialize)]
 pub struct Interface {
     /// The items, by their signatures.
     items: BTreeMap<String, Option<Members>>,
     /// The path at which each public type or trait is defined, by each of its public paths.
     definitions: BTreeMap<String, String>,
-    /// The paths at which all types and traits of the crate are defined, including those that programs cannot name.
+    /// The paths at which all types and traits of the crates are defined, including those that programs cannot name.
     defined: Vec<String>,
 }
 
 impl Interface {
-    /// Reads the JSON output of rustdoc.
-    pub fn read(json: &Path) -> Result<Self> {
-        let unreadable = |error: &dyn std::fmt::Display| {
-            format!("cannot read {}: {error}; a newer compiler may need a newer public-api", json.display())
-        };
-        let items = public_api::Builder::from_rustdoc_json(json).omit_blanket_impls(true).build();
-        let items = items.map_err(|error| unreadable(&error))?;
-        let whole: Crate = serde_json::from_slice(&fs::read(json)?).map_err(|error| unreadable(&error))?;
-        let implied = methods_of_trait_impls(&whole);
+    /// Lists the items of merged crates. `public-api` reads only files, so they pass through `scratch`.
+    pub fn of(whole: &Crate, scratch: &Path) -> Result<Self> {
+        fs::write(scratch, serde_json::to_vec(whole)?)?;
+        let items = public_api::Builder::from_rustdoc_json(scratch).sorted(false).build()?;
+        let implied = methods_of_trait_impls(whole);
         let described = items.items().filter(|item| !implied.contains(&item.id())).map(|item| {
-            let members = whole.index.get(&item.id()).and_then(|item| closed_members(&whole, item));
+            let members = whole.index.get(&item.id()).and_then(|item| closed_members(whole, item));
             (without_details(item.to_string()), members)
         });
         let definitions = items.items().filter_map(|item| {
             Some((declared_type(&item.to_string())?.to_string(), whole.paths.get(&item.id())?.path.join("::")))
         });
         let is_type = |kind| matches!(kind, ItemKind::Struct | ItemKind::Enum | ItemKind::Trait | ItemKind::TypeAlias);
-        let defined = whole.paths.values().filter(|item| item.crate_id == 0 && is_type(item.kind));
+        let defined = whole.paths.values().filter(|item| item.crate_id == MERGED && is_type(item.kind));
         Ok(Interface {
             defined: defined.map(|item| item.path.join("::")).collect(),
             items: described.filter(|(signature, _)| is_promise(signature)).collect(),
@@ -63,7 +62,17 @@ impl Interface {
             }
             _ => None,
         };
-        before.in_terms_of(before).into_iter().filter_map(broken).collect()
+        before.in_terms_of(before).into_iter().filter_map(broken).chain(self.split_types(before)).collect()
+    }
+
+    /// Returns a line for each public path that no longer names the same type as another one.
+    fn split_types(&self, before: &Interface) -> impl Iterator<Item = String> {
+        let mut first = BTreeMap::new();
+        before.definitions.iter().filter_map(move |(public, old)| {
+            let new = self.definitions.get(public)?;
+            let (other, expected) = *first.entry(old).or_insert((public, new));
+            (new != expected).then(|| format!("no longer the same type: {other} and {public}"))
+        })
     }
 
     /// Returns the items, with each type that they refer to named by its definition in `before`. So a type may move,

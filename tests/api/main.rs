@@ -1,27 +1,59 @@
-//! Compares the public interface of the library with that of a released commit, for each selection of features.
+//! Compares the public interface of the libraries with that of released commits, for each selection of features.
 //!
-//! `cargo run -p synod-api -- COMMIT` prints each break and exits with 1 if there is one.
+//! `cargo run -p synod-api -- COMMIT...` prints each break and exits with 1 if there is one. Re-exports are followed
+//! into other packages of the workspace, so an item may move between packages as long as it keeps its public paths.
 
 mod interface;
+mod merge;
 #[cfg(test)]
 mod tests;
+mod workspace;
 
 use interface::Interface;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::{Command, ExitCode, Stdio};
 use std::{env, fs};
+use workspace::Workspace;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
-const FEATURES: [&str; 3] = ["--no-default-features", "--features=runtime", "--all-features"];
+/// Packages that are documented together.
+struct Selection {
+    name: &'static str,
+    packages: &'static [&'static str],
+    /// The features of each package, or `None` for all of them.
+    features: Option<&'static [&'static str]>,
+}
 
-/// The options that make rustdoc write JSON. They are unstable, so they also need `RUSTC_BOOTSTRAP`.
-const AS_JSON: [&str; 3] = ["-Zunstable-options", "--output-format=json", "--document-hidden-items"];
+const PACKAGES: &[&str] = &["synod", "synod-tool", "synod-testkit", "synod-problems", "synod-mutator", "synod-kv"];
+
+const SELECTIONS: [Selection; 5] = [
+    Selection { name: "synod without features", packages: &["synod"], features: Some(&[]) },
+    Selection { name: "synod with only algorithms", packages: &["synod"], features: Some(&["algorithms"]) },
+    Selection { name: "synod with only nodes", packages: &["synod"], features: Some(&["nodes"]) },
+    Selection { name: "synod with runtime", packages: &["synod"], features: Some(&["default", "runtime"]) },
+    Selection { name: "all packages with all features", packages: PACKAGES, features: None },
+];
+
+/// Changes that the strict comparison reports although they break no program, each as the parts of its line.
+const COMPATIBLE: &[&[&str]] = &[
+    // The impl for every `InstanceLayer` covers this impl and its provided methods.
+    &["changed: impl<", "::Instance for ", "::Impatient<V>, C>"],
+    &["::Impatient<V>, C>::is_at_rest("],
+    &["::Impatient<V>, C>::lasting("],
+    &["::Impatient<V>, C>::stored("],
+];
+
+/// For each selection, the result of [`Workspace::document`].
+type Release = Vec<(Vec<String>, Option<Interface>)>;
 
 fn main() -> ExitCode {
-    let outcome = match &env::args().skip(1).collect::<Vec<_>>()[..] {
-        [commit] if !commit.starts_with('-') => count_breaks(commit),
-        _ => Err("usage: synod-api COMMIT".into()),
+    let commits = Vec::from_iter(env::args().skip(1));
+    let outcome = if commits.is_empty() || commits.iter().any(|commit| commit.starts_with('-')) {
+        Err("usage: synod-api COMMIT...".into())
+    } else {
+        count_breaks(&commits)
     };
     match outcome {
         Ok(0) => ExitCode::SUCCESS,
@@ -33,50 +65,69 @@ fn main() -> ExitCode {
     }
 }
 
-fn count_breaks(commit: &str) -> Result<usize> {
+fn count_breaks(commits: &[String]) -> Result<usize> {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let target = env::var_os("CARGO_TARGET_DIR").map_or(project.join("target"), PathBuf::from);
     // A directory of its own: build scripts watch `RUSTC_BOOTSTRAP`, so sharing one would rebuild the whole workspace.
     let target = std::path::absolute(target)?.join("api");
-    let released = check_out(&project, commit, &target.join("released"))?;
+    let releases = commits.iter().map(|commit| release(&project, commit, &target)).collect::<Result<Vec<_>>>()?;
+    let current = Workspace::open(&project, &target)?;
     let mut count = 0;
-    for features in FEATURES {
-        let before = document(&released, features, &target)?;
-        let breaks = document(&project, features, &target)?.breaks_of(&before);
-        println!("{features}: {} breaks among the {} items of {commit}", breaks.len(), before.len());
-        breaks.iter().for_each(|line| println!("  {line}"));
-        count += breaks.len();
+    for (index, selection) in SELECTIONS.iter().enumerate() {
+        let is_released = releases.iter().any(|release| release[index].1.is_some());
+        let now = if is_released { current.document(selection)?.1 } else { None }.unwrap_or_default();
+        println!("{}: {} items", selection.name, now.len());
+        for (commit, release) in commits.iter().zip(&releases) {
+            let (lacking, before) = &release[index];
+            lacking.iter().for_each(|reason| println!("  skipped: {reason} in {commit}"));
+            let Some(before) = before else { continue };
+            let is_compatible = |line: &String| COMPATIBLE.iter().any(|parts| parts.iter().all(|it| line.contains(it)));
+            let (compatible, breaks): (Vec<_>, Vec<_>) = now.breaks_of(before).into_iter().partition(is_compatible);
+            let (items, compatible) = (before.len(), compatible.len());
+            println!("  {} breaks and {compatible} compatible changes among {items} items of {commit}", breaks.len());
+            breaks.iter().for_each(|line| println!("    {line}"));
+            count += breaks.len();
+        }
     }
     Ok(count)
 }
 
-/// Unpacks the tree of a commit into `directory`, in place of what was there.
-fn check_out(project: &Path, commit: &str, directory: &Path) -> Result<PathBuf> {
-    if directory.exists() {
-        fs::remove_dir_all(directory)?;
-    }
-    fs::create_dir_all(directory)?;
-    let archive = directory.join("source.tar");
-    run(Command::new("git").current_dir(project).args(["archive", "--output"]).arg(&archive).arg(commit))
+/// Returns the interfaces of a commit. They are cached until this program or the compiler changes.
+fn release(project: &Path, commit: &str, target: &Path) -> Result<Release> {
+    let git = || {
+        let mut git = Command::new("git");
+        git.current_dir(project);
+        git
+    };
+    let hash = run(git().args(["rev-parse", "--quiet", "--verify", &format!("{commit}^{{commit}}")]))
         .map_err(|_| format!("commit {commit} is not in this checkout; if the clone is shallow, fetch its history"))?;
-    run(Command::new("tar").current_dir(directory).arg("-xf").arg(&archive))?;
-    Ok(directory.to_path_buf())
-}
-
-fn document(checkout: &Path, features: &str, target: &Path) -> Result<Interface> {
-    // Both checkouts write this file. Without it, cargo cannot take the output of the other one for fresh.
-    let json = target.join("doc/synod.json");
-    if json.exists() {
-        fs::remove_file(&json)?;
+    let directory = target.join("released").join(hash.trim());
+    let mut tools = DefaultHasher::new();
+    (fs::read(env::current_exe()?)?, run(Command::new("rustdoc").arg("-vV"))?).hash(&mut tools);
+    let cache = directory.join(format!("interfaces-{:x}.json", tools.finish()));
+    if let Some(release) = fs::read_to_string(&cache).ok().and_then(|json| serde_json::from_str(&json).ok()) {
+        return Ok(release);
     }
-    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or("cargo".into()));
-    cargo.current_dir(checkout).env("RUSTC_BOOTSTRAP", "synod").args(["rustdoc", "--quiet", "--locked", "-p", "synod"]);
-    run(cargo.args(["--lib", features, "--target-dir"]).arg(target).args(["--", "--cap-lints=allow"]).args(AS_JSON))?;
-    Interface::read(&json)
+
+    if directory.exists() {
+        fs::remove_dir_all(&directory)?;
+    }
+    fs::create_dir_all(&directory)?;
+    let archive = directory.join("source.tar");
+    run(git().args(["archive", "--output"]).arg(&archive).arg(hash.trim()))?;
+    run(Command::new("tar").current_dir(&directory).arg("-xf").arg(&archive))?;
+    let workspace = Workspace::open(&directory, target)?;
+    let release = SELECTIONS.iter().map(|selection| workspace.document(selection)).collect::<Result<Release>>()?;
+    fs::write(cache, serde_json::to_string(&release)?)?;
+    Ok(release)
 }
 
-fn run(command: &mut Command) -> Result<()> {
+/// Runs a command and returns its standard output.
+fn run(command: &mut Command) -> Result<String> {
     let program = command.get_program().display().to_string();
-    let status = command.status().map_err(|error| format!("cannot run {program}: {error}"))?;
-    status.success().then_some(()).ok_or_else(|| format!("{program} failed: {status}").into())
+    let output = command.stderr(Stdio::inherit()).output().map_err(|error| format!("cannot run {program}: {error}"))?;
+    if !output.status.success() {
+        return Err(format!("{program} failed: {}", output.status).into());
+    }
+    Ok(String::from_utf8(output.stdout)?)
 }
