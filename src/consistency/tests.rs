@@ -189,6 +189,7 @@ fn go_through<J: Judge<Operation = Operation<u8>, Answer = Answer<u8>>>(
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn linearizable_is_what_the_definition_says_and_what_stateright_says() {
     let start = || (History::default(), Linearizable::new(Register(None)));
     let compare = |history: &History, satisfied| {

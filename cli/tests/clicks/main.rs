@@ -1,6 +1,7 @@
 //! The Explorer in a browser, as its users meet it.
 //!
-//! `cargo test -p synod-cli --test clicks` needs chromium and chromedriver, which not everybody has, so `cargo test` alone leaves
+//! `cargo test -p synod-cli --test clicks` needs chromium and chromedriver, which not everybody has, so `cargo test`
+//! alone leaves
 //! this program out.
 
 mod browser;

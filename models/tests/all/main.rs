@@ -1,7 +1,6 @@
-//! Tests that span all families.
+//! The slow tests that span all families.
 
 mod explorer;
 mod reductions;
-mod registry;
 mod simulation;
 mod symmetry;

@@ -1,8 +1,7 @@
 //! The checks that every algorithm must have. No system is searched.
 
 use super::head::Head;
-use super::{files_below, read, sources};
-use std::path::Path;
+use super::{read, sources};
 use synod::system::Kind;
 use synod_models::{Algorithm, Case, Expectation, algorithms};
 

@@ -186,6 +186,7 @@ fn is_satisfied_by_definition(history: &[Recorded<Memory>], model: Model) -> boo
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn small_histories_are_judged_as_the_definitions_say() {
     for model in Model::ALL {
         let mut satisfied = 0;
@@ -220,6 +221,7 @@ fn known_until(history: &[Recorded<Memory>], places: &[usize], end: u64, model: 
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn stronger_models_allow_less() {
     let stronger = [
         (Model::Linearizable, Model::Sequential),

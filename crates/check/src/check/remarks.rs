@@ -1,6 +1,7 @@
 //! Progress messages of a long search on standard error, with hints on unbounded values and build settings.
 //!
-//! A caller that passes a [`Progress`](super::Progress) shows the progress itself, and gets only the hint on build settings.
+//! A caller that passes a [`Progress`](super::Progress) shows the progress itself, and gets only the hint on build
+//! settings.
 
 use super::Options;
 use super::growth::{Growth, growth};

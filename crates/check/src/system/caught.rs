@@ -78,7 +78,7 @@ mod tests {
     /// The test above runs in a process of its own, whose standard error shows what was printed.
     #[test]
     fn nothing_is_printed() {
-        let test = "verify::system::caught::tests::a_panic_is_told_with_its_place";
+        let test = "system::caught::tests::a_panic_is_told_with_its_place";
         let program = std::env::current_exe().expect("this program");
         let output = Command::new(program).args(["--exact", test, "--nocapture"]).output().expect("it runs");
         assert!(String::from_utf8_lossy(&output.stdout).contains("1 passed"));

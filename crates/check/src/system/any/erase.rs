@@ -60,7 +60,7 @@ impl<A: Module, H: Data> System<A, H> {
         let mut erased = Erased::new(&self.rules, &self.reduction, Twins::of::<A>(), pieces);
         let (mut properties, mut cuts) = (&*self.properties, &*self.cuts);
         while let [property, rest @ ..] = properties {
-            let premise = if let Some(premise) = &property.premise { Some(condition(premise)) } else { None };
+            let premise = property.premise.as_ref().map(condition);
             erased.add_property(property.name, property.kind, condition(&property.predicate), premise);
             properties = rest;
         }

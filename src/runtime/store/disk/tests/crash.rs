@@ -66,16 +66,19 @@ fn check<F: Form<Map>>(seed: u64) {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn whole_values_outlast_a_crash_at_any_moment() {
     check::<Whole>(1);
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn changes_outlast_a_crash_at_any_moment() {
     check::<Changes>(2);
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_start_that_crashes_is_never_counted_twice_and_a_second_crash_harms_no_more_than_one() {
     let mut random = Random::new(3);
     let (running, _) = changes::<Changes>();
@@ -96,6 +99,7 @@ fn a_start_that_crashes_is_never_counted_twice_and_a_second_crash_harms_no_more_
 
 /// An entry of several records.
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_long_entry_is_there_whole_or_not_at_all() {
     let of = |step| Map::from([(0, vec![step; 600_000])]);
     let mut random = Random::new(4);
@@ -123,6 +127,7 @@ fn a_long_entry_is_there_whole_or_not_at_all() {
 
 /// Small saves, of which the database takes over many at once, a part of them at a time.
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn what_only_the_log_has_outlasts_a_crash_at_any_moment() {
     let of = |step: u8| -> Map {
         (0..30).map(|key| (key, vec![step.saturating_sub((step + 30 - key) % 30); 4000])).collect()
@@ -166,6 +171,7 @@ fn what_only_the_log_has_outlasts_a_crash_at_any_moment() {
 
 /// The store of an earlier version has no log yet, and gets one of the full length.
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_log_that_is_being_created_outlasts_a_crash_at_any_moment() {
     let mut random = Random::new(6);
     let medium = new_medium();

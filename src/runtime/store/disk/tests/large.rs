@@ -128,6 +128,7 @@ fn a_large_value_is_there_again() {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_large_value_outlasts_a_crash_at_any_moment() {
     let mut random = Random::new(5);
     let before = || {
@@ -162,6 +163,7 @@ fn a_large_value_outlasts_a_crash_at_any_moment() {
 
 /// There are four long pages, which are written one at a time, and then a save that needs them.
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_save_does_not_wait_for_what_was_announced() {
     let medium = new_medium();
     let mut store = open_books(&medium).expect("it opens");

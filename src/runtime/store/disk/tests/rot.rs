@@ -52,6 +52,7 @@ fn places(image: &[u8], random: &mut Random) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_flipped_bit_is_an_error_or_harmless() {
     for (name, store, file, image) in files() {
         let mut random = Random::new(1);
@@ -70,6 +71,7 @@ fn a_flipped_bit_is_an_error_or_harmless() {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn the_byte_on_which_the_database_hangs_is_guarded() {
     // This byte tells which of redb's two commits is the last. The other one is whole, too.
     let god_byte = head::LENGTH as usize + 9;
@@ -83,6 +85,7 @@ fn the_byte_on_which_the_database_hangs_is_guarded() {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_lost_page_is_an_error_or_harmless() {
     for (name, store, file, image) in files() {
         for page in 0..image.len() / 4096 {
@@ -94,6 +97,7 @@ fn a_lost_page_is_an_error_or_harmless() {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_store_that_is_cut_off_is_refused() {
     for (name, store, file, image) in files() {
         for length in (0..image.len()).step_by(4096).chain([1, 19, 1000, 4095, 4097, 5000]) {
