@@ -87,7 +87,7 @@ impl Runner {
 
     fn cargo(&self, command: &str, options: &[&str]) -> Command {
         let mut cargo = complete::cargo(command);
-        cargo.args(options).args(["--package", RUNNER]).env(ROOT, self.directory.join("root.rs"));
+        cargo.args(options).args(["--package", RUNNER, "--bin", RUNNER]).env(ROOT, self.directory.join("root.rs"));
         cargo
     }
 }
@@ -125,6 +125,9 @@ impl Host for Runner {
         remove_others(&altered.join(&mutated.name), &self.sources.iter().map(|it| self.destination(it)).collect());
         for module in copied.iter().filter(|module| *module != mutated) {
             self.copy(&module.parent, &module.name, &altered, transplant::algorithm)?;
+        }
+        if mutated.name == "stack" {
+            self.copy(Path::new("src/stack"), "linked", &altered, transplant::algorithm)?;
         }
         write_if_changed(&self.directory.join("root.rs"), &transplant::root(&self.target, &altered, &systems))
     }

@@ -29,7 +29,15 @@ pub fn systems(text: &str, target: &Target) -> String {
 /// Returns the root of both, whose files are in these two directories.
 pub fn root(target: &Target, altered: &Path, systems: &Path) -> String {
     let Target { family, algorithm: name, copied, .. } = target;
-    let declare = |name: &String| format!("#[path = {:?}] pub mod {name};\n", altered.join(name).join("mod.rs"));
+    let module = |file: &str, name: &str| format!("#[path = {:?}] pub mod {name};", altered.join(file).join("mod.rs"));
+    let declare = |name: &str| match name {
+        // The library's `stack` is that of the core, plus `linked`.
+        "stack" => {
+            let (core, linked) = (module("stack", "core_stack"), module("linked", "over_links"));
+            format!("{core} pub mod stack {{ {linked} pub use self::over_links::*; pub use super::core_stack::*; }}\n")
+        }
+        _ => module(name, name) + "\n",
+    };
     format!(
         "pub use ::synod_models::{family}::*;
 
