@@ -1,4 +1,4 @@
-//! Models of the algorithms in [`synod`]. Each *system* states the faults that may occur, the properties that must hold
+//! Models of the algorithms in `synod`. Each *system* states the faults that may occur, the properties that must hold
 //! and the expected number of states.
 //!
 //! Each family is a package, which this one re-exports.

@@ -1,6 +1,4 @@
 //! stateright's own checkers and its Explorer, on the type-erased system.
-//!
-//! The methods are `#[inline]` so that only their callers compile them: this crate's build is on the critical path.
 
 use super::AnySystem;
 use stateright::{Checker, Model};
@@ -17,7 +15,6 @@ pub enum StaterightChecker {
 
 impl AnySystem {
     /// Explores the system with one of stateright's checkers. Returns the numbers of unique and generated states.
-    #[inline]
     pub fn count_with(&self, checker: StaterightChecker) -> (u64, u64) {
         let all = self.clone().exhaustive().checker();
         match checker {
@@ -31,6 +28,7 @@ impl AnySystem {
     /// # Panics
     ///
     /// Panics if the address cannot be bound.
+    // Inline, so that the caller compiles stateright's server: this crate's build is on the critical path.
     #[inline]
     pub fn serve(&self, address: SocketAddr) {
         self.clone().checker().serve(address);
