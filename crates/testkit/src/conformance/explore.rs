@@ -5,8 +5,9 @@ use super::judge::{Judge, Kept};
 use super::report::{Refusal, Report, changes, listed};
 use super::specification::Specification;
 use super::visited::Visited;
-use super::{Conformance, Transition};
+use super::{Conformance, Transition, crashes_after_saving};
 use stateright::Model;
+use std::collections::HashMap;
 use std::time::Instant;
 use synod::check::Walks;
 use synod::random::Random;
@@ -66,6 +67,9 @@ impl Conformance {
 pub(super) struct Comparison<'c> {
     conformance: &'c Conformance,
     judge: Judge<'c>,
+    /// Whether an allowed step changes the specification's state, by all that `between` sees of a step that it does
+    /// not replay: the two mapped states, and whether a process crashes after saving.
+    allowed: HashMap<(Kept, Kept, bool), bool>,
     start: Instant,
     states: u64,
     transitions: u64,
@@ -78,6 +82,7 @@ impl<'c> Comparison<'c> {
         Ok(Comparison {
             conformance,
             judge: Judge::new(specification, conformance.constants(specification)?)?,
+            allowed: HashMap::new(),
             start: Instant::now(),
             states: 0,
             transitions: 0,
@@ -207,9 +212,15 @@ impl<'c> Comparison<'c> {
         to: Kept,
     ) -> Result<Option<(Kept, Kept)>, Error> {
         self.transitions += 1;
-        let (before, after) = (self.judge.state(from), self.judge.state(to));
-        let between =
-            (self.conformance.between)(&Transition { conformance: self.conformance, state, step, before, after });
+        let key = (from, to, crashes_after_saving(step));
+        if let Some(changed) = self.allowed.get(&key) {
+            self.unchanged += u64::from(!changed);
+            return Ok(None);
+        }
+        let (conformance, before, after) = (self.conformance, self.judge.state(from), self.judge.state(to));
+        let transition = Transition { conformance, state, step, before, after, is_replayed: false.into() };
+        let between = (conformance.between)(&transition);
+        let is_replayed = transition.is_replayed.into_inner();
         if between.len() > BETWEEN_MAX {
             return Err(Error::new(format!("a step must not span more than {BETWEEN_MAX} states of the spec")));
         }
@@ -225,6 +236,9 @@ impl<'c> Comparison<'c> {
                 }
             }
             last = next;
+        }
+        if !is_replayed {
+            self.allowed.insert(key, changed);
         }
         self.unchanged += u64::from(!changed);
         Ok(None)

@@ -3,8 +3,10 @@
 use super::Error;
 use super::specification::{Action, Specification};
 use std::cmp::Reverse;
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt::Display;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tla_eval::{Blocked, Evaluator, State, Value};
@@ -23,13 +25,39 @@ fn changed(from: &State, to: &State) -> Changed {
     from.values().zip(to.values()).map(|(before, after)| before != after).collect()
 }
 
+/// A state as a key. The evaluator's values can only be ordered, and states have long common prefixes.
+#[derive(PartialEq, Eq)]
+struct Key(Arc<State>);
+
+impl Hash for Key {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        hasher.write_u64(self.0.values().fold(0, digest));
+    }
+}
+
+/// Adds `value` to a hash. The names of fields are left out, because they rarely tell two states apart.
+fn digest(hash: u64, value: &Value) -> u64 {
+    let mix = |hash: u64, word: u64| (hash.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    let hash = match value {
+        Value::Bool(value) => mix(hash, u64::from(*value)),
+        Value::Int(value) => mix(hash, value.cast_unsigned()),
+        Value::Str(text) => text.bytes().map(u64::from).fold(hash, mix),
+        Value::Seq(items) => items.iter().fold(hash, digest),
+        Value::Set(items) => items.iter().fold(hash, digest),
+        Value::Record(fields) => fields.values().fold(hash, digest),
+        Value::Func(entries) => entries.iter().fold(hash, |hash, (key, value)| digest(digest(hash, key), value)),
+        Value::Infinite(_) => hash,
+    };
+    mix(hash, u64::MAX)
+}
+
 /// Judges states and steps.
 pub(super) struct Judge<'t> {
     specification: &'t Specification,
     evaluator: Evaluator<'t>,
     variables: BTreeSet<String>,
     states: Vec<Arc<State>>,
-    places: BTreeMap<Arc<State>, Kept>,
+    places: HashMap<Key, Kept>,
     allowed: HashSet<(Kept, Kept)>,
     /// By the variables that change in them: how many distinct steps each action was found to allow.
     taken: HashMap<Changed, Vec<u64>>,
@@ -51,7 +79,7 @@ impl<'t> Judge<'t> {
             evaluator,
             variables: specification.spec.variables().map(str::to_string).collect(),
             states: Vec::new(),
-            places: BTreeMap::new(),
+            places: HashMap::new(),
             allowed: HashSet::new(),
             taken: HashMap::new(),
             evaluating: Duration::ZERO,
@@ -66,19 +94,18 @@ impl<'t> Judge<'t> {
 
     /// Keeps a state, which must have the variables of the specification.
     pub(super) fn keep(&mut self, state: State) -> Result<Kept, Error> {
-        if let Some(kept) = self.places.get(&state) {
-            return Ok(*kept);
-        }
+        let entry = match self.places.entry(Key(Arc::new(state))) {
+            Entry::Occupied(known) => return Ok(*known.get()),
+            Entry::Vacant(entry) => entry,
+        };
+        let Key(state) = entry.key();
         if !state.keys().eq(&self.variables) {
             let found: Vec<_> = state.keys().collect();
             let (name, variables) = (&self.specification.name, &self.variables);
             return Err(Error::new(format!("{name} has the variables {variables:?}; a state is mapped to {found:?}")));
         }
-        let kept = Kept(self.states.len());
-        let state = Arc::new(state);
         self.states.push(state.clone());
-        self.places.insert(state, kept);
-        Ok(kept)
+        Ok(*entry.insert(Kept(self.states.len() - 1)))
     }
 
     /// Whether `Init` allows a state.

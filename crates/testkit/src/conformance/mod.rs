@@ -75,6 +75,7 @@ use specification::Specification;
 use stateright::Model;
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use synod::event::{Data, Module};
 use synod::system::{AnyState, AnyStep, AnySystem, Death, System, View};
 
@@ -204,7 +205,8 @@ impl Conformance {
         Ok(constants)
     }
 
-    /// Sets the function that returns a step's intermediate specification states, at most three.
+    /// Sets the function that returns a step's intermediate specification states, at most three. Its result must
+    /// depend only on its argument.
     pub fn between(self, between: impl Fn(&Transition<'_>) -> Vec<SpecState> + Send + Sync + 'static) -> Self {
         Conformance { between: Box::new(between), ..self }
     }
@@ -250,6 +252,8 @@ pub struct Transition<'a> {
     step: &'a AnyStep,
     before: &'a SpecState,
     after: &'a SpecState,
+    /// Set once the step has been taken again, whose result depends on more than `before` and `after`.
+    is_replayed: AtomicBool,
 }
 
 impl Transition<'_> {
@@ -265,15 +269,19 @@ impl Transition<'_> {
 
     /// If a process crashes in this step after persisting its state, returns the specification state without the crash.
     pub fn survived(&self) -> Option<SpecState> {
-        let is_durable = matches!(self.step.death(), Some(Death::AfterSave(..)));
-        is_durable.then(|| self.survived_in(&self.conformance.system))
+        crashes_after_saving(self.step).then(|| self.survived_in(&self.conformance.system))
     }
 
     /// Returns the specification state after `other`, a system of the same type, takes this step without crashing.
     pub fn survived_in(&self, other: &AnySystem) -> SpecState {
+        self.is_replayed.store(true, Ordering::Relaxed);
         let next = other.next_state(self.state, self.step.survived()).expect("every step leads somewhere");
         (self.conformance.map)(&next)
     }
+}
+
+fn crashes_after_saving(step: &AnyStep) -> bool {
+    matches!(step.death(), Some(Death::AfterSave(..)))
 }
 
 impl Conformance {

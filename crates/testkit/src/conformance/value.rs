@@ -1,7 +1,7 @@
 //! Converts Rust values to TLA+ values.
 //!
-//! Maps are always built from a `Vec` to limit compile time: the sort that builds a map is instantiated for each
-//! iterator type, and each call site has its own.
+//! Generic functions only collect their arguments, and leave the rest to functions that are compiled once, in this
+//! package. The sort that builds a set or a map would otherwise be compiled for each call site, without optimization.
 
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -39,6 +39,11 @@ pub fn letters(number: u8) -> Value {
 
 /// Returns a set.
 pub fn set(members: impl IntoIterator<Item = Value>) -> Value {
+    set_of(members.into_iter().collect())
+}
+
+#[inline(never)]
+fn set_of(members: Vec<Value>) -> Value {
     Value::set(members)
 }
 
@@ -49,7 +54,7 @@ pub fn tuple(items: impl IntoIterator<Item = Value>) -> Value {
 
 /// Returns a record.
 pub fn record<const N: usize>(fields: [(&str, Value); N]) -> Value {
-    Value::record(named(Vec::from(fields)))
+    Value::Record(named(Vec::from(fields)))
 }
 
 /// Returns a message: a record with the fields `type`, `from` and `to`, and the given ones.
@@ -59,7 +64,7 @@ pub fn addressed<M>(
     fields: impl IntoIterator<Item = (&'static str, Value)>,
 ) -> Value {
     let ends = [("type", string(kind)), ("from", process(envelope.from)), ("to", process(envelope.to))];
-    Value::record(named(ends.into_iter().chain(fields).collect()))
+    Value::Record(named(ends.into_iter().chain(fields).collect()))
 }
 
 /// Returns a function whose domain is the processes `0 .. N-1`.
@@ -67,6 +72,7 @@ pub fn by_process(values: impl IntoIterator<Item = Value>) -> Value {
     sequence_by_process(values.into_iter().collect())
 }
 
+#[inline(never)]
 fn sequence_by_process(values: Vec<Value>) -> Value {
     Value::function(values.into_iter().enumerate().map(|(process, value)| (number(process), value)).collect())
 }
@@ -84,6 +90,7 @@ pub fn variables<const N: usize>(variables: [(&str, Value); N]) -> State {
     named(Vec::from(variables))
 }
 
+#[inline(never)]
 fn named(values: Vec<(&str, Value)>) -> BTreeMap<String, Value> {
     values.into_iter().map(|(name, value)| (name.to_string(), value)).collect()
 }
