@@ -14,12 +14,12 @@ pub const PROBLEMS: &[&str] =
 /// How long a walk is.
 const STEPS: usize = 40;
 
-/// Checks random walks through the larger systems of a suite.
-pub fn sample(suite: Suite) {
-    let seed = seed();
+/// Checks random walks through the larger systems of a suite: one for every `divisor` that the suite asks for.
+pub fn sample(suite: Suite, divisor: u64) {
+    let (seed, count) = (seed(), suite.walks.div_ceil(divisor));
     println!("SYNOD_SEED={seed}");
     for system in suite.sampled {
-        let report = system.sample(Walks { seed, count: suite.walks, steps: STEPS });
+        let report = system.sample(Walks { seed, count, steps: STEPS });
         println!("{report}");
         report.is_not_refused();
     }
