@@ -71,10 +71,10 @@ impl Judge {
     /// The message of the condition's panic.
     pub fn holds(&mut self, condition: usize, source: &dyn Source, state: &Numbers) -> Result<bool, String> {
         let memory = &mut self.memories[condition];
-        let mut remembered = true;
+        let (reads, mut remembered) = (memory.reads, true);
         let mut judge = || {
             remembered = false;
-            source.holds_among(condition, state, &mut self.copies)
+            source.holds_among(condition, reads, state, &mut self.copies)
         };
         let verdict = match memory.reads {
             Reads::History => memory.by_history(state.history, judge),

@@ -102,12 +102,12 @@ impl<T: PartialEq + Hash + ?Sized> Pool<T> {
         numbers.iter().map(|number| entries.values[*number as usize].clone()).collect()
     }
 
-    /// Extends `copies`, a prefix of the values, so that it covers these numbers.
+    /// Extends `copies`, which has a `copy` of each of the first values, so that it covers these numbers.
     #[inline]
-    pub fn copy_up_to(&self, numbers: &[u32], copies: &mut Vec<Arc<T>>) {
+    pub fn copy_up_to<U>(&self, numbers: &[u32], copies: &mut Vec<U>, copy: impl Fn(Arc<T>) -> U) {
         let known = copies.len() as u32;
         if numbers.iter().fold(false, |is_missing, number| is_missing | (*number >= known)) {
-            self.tell(copies, Arc::clone);
+            self.tell(copies, |value| copy(value.clone()));
         }
     }
 

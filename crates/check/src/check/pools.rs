@@ -11,7 +11,7 @@ use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Pr
 use super::told::told;
 use crate::system::{
     Behaviour, Cause, Chosen, Content, Envelope, EnvelopeInWords, FairAction, Fairness, Global, Local, LocalInWords,
-    Mark, Outcome, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught, in_words, readable,
+    Mark, Outcome, Reads, Reduced, Rules, Seen, Sort, Standing, Step, Tick, Trace, Untyped, caught, in_words, readable,
 };
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -63,14 +63,7 @@ impl Pools {
     }
 
     /// Evaluates a condition, given the processes, messages and histories by number.
-    fn evaluate(&self, condition: usize, state: &Numbers, values: [&[Arc<dyn Content>]; 3]) -> Result<bool, String> {
-        let [processes, envelopes, histories] = values;
-        let seen = Seen {
-            processes: Chosen { values: processes, places: &state.processes },
-            messages: Chosen { values: envelopes, places: &state.network },
-            history: &*histories[state.history as usize],
-            spent: &state.spent,
-        };
+    fn evaluate(&self, condition: usize, seen: Seen<'_>) -> Result<bool, String> {
         self.unaffected(condition, || caught(|| self.system.holds(condition, seen)))
     }
 
@@ -190,15 +183,39 @@ impl Source for Pools {
 
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String> {
         let (processes, envelopes, histories) = (self.processes.read(), self.envelopes.read(), self.histories.read());
-        self.evaluate(condition, state, [&processes.values, &envelopes.values, &histories.values])
+        let seen = Seen {
+            processes: Chosen::Erased(&processes.values, &state.processes),
+            messages: Chosen::Erased(&envelopes.values, &state.network),
+            history: &*histories.values[state.history as usize],
+            spent: &state.spent,
+        };
+        self.evaluate(condition, seen)
     }
 
-    fn holds_among(&self, condition: usize, state: &Numbers, copies: &mut Copies) -> Result<bool, String> {
+    fn holds_among(
+        &self,
+        condition: usize,
+        reads: Reads,
+        state: &Numbers,
+        copies: &mut Copies,
+    ) -> Result<bool, String> {
         let Copies { processes, envelopes, histories } = copies;
-        self.processes.copy_up_to(&state.processes, processes);
-        self.envelopes.copy_up_to(&state.network, envelopes);
-        self.histories.copy_up_to(&[state.history], histories);
-        self.evaluate(condition, state, [processes, envelopes, histories])
+        let (read_processes, read_messages): (&[u32], &[u32]) = match reads {
+            Reads::History => (&[], &[]),
+            Reads::Processes => (&state.processes, &[]),
+            Reads::Messages => (&[], &state.network),
+            Reads::Everything => (&state.processes, &state.network),
+        };
+        self.processes.copy_up_to(read_processes, processes, Content::any);
+        self.envelopes.copy_up_to(read_messages, envelopes, Content::any);
+        self.histories.copy_up_to(&[state.history], histories, |history| history);
+        let seen = Seen {
+            processes: Chosen::Typed(processes, read_processes),
+            messages: Chosen::Typed(envelopes, read_messages),
+            history: &*histories[state.history as usize],
+            spent: &state.spent,
+        };
+        self.evaluate(condition, seen)
     }
 
     fn choice(&self, step: &NumberedStep) -> Option<u32> {

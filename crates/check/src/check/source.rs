@@ -11,6 +11,7 @@ use crate::system::{
     self, Cause, EnvelopeInWords, Global, Kind, LocalInWords, Mark, Outcome, Reads, Rules, Sort, Standing, Step, Tick,
     Timing, Trace,
 };
+use std::any::Any;
 use std::cmp::Ordering;
 use std::sync::Arc;
 
@@ -27,8 +28,8 @@ pub(super) type Numbers = Global<u32, u32, u32>;
 /// would move a cache line between the cores for each state.
 #[derive(Default)]
 pub(super) struct Copies {
-    pub processes: Vec<Arc<dyn system::Content>>,
-    pub envelopes: Vec<Arc<dyn system::Content>>,
+    pub processes: Vec<Arc<dyn Any + Send + Sync>>,
+    pub envelopes: Vec<Arc<dyn Any + Send + Sync>>,
     pub histories: Vec<Arc<dyn system::Content>>,
 }
 
@@ -82,7 +83,13 @@ pub(super) trait Source: Sync {
     /// The message of the condition's panic.
     fn holds(&self, condition: usize, state: &Numbers) -> Result<bool, String>;
     /// Like [`Source::holds`], but may keep values in the calling thread's `copies`, to avoid locks.
-    fn holds_among(&self, condition: usize, state: &Numbers, _copies: &mut Copies) -> Result<bool, String> {
+    fn holds_among(
+        &self,
+        condition: usize,
+        _reads: Reads,
+        state: &Numbers,
+        _copies: &mut Copies,
+    ) -> Result<bool, String> {
         self.holds(condition, state)
     }
     /// Returns the number of the random choice that is made in a step, if one is. Asked where a probability is claimed,

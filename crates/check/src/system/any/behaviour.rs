@@ -2,7 +2,7 @@
 
 #[cfg(feature = "runtime")]
 use super::actor::AnyActor;
-use super::value::{Content, Value, known, shared};
+use super::value::{Content, Typed, Value, known, mistyped, shared};
 use crate::event::{Data, Module};
 use crate::rename::Renaming;
 use crate::system::Mark;
@@ -120,20 +120,27 @@ pub(crate) struct Seen<'a> {
     pub spent: &'a Spent,
 }
 
-/// Some of many values, by their places.
+/// Some of many values, by their indexes.
 #[derive(Clone, Copy)]
-pub(crate) struct Chosen<'a> {
-    pub values: &'a [Value],
-    pub places: &'a [u32],
+pub(crate) enum Chosen<'a> {
+    Erased(&'a [Value], &'a [u32]),
+    /// The values in the types that properties see, which saves an indirection each.
+    Typed(&'a [Typed], &'a [u32]),
 }
 
 impl<'a> Chosen<'a> {
     pub(super) fn known<T: 'static>(self) -> Vec<&'a T> {
         // No iterators: this runs for each evaluation of a property, often without optimization.
-        let (mut all, mut places) = (Vec::with_capacity(self.places.len()), self.places);
-        while let [place, rest @ ..] = places {
-            all.push(known(&*self.values[*place as usize]));
-            places = rest;
+        let (Chosen::Erased(_, mut indexes) | Chosen::Typed(_, mut indexes)) = self;
+        let mut all = Vec::with_capacity(indexes.len());
+        while let [index, rest @ ..] = indexes {
+            let value = match self {
+                Chosen::Erased(values, _) => (*values[*index as usize]).typed(),
+                Chosen::Typed(values, _) => &*values[*index as usize],
+            };
+            let Some(value) = value.downcast_ref() else { mistyped() };
+            all.push(value);
+            indexes = rest;
         }
         all
     }
@@ -155,8 +162,8 @@ pub(crate) fn seen<T>(state: &Untyped, look: impl FnOnce(Seen<'_>) -> T) -> T {
     let all = |values: &[Value]| (0..).take(values.len()).collect::<Vec<u32>>();
     let Untyped { processes, network, history, spent, .. } = state;
     look(Seen {
-        processes: Chosen { values: processes, places: &all(processes) },
-        messages: Chosen { values: network, places: &all(network) },
+        processes: Chosen::Erased(processes, &all(processes)),
+        messages: Chosen::Erased(network, &all(network)),
         history: &**history,
         spent,
     })

@@ -38,7 +38,7 @@ impl Condition {
             let processes = Vec::from_iter(processes.iter().map(|&process| twins.process(process.clone())));
             let sent = Vec::from_iter(sent.iter().map(|&envelope| twins.envelope(envelope.clone())));
             let places = Vec::from_iter((0..).take(processes.len().max(sent.len())));
-            let all = |values| Chosen { values, places: &places[..values.len()] };
+            let all = |values| Chosen::Erased(values, &places[..values.len()]);
             test(Seen { processes: all(&processes), messages: all(&sent), history, spent })
         };
         let none = Spent::default();

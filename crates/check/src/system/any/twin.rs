@@ -3,7 +3,7 @@
 //! The copy is made on first use. A search interns its processes and messages, so it copies each of them once.
 
 use super::actor::AnyActor;
-use super::value::{Content, Value, all, any, collect, copy, known};
+use super::value::{Content, Typed, Value, all, any, collect, copy, known};
 use crate::event::{Data, Module};
 use crate::hasher::AnyHasher;
 use crate::system::local::Local;
@@ -18,8 +18,6 @@ use std::sync::{Arc, OnceLock};
 pub(super) type AnyProcess = Process<AnyActor>;
 pub(super) type AnyEnvelope = Envelope<Value>;
 pub(super) type AnyLocal = Local<Value, Value, Value>;
-
-type Typed = Arc<dyn Any + Send + Sync>;
 
 struct Twin<T> {
     erased: T,

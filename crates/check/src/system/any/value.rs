@@ -14,6 +14,9 @@ use std::sync::Arc;
 /// Some [`Data`]; clones share it.
 pub(crate) type Value = Arc<dyn Content>;
 
+/// A [`Value`] in the type that properties see.
+pub(crate) type Typed = Arc<dyn Any + Send + Sync>;
+
 /// The content of a [`Value`], which can be any [`Data`].
 pub trait Content: Any + Send + Sync {
     /// Returns whether the two are of one type, and equal.
@@ -109,7 +112,7 @@ pub(super) fn unshared<T: Data>(value: &mut Value) -> &mut T {
 }
 
 #[cold]
-fn mistyped() -> ! {
+pub(super) fn mistyped() -> ! {
     panic!("the value must have the type that its system uses")
 }
 

@@ -183,8 +183,8 @@ impl<'a> Cache<'a> {
         let (processes, messages) = (values(&state.processes), values(&state.network));
         let places: Vec<u32> = (0..).take(processes.len().max(messages.len())).collect();
         let seen = Seen {
-            processes: Chosen { values: &processes, places: &places[..processes.len()] },
-            messages: Chosen { values: &messages, places: &places[..messages.len()] },
+            processes: Chosen::Erased(&processes, &places[..processes.len()]),
+            messages: Chosen::Erased(&messages, &places[..messages.len()]),
             history: &**state.history.value(),
             spent: &state.spent,
         };
