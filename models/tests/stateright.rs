@@ -69,7 +69,7 @@ fn with_the_engine(case: &Case, threads: usize) -> (u64, u64) {
 #[test]
 fn the_engine_counts_as_stateright_does_breadth_first() {
     for (name, case) in systems() {
-        let counts = case.system.count_with_stateright(StaterightChecker::Bfs);
+        let counts = case.system.clone().counts_only().count_with_stateright(StaterightChecker::Bfs);
         assert_eq!(counts.0, case.unique, "{name}");
         for threads in [1, 2, 4] {
             assert_eq!(with_the_engine(&case, threads), counts, "{name} with {threads} threads");
@@ -80,7 +80,7 @@ fn the_engine_counts_as_stateright_does_breadth_first() {
 #[test]
 fn the_engine_counts_as_stateright_does_depth_first() {
     for (name, case) in systems() {
-        let counts = case.system.count_with_stateright(StaterightChecker::Dfs);
+        let counts = case.system.clone().counts_only().count_with_stateright(StaterightChecker::Dfs);
         assert_eq!(with_the_engine(&case, 1), counts, "{name}");
     }
 }

@@ -45,7 +45,8 @@ fn the_orbits_are_all_the_states() {
             assert_eq!((alone.name, alone.steps), (class.name, class.steps), "{name}");
         }
         if orbits <= STATES_MAX_OF_STATERIGHT {
-            assert_eq!(case.system.count_with_stateright(StaterightChecker::Bfs).0, orbits, "{name}");
+            let (unique, _) = case.system.counts_only().count_with_stateright(StaterightChecker::Bfs);
+            assert_eq!(unique, orbits, "{name}");
         }
         counted += 1;
     }

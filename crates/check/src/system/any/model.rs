@@ -46,6 +46,7 @@ pub struct AnySystem {
     /// The parts of a state that the cuts read.
     cuts: Arc<[Reads]>,
     pub(super) exhaustive: bool,
+    counts_only: bool,
     pub(super) resizable: Option<Resizable>,
 }
 
@@ -62,6 +63,7 @@ impl AnySystem {
             claims: system.claims().into(),
             cuts: system.cuts().into(),
             exhaustive: false,
+            counts_only: false,
             resizable: None,
             system,
         }
@@ -106,6 +108,13 @@ impl AnySystem {
     /// Makes stateright's checkers explore every state, instead of stopping once every property is decided.
     pub fn exhaustive(self) -> Self {
         AnySystem { exhaustive: true, ..self }
+    }
+
+    /// Hides the properties from stateright's checkers, which evaluate each in every state. This is not a stable
+    /// interface.
+    #[doc(hidden)]
+    pub fn counts_only(self) -> Self {
+        AnySystem { counts_only: true, ..self }
     }
 
     /// Returns the trace of the run that takes `steps`.
@@ -286,7 +295,7 @@ impl Model for AnySystem {
     /// Panics if there are more than 32 properties.
     fn properties(&self) -> Vec<stateright::Property<Self>> {
         let conditions: [fn(&AnySystem, &AnyState) -> bool; _] = conditions!(AnySystem::as_stated);
-        let claims: Vec<_> = AnySystem::properties(self);
+        let claims = if self.counts_only { Vec::new() } else { AnySystem::properties(self) };
         let mut properties = crate::system::model::told(&claims, &conditions);
         properties.push(stateright::Property::always(NO_PANIC, |system: &AnySystem, state: &AnyState| {
             !system.has_panicked(state)
