@@ -71,7 +71,8 @@ fn the_engine_counts_as_stateright_does_breadth_first() {
     for (name, case) in systems() {
         let counts = case.system.clone().counts_only().count_with_stateright(StaterightChecker::Bfs);
         assert_eq!(counts.0, case.unique, "{name}");
-        for threads in [1, 2, 4] {
+        // The next test has one thread.
+        for threads in [2, 4] {
             assert_eq!(with_the_engine(&case, threads), counts, "{name} with {threads} threads");
         }
     }
