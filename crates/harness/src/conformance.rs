@@ -1,6 +1,6 @@
 //! The actors do nothing that their TLA+ specifications do not allow.
 //!
-//! Each algorithm has two tests: its instances are explored, and larger systems sampled by random walks, others in each
+//! An algorithm's instances are explored, and its larger systems are sampled by random walks that differ in each
 //! run. The report of a failure names the seed that repeats its walk: `SYNOD_SEED=17 cargo test --test models uniform`.
 
 use std::hash::{BuildHasher, RandomState};

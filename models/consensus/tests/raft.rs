@@ -19,6 +19,7 @@ const EVENTS: u64 = 300_000;
 
 /// The seed is printed: `SYNOD_SEED` sets it.
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn a_storm_breaks_nothing() {
     let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().expect("a number"));
     let (seed, events) = (number("SYNOD_SEED", 1), number("SYNOD_EVENTS", EVENTS));

@@ -32,6 +32,7 @@ fn no_acknowledged_record_is_lost() {
 }
 
 #[test]
+#[ignore = "slow; the gate runs it"]
 fn no_acknowledged_record_is_lost_in_many_runs() {
     simulate(2..30);
 }

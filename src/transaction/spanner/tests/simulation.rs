@@ -286,9 +286,9 @@ impl Job {
     }
 }
 
-fn simulate(seeds: u64, transactions: usize) {
+fn simulate(seeds: std::ops::Range<u64>, transactions: usize) {
     let mut counts = BTreeMap::<_, usize>::new();
-    for seed in 0..seeds {
+    for seed in seeds.clone() {
         let mut world = World::new(seed, transactions);
         world.run();
         assert_eq!(history::check(&world.history), Ok(()), "seed {seed}");
@@ -296,15 +296,21 @@ fn simulate(seeds: u64, transactions: usize) {
     }
     println!("{counts:?}");
     assert_eq!(counts.len(), 9, "every fault and every outcome occurs: {counts:?}");
-    assert!(counts["leases"] > 3 * seeds as usize, "leaders change: {counts:?}");
+    assert!(counts["leases"] > 3 * seeds.count(), "leaders change: {counts:?}");
 }
 
 #[test]
 fn the_bank_is_strictly_serializable_under_all_faults() {
-    simulate(2, 300);
+    simulate(0..2, 300);
 }
 
 #[test]
 fn the_bank_is_strictly_serializable_in_long_runs() {
-    simulate(20, 1_000);
+    simulate(0..10, 1_000);
+}
+
+/// A test of its own, so that it runs on another core.
+#[test]
+fn the_bank_is_strictly_serializable_in_more_long_runs() {
+    simulate(10..20, 1_000);
 }
