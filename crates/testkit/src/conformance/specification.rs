@@ -3,9 +3,10 @@
 use super::Error;
 use super::source::{File, Source};
 use std::collections::BTreeMap;
+use synod_tla::Parsed;
 use tla_eval::{Modules, Spec};
 use tla_syntax::token::Op;
-use tla_syntax::{Expr, Module, QuantKind, Unit, parse_module};
+use tla_syntax::{Expr, Module, QuantKind, Unit};
 
 /// A specification, and the actions of which its `Next` consists.
 pub(super) struct Specification {
@@ -39,15 +40,19 @@ impl Specification {
         let invalid = |why: String| Error::new(format!("{}: {why}", file.place));
         let root = parse(&file)?;
         let mut imports = Imports::default();
-        imports.add(source, &root)?;
-        let spec = Spec::load(&file.text, &imports).map_err(|error| match error {
+        imports.add(source, &root.module)?;
+        for (place, user) in imports.0.values().map(|(place, parsed)| (place, parsed)).chain([(&file.place, &root)]) {
+            let mut others = imports.0.values().map(|(_, other)| &other.module);
+            others.try_for_each(|other| user.check_locals_of(other)).map_err(|error| located(place, &error))?;
+        }
+        let spec = Spec::load(&root.text, &imports).map_err(|error| match error {
             tla_eval::Error::Undefined(why) => invalid(why),
             error => invalid(error.to_string()),
         })?;
         if !spec.defines("Init") {
             return Err(invalid("Init is not defined".to_string()));
         }
-        let body = imports.definition(&root, next).ok_or_else(|| invalid(format!("{next} is not defined")))?;
+        let body = imports.definition(&root.module, next).ok_or_else(|| invalid(format!("{next} is not defined")))?;
         let mut actions: Vec<Action> = Vec::new();
         for (index, formula) in disjuncts(body).into_iter().enumerate() {
             let name = match operator(&formula) {
@@ -77,14 +82,18 @@ impl Specification {
     }
 }
 
-fn parse(file: &File) -> Result<Module, Error> {
-    let located = |error: tla_syntax::Error| format!("{}:{}:{}: {}", file.place, error.line, error.col, error.message);
-    parse_module(&file.text).map_err(|error| Error::new(located(error)))
+fn parse(file: &File) -> Result<Parsed, Error> {
+    synod_tla::parse(&file.text).map_err(|error| located(&file.place, &error))
 }
 
-/// The modules that a specification extends or instantiates. They are parsed here so that an error names its file.
+fn located(place: &str, error: &tla_syntax::Error) -> Error {
+    Error::new(format!("{place}:{}:{}: {}", error.line, error.col, error.message))
+}
+
+/// The modules that a specification extends or instantiates, with their places. They are parsed here so that an error
+/// names its file.
 #[derive(Default)]
-struct Imports(BTreeMap<String, (String, Module)>);
+struct Imports(BTreeMap<String, (String, Parsed)>);
 
 impl Imports {
     fn add(&mut self, source: &Source, module: &Module) -> Result<(), Error> {
@@ -102,8 +111,9 @@ impl Imports {
                 && let Some(file) = source.module(&name)?
             {
                 let imported = parse(&file)?;
-                self.0.insert(name, (file.text, imported.clone()));
-                self.add(source, &imported)?;
+                let module = imported.module.clone();
+                self.0.insert(name, (file.place, imported));
+                self.add(source, &module)?;
             }
         }
         Ok(())
@@ -117,7 +127,7 @@ impl Imports {
             if let Some(definition) = module.definition(name) {
                 return Some(&definition.body);
             }
-            for (_, extended) in module.extends.iter().filter_map(|name| self.0.get(name)) {
+            for (_, Parsed { module: extended, .. }) in module.extends.iter().filter_map(|name| self.0.get(name)) {
                 if modules.iter().all(|seen| seen.name != extended.name) {
                     modules.push(extended);
                 }
@@ -130,7 +140,7 @@ impl Imports {
 
 impl Modules for Imports {
     fn source(&self, name: &str) -> Option<String> {
-        self.0.get(name).map(|(text, _)| text.clone())
+        self.0.get(name).map(|(_, parsed)| parsed.text.clone())
     }
 }
 

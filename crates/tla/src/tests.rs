@@ -1,0 +1,134 @@
+use super::*;
+use std::path::Path;
+
+fn module(body: &str) -> String {
+    format!("---- MODULE M ----\n{body}\n====\n")
+}
+
+fn reading(body: &str) -> Module {
+    parse(&module(body)).unwrap_or_else(|error| panic!("{body}: {error}")).module
+}
+
+#[track_caller]
+fn assert_refused(body: &str, expected: &str) {
+    let error = parse(&module(body)).err().unwrap_or_else(|| panic!("{body} is accepted"));
+    assert!(error.to_string().contains(expected), "{body}: {error}");
+}
+
+#[test]
+fn a_tab_advances_to_the_next_multiple_of_eight_columns() {
+    assert_eq!(reading("Safe == /\\ \\/ a\n\t   \\/ b\n  \t/\\ c"), reading(r"Safe == (a \/ b) /\ c"));
+    assert_eq!(reading("Safe ==\t/\\ a \\/ b\n        /\\ c"), reading(r"Safe == (a \/ b) /\ c"));
+}
+
+#[test]
+fn a_comment_ends_at_any_line_end() {
+    let text = module("A == /\\ a \\* first\n     /\\ b");
+    for end in ["\r\n", "\r"] {
+        let parsed = parse(&format!("\u{feff}{}", text.replace('\n', end))).unwrap();
+        assert_eq!(parsed.module, reading(r"A == a /\ b"));
+    }
+}
+
+#[test]
+fn strings_that_would_change_are_refused() {
+    for string in [r#""a\r""#, r#""\f""#, r#""\\\q""#] {
+        assert_refused(&format!("A == {string}"), "2:6: only the escapes");
+    }
+    assert_refused("A == \"a\tb\"", "a tab in a string");
+    reading(r#"A == "\"\\r\n\t" \* "\r""#);
+}
+
+#[test]
+fn a_bullet_after_non_ascii_text_is_refused() {
+    assert_refused("A == (* é *) /\\ a\n             /\\ b", "2:14: this bullet follows");
+    reading("A == a = \"é\" /\\ b \\* é");
+}
+
+#[test]
+fn operators_that_sany_refuses_or_groups_differently_need_parentheses() {
+    for expression in [
+        r"a /\ b \/ c",
+        r"a \/ b = c /\ d",
+        r"a \/ [][A]_v /\ c",
+        r"a \/ (b) /\ c",
+        r"a \/ r.f[1]' /\ c",
+        r"/\ a /\ b \/ c",
+        r"IF a THEN b \/ c /\ d ELSE e",
+        r"\A x \in S : a \/ b /\ c",
+        r"[f EXCEPT ![1] = a \/ b /\ c]",
+        r"LET x == a \/ b /\ c IN x",
+        "a => b => c",
+        "a = b = c",
+        r"a \cup b \ c",
+        r"a \ b \ c",
+        r"a \cup b \cap c",
+        "a + b % c",
+        "a % b * c",
+        "-a % b",
+        r"a * b \div c",
+        "a ^ b ^ c",
+        r"SUBSET a \X b",
+        "UNCHANGED a = b",
+    ] {
+        assert_refused(&format!("A == {expression}"), "needs parentheses");
+    }
+    assert_refused(r"A == a \X b \X c", "three sets");
+}
+
+#[test]
+fn unambiguous_expressions_are_accepted() {
+    for body in [
+        r"A == (a /\ b) \/ c => d /\ e /\ ~f = g",
+        "A == a + b - c - d * e * f + -g",
+        "A == /\\ a \\/ b\n     /\\ c \\/ d\n     => e",
+        r"A == a /\ IF b \/ c THEN d /\ e ELSE f \/ g",
+        r"A == a /\ \E x, y \in S \cup T : b \/ c",
+        r"A == [f EXCEPT ![a = b].c = d > 0, !.e = g = h]",
+        r"A == CASE a = b -> c = d [] e = f -> g = h [] OTHER -> i = j",
+        r"A == LET x == a = b  y == c = d IN x = y",
+        r"A == a = b  x ++ y == x = y  B == Fold(+, 0, <<a < b, c < d>>)",
+        r"A == DOMAIN f \cup UNION g \subseteq SUBSET h /\ UNCHANGED v /\ (a \X b) \X c = d",
+        "THEOREM T == a\n<1>1. a < b\n  BY DEF c\n<1>2. QED\nA == a = b",
+    ] {
+        reading(body);
+    }
+    assert_refused("THEOREM a\n<1>1. QED\nA == a = b = c", "4:12: `=` followed by `=`");
+}
+
+#[test]
+fn a_map_that_would_be_read_as_a_filter_is_refused() {
+    for element in [r"(x \in S)", r"((x \in S))", r"(x) \in S", r"<<(x), y>> \in S", r"(<<x, y>> \in S)"] {
+        assert_refused(&format!(r"A == {{{element} : x \in T}}"), "is not supported; write");
+    }
+    reading(r"A == {x \in (S) : (x \in T)} = {(x \in S) /\ b : x \in T} /\ {(x \in S), f(x) \in T} = {}");
+    reading(r"A == {f(x) \in S : x \in T} = {~(x \notin S) : x \in T}");
+}
+
+#[test]
+fn a_local_name_of_another_module_is_refused() {
+    let helper = reading("LOCAL Len(s) == 0\nLOCAL a ++ b == 0\nPublic == 1");
+    let check = |body| parse(&module(body)).unwrap().check_locals_of(&helper).map_err(|error| error.line);
+    assert_eq!(check("A == Public\nB == Len(q)"), Err(3));
+    assert_eq!(check("A == 1 ++ 2"), Err(2));
+    assert_eq!(check("Len(s) == 1\nA == Len(q)"), Ok(()));
+    assert_eq!(check("A == [Len |-> 1].Len"), Ok(()));
+}
+
+#[test]
+fn the_specifications_of_the_checkout_are_accepted() {
+    let mut directories = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tla")];
+    let mut count = 0;
+    while let Some(directory) = directories.pop() {
+        for path in std::fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()) {
+            if path.is_dir() {
+                directories.push(path);
+            } else if path.extension().is_some_and(|extension| extension == "tla") {
+                let text = std::fs::read_to_string(&path).unwrap();
+                parse(&text).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+                count += 1;
+            }
+        }
+    }
+    assert!(count > 30);
+}
