@@ -7,12 +7,12 @@ use tla_syntax::Expr;
 use tla_syntax::token::Op;
 
 use crate::error::Result;
-use crate::logic::{Definition, Term, Variable, and};
+use crate::logic::{Definition, Term, Variable, and, or};
 use crate::model::{INDUCTIVE, Model, Typed, VARIABLE_TYPES, scope};
 use crate::plan::Plan;
 use crate::source::{Meaning, Site, Source};
 use crate::translate::{Requirement, Step};
-use crate::value::Value;
+use crate::value::{Value, is_numbering};
 
 /// Each claim must follow from the hypotheses.
 #[derive(Clone)]
@@ -39,6 +39,8 @@ pub struct Goals<'a> {
     /// The theorems of the form `[][A]_v`.
     step_theorems: Vec<(String, Site)>,
     pub to_prove: Vec<Goal>,
+    /// Goals that together say that the assumptions and `Init` contradict each other. One of them must fail.
+    pub no_initial_state: Vec<Goal>,
     /// For each action that is not disabled, goals that together say that it is. One of them must fail.
     pub enabled: Vec<(String, Vec<Goal>)>,
     /// Goals that must fail, because TLC finds a counterexample.
@@ -50,9 +52,21 @@ impl<'a> Goals<'a> {
     pub fn new(source: Source, plan: &'a Plan, wanted: impl Fn(&str) -> bool) -> Result<Self> {
         let model = Model::new(source, plan)?;
         let (constant, well_typed) = (model.assumed.clone(), Vec::new());
-        let (invariants, known, step_theorems, to_prove, enabled, violated) = Default::default();
-        let mut goals =
-            Self { plan, model, constant, well_typed, invariants, known, step_theorems, to_prove, enabled, violated };
+        let (invariants, known, step_theorems) = Default::default();
+        let (to_prove, no_initial_state, enabled, violated) = Default::default();
+        let mut goals = Self {
+            plan,
+            model,
+            constant,
+            well_typed,
+            invariants,
+            known,
+            step_theorems,
+            to_prove,
+            no_initial_state,
+            enabled,
+            violated,
+        };
         goals.about_constants()?;
         goals.model.enter_state();
         goals.well_typed = goals.model.variables.iter().map(Typed::is_well_typed).collect::<Result<_>>()?;
@@ -67,6 +81,22 @@ impl<'a> Goals<'a> {
         plan.uses.keys().try_for_each(|name| goals.model.site(name).map(drop))?;
         actions.iter().filter(|(name, _)| wanted(name)).try_for_each(|(name, site)| goals.action(name, *site))?;
         Ok(goals)
+    }
+
+    /// Returns a formula whose models are constants that satisfy the assumptions, with an initial state. There is none
+    /// if either ranges over subsets or functions, because the numbering in a model may leave some of them out.
+    pub fn satisfiable(&self) -> Option<Term> {
+        let initial = self.no_initial_state.iter().map(|goal| and(goal.hypotheses.iter().copied()));
+        let formula = and(self.model.finite.iter().copied().chain([or(initial)]));
+        let mut symbols = formula.symbols();
+        // A constant's members are whatever its numbering makes them.
+        for constant in &self.model.constants {
+            constant.value.mapped(&mut |term| {
+                symbols = &symbols - &term.symbols();
+                term
+            });
+        }
+        symbols.iter().all(|name| !is_numbering(name)).then_some(formula)
     }
 
     fn add(&mut self, name: String, hypotheses: Vec<Term>, changes: &Rc<Vec<Definition>>, mut claims: Formula) {
@@ -205,7 +235,6 @@ impl<'a> Goals<'a> {
         let (site, steps) = (self.model.site("Init")?, self.model.initial_steps()?);
         let requirements = self.model.take_requirements();
         self.defined("Init", &self.constant.clone(), requirements);
-        let mut impossible = Vec::new();
         for step in steps {
             let (changes, well_typed) = self.model.changes(site, &step.next)?;
             let (changes, hypotheses) = (Rc::new(changes), [&self.constant[..], &step.facts].concat());
@@ -214,9 +243,8 @@ impl<'a> Goals<'a> {
             for (name, formula) in self.invariants.clone() {
                 self.add(format!("Init implies {name}"), hypotheses.clone(), &changes, primed(&formula, &changes));
             }
-            impossible.push(contradiction("Init is unsatisfiable".into(), site, hypotheses));
+            self.no_initial_state.push(contradiction("Init is unsatisfiable".into(), site, hypotheses));
         }
-        self.enabled.push(("Init".into(), impossible));
         Ok(())
     }
 

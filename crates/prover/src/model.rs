@@ -19,6 +19,9 @@ pub const HISTORY_INIT: &str = "HistoryInit";
 pub const HISTORY_NEXT: &str = "HistoryNext";
 pub const INDUCTIVE: &str = "Inductive";
 
+/// In a search for a model, a finite set has members up to this number.
+const LARGEST_MEMBER: i64 = 15;
+
 /// A constant or variable with its type.
 pub struct Typed {
     pub name: String,
@@ -34,6 +37,8 @@ pub struct Model {
     pub history: Vec<String>,
     /// The constants' types and the assumptions.
     pub assumed: Vec<Term>,
+    /// Bounds on the finite sets. A proof may ignore that they are finite, but a search for a model may not.
+    pub finite: Vec<Term>,
     /// What the types and assumptions require to be defined.
     pub requirements: Vec<Requirement>,
 }
@@ -63,8 +68,8 @@ impl Model {
         let mut translator = Translator::new(source, &plan.model_values);
         translator.hook = plan.hook.clone();
         plan.trusted.iter().try_for_each(|fact| translator.trust(fact))?;
-        let (constants, variables, history, assumed, requirements) = Default::default();
-        let mut model = Self { translator, constants, variables, history, assumed, requirements };
+        let (constants, variables, history, assumed, finite, requirements) = Default::default();
+        let mut model = Self { translator, constants, variables, history, assumed, finite, requirements };
         // No variable has a value yet, so neither a type nor an assumption can depend on one.
         model.constants = model.types(CONSTANT_TYPES, false)?;
         if model.defines(ASSUMPTIONS) {
@@ -128,6 +133,10 @@ impl Model {
             };
             untyped.remove(position);
             let value = lay_out(&of, &symbol(&name), &[]).map_err(|error| error.at(|| site.place()))?;
+            if let Expr::Apply(..) = site.expression {
+                let bounds = Set::Interval(Term::number(0), Term::number(LARGEST_MEMBER));
+                self.finite.push(value.set()?.is_subset_of(&bounds)?);
+            }
             if !of_variables {
                 self.translator.state.insert(name.clone(), value.clone());
                 self.assume(of.contains(&value)?);

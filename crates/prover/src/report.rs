@@ -20,7 +20,7 @@ impl Report {
     }
 
     pub fn line(&self, label: &str, text: impl Display) {
-        self.heading(format!("  {label:11}{text}"));
+        self.heading(format!("  {label:11}{text}").replace('\n', &format!("\n{:13}", "")));
     }
 
     pub fn failure(&mut self, text: impl Display) {
@@ -30,9 +30,9 @@ impl Report {
 
     /// Prints everything that a proof takes for granted.
     pub fn premises(&self, plan: &Plan, source: &Source) -> Result<()> {
-        for declaration in [CONSTANT_TYPES, ASSUMPTIONS].into_iter().filter_map(|name| source.get(name)) {
-            self.line("assumes", declaration.text());
-        }
+        let assumed = Vec::from_iter([CONSTANT_TYPES, ASSUMPTIONS].into_iter().filter_map(|name| source.get(name)));
+        assumed.iter().for_each(|declaration| self.line("assumes", declaration.text()));
+        source.used_by(&assumed).iter().for_each(|declaration| self.line("where", declaration.text()));
         if !plan.model_values.is_empty() {
             self.line("assumes", format!("model values: {}", plan.model_values.join(", ")));
         }

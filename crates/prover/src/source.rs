@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use synod_tla::Parsed;
 use tla_syntax::token::{Op, Tok, Token};
 use tla_syntax::{Def, Expr, Unit};
 
@@ -29,6 +30,8 @@ pub struct Declaration {
 
 pub struct File {
     pub path: PathBuf,
+    name: String,
+    extends: Vec<String>,
     text: String,
     tokens: Vec<Token>,
 }
@@ -70,9 +73,9 @@ impl Source {
         let syntax = |error: tla_syntax::Error| {
             Error::new(format!("syntax error: {}", error.message)).at(|| format!("{}:{}", path.display(), error.line))
         };
-        let (module, tokens) =
-            (tla_syntax::parse_module(&text).map_err(syntax)?, tla_syntax::lex(&text).map_err(syntax)?);
-        let file: &File = Box::leak(Box::new(File { path: path.into(), text, tokens }));
+        let Parsed { module, text, tokens, .. } = synod_tla::parse(&text).map_err(syntax)?;
+        let (name, extends) = (module.name.clone(), module.extends.clone());
+        let file: &File = Box::leak(Box::new(File { path: path.into(), name, extends, text, tokens }));
         seen.push(module.name.clone());
         for name in module.extends.iter().filter(|name| !STANDARD_MODULES.contains(&name.as_str())) {
             if !seen.contains(name) {
@@ -114,6 +117,33 @@ impl Source {
         self.by_name.get(name).copied()
     }
 
+    /// Returns whether the module of `user` can refer to a declaration.
+    pub fn is_visible(&self, declaration: &Declaration, user: &Declaration) -> bool {
+        let is_local = matches!(&declaration.meaning, Meaning::Operator(def) if def.local);
+        std::ptr::eq(declaration.file, user.file) || !is_local && self.extends(user.file, declaration.file)
+    }
+
+    fn extends(&self, file: &File, other: &File) -> bool {
+        // A module follows those that it extends.
+        let earlier = self.files.iter().take_while(|earlier| !std::ptr::eq(**earlier, file));
+        let mut direct = earlier.filter(|earlier| file.extends.contains(&earlier.name));
+        direct.any(|direct| std::ptr::eq(*direct, other) || self.extends(direct, other))
+    }
+
+    /// Returns the other operators that these use, directly or not, each before those that it uses.
+    pub fn used_by(&self, users: &[&'static Declaration]) -> Vec<&'static Declaration> {
+        let (mut mentioned, mut used) = (Vec::new(), Vec::new());
+        for &declaration in self.declarations.iter().rev() {
+            let is_user = users.iter().any(|user| user.order == declaration.order);
+            let is_used = mentioned.contains(&Tok::Ident(declaration.name.clone()));
+            if matches!(declaration.meaning, Meaning::Operator(_)) && (is_user || is_used) {
+                mentioned.extend(declaration.words().into_iter().map(|token| token.tok));
+                used.extend((!is_user).then_some(declaration));
+            }
+        }
+        used
+    }
+
     /// Returns the body of an operator.
     pub fn body(&self, name: &str) -> Result<Site> {
         match self.get(name) {
@@ -150,6 +180,10 @@ fn find(from: &Path, module: &str) -> Option<PathBuf> {
     [directory.into(), parent].into_iter().map(|d: PathBuf| d.join(format!("{module}.tla"))).find(|path| path.is_file())
 }
 
+fn is_word(token: &Token) -> bool {
+    matches!(token.tok, Tok::Ident(_) | Tok::Num(_) | Tok::Str(_))
+}
+
 impl File {
     /// Returns the first token that spells a name, preferring one in the first column, where definitions start.
     fn find(&self, name: &str) -> usize {
@@ -172,13 +206,24 @@ impl Declaration {
         self.file.place(self.token)
     }
 
-    /// Returns the definition as it is written, on one line and without comments.
+    /// Returns the lines of the definition. The syntax tree would print other parentheses, which may matter.
     pub fn text(&self) -> String {
         let tokens = &self.file.tokens[self.token..];
-        let end = tokens[1..].iter().position(|token| token.col == 1).unwrap_or(tokens.len() - 1);
-        let lines = self.file.text.lines().take(tokens[end].line as usize).skip(tokens[0].line as usize - 1);
-        let words = lines.flat_map(|line| line.split("\\*").next().unwrap_or(line).split_whitespace());
-        words.collect::<Vec<_>>().join(" ")
+        // A line of the definition may start in the first column too, so its names and literals are counted.
+        let words = (0..tokens.len()).filter(|index| is_word(&tokens[*index]));
+        let last_word = words.take(self.words().len()).last().unwrap_or(0);
+        let last = tokens[last_word..].windows(2).find(|pair| pair[1].col == 1).map_or(&tokens[last_word], |p| &p[0]);
+        let lines = self.file.text.lines().take(last.line as usize).skip(tokens[0].line as usize - 1);
+        lines.collect::<Vec<_>>().join(
+            "
+",
+        )
+    }
+
+    /// Returns the names and literals of an operator's definition.
+    fn words(&self) -> Vec<Token> {
+        let Meaning::Operator(def) = &self.meaning else { return Vec::new() };
+        tla_syntax::lex(&def.to_string()).unwrap_or_default().into_iter().filter(is_word).collect()
     }
 
     pub fn path(&self) -> &Path {
@@ -194,7 +239,6 @@ impl Site {
     /// Returns the file and line. The syntax tree has no positions, so this searches the operator for the names and
     /// literals of the expression.
     pub fn place(self) -> String {
-        let is_word = |token: &Token| matches!(token.tok, Tok::Ident(_) | Tok::Num(_) | Tok::Str(_));
         let file = self.within.file;
         let mut wanted = tla_syntax::lex(&self.expression.to_string()).unwrap_or_default();
         wanted.retain(is_word);

@@ -80,6 +80,99 @@ fn a_vacuous_proof_fails() {
 }
 
 #[test]
+fn a_proof_reports_whether_its_assumptions_can_hold() {
+    let assuming = |formula| {
+        let module = format!("CONSTANT Max\nAssumptions == {formula}\nConstantTypes == Max \\in Nat /\\");
+        prove(&[("ConstantTypes ==", &module)], &[])
+    };
+    for (formula, code, expected) in [
+        (r"Max > 20 /\ \E a, b \in Client : a # b", 0, "z3 has found constants"),
+        (r"\A b \in Nat : b <= Max", 1, "Init is impossible"),
+        (r"\A a, b \in Nat : a + b # Max", 1, "Init is impossible"),
+        // Only an infinite set satisfies this.
+        (r"Nat \subseteq Client", 0, "no evidence that the assumptions can hold"),
+        // Only a numbering without the empty set satisfies this.
+        (r"\A S \in SUBSET Client : S # {}", 0, "no evidence that the assumptions can hold"),
+    ] {
+        let (actual, output) = assuming(formula);
+        assert!(actual == code && output.contains(expected), "{formula}: exit code {actual}\n{output}");
+    }
+}
+
+#[test]
+fn assumptions_are_printed_with_the_operators_that_they_use() {
+    let module = "Has(c) == c \\in Client\nSome == \\E c \\in Client : Has(c)\nAssumptions ==\n/\\ Some\n/\\ 1 < 2\n";
+    let (_, output) = prove(&[("VariableTypes ==", &format!("{module}VariableTypes =="))], &[]);
+    let expected = r"
+  assumes    Assumptions ==
+             /\ Some
+             /\ 1 < 2
+  where      Some == \E c \in Client : Has(c)
+  where      Has(c) == c \in Client
+";
+    assert!(output.contains(expected), "{output}");
+}
+
+/// Runs the prover on a specification whose variable `x` has the type `of`, starts as `first`, and then becomes `next`.
+/// Returns whether `safe` is proved.
+fn proves(of: &str, first: &str, next: &str, safe: &str, plan: &str) -> bool {
+    let directory = tempfile::tempdir().unwrap();
+    let module = format!(
+        "---- MODULE M ----\nVARIABLE x\nPick(n) == TRUE\nAny(n) == Pick(n) \\in BOOLEAN\n\
+         Init == x = {first}\nNext == x' = {next}\nSafe == {safe}\n\
+         VariableTypes == x \\in {of}\nInductive == Safe\n===="
+    );
+    std::fs::write(directory.path().join("M.tla"), module).unwrap();
+    std::fs::write(directory.path().join("M.toml"), format!("theorems = ['Safe']\n{plan}")).unwrap();
+    let output = Command::new(env!("CARGO_BIN_EXE_synod-prover")).arg(directory.path().join("M.tla")).output().unwrap();
+    assert!(output.stderr.is_empty(), "{next}: {}", String::from_utf8_lossy(&output.stderr));
+    output.status.success()
+}
+
+#[test]
+fn any_suitable_element_may_be_chosen() {
+    for (of, a, b) in [
+        ("Nat", "1", "2"),
+        ("BOOLEAN", "TRUE", "FALSE"),
+        ("[f : BOOLEAN]", "[f |-> TRUE]", "[f |-> FALSE]"),
+        ("[f : Nat, g : Nat]", "[f |-> 1, g |-> 2]", "[f |-> 2, g |-> 1]"),
+        ("Seq(Nat)", "<<1, 2>>", "<<2, 1>>"),
+        ("SUBSET Nat", "{1}", "{2}"),
+    ] {
+        let choice = format!(r"CHOOSE e \in {{{a}, {b}}} : TRUE");
+        assert!(proves(of, a, &choice, &format!(r"x = {a} \/ x = {b}"), ""), "{of}");
+        for only in [a, b] {
+            assert!(!proves(of, only, &choice, &format!("x = {only}"), ""), "{only}");
+        }
+    }
+    for only in ["TRUE", "FALSE"] {
+        assert!(!proves("BOOLEAN", only, "Pick(0)", &format!("x = {only}"), "trusted = ['Any']"), "{only}");
+    }
+}
+
+#[test]
+fn sequences_can_be_nested_in_any_type() {
+    for (of, element) in [
+        ("Seq(Nat)", "<<1, 2>>"),
+        ("Seq(Seq(Nat))", "<<<<1>>, <<2, 3>>>>"),
+        ("[{5} -> Seq(Nat)]", "(5 :> <<1, 2>>)"),
+        ("[log : Seq(Nat)]", "[log |-> <<1, 2>>]"),
+    ] {
+        let (of, next) = (format!("Seq({of})"), format!("<<{element}>>"));
+        assert!(proves(&of, "<<>>", &next, "Len(x) <= 1", ""), "{of}");
+        assert!(!proves(&of, "<<>>", &next, "Len(x) = 0", ""), "{of}");
+    }
+}
+
+#[test]
+fn a_definition_is_used_only_where_it_is_visible() {
+    let hidden = [("Init    ==", "LOCAL Len(s) == 0\nInit =="), ("free => holders", "Len(<<1>>) = 0 => holders")];
+    assert_fails(2, &hidden, &[], "LockProof.tla:7: `Len` is also defined at Lock.tla:5");
+    let used = [("Init    == free = TRUE", "LOCAL Yes == TRUE\nInit == free = Yes")];
+    assert_eq!(prove(&used, &[]).0, 0);
+}
+
+#[test]
 fn a_proof_cannot_use_its_conclusion() {
     let plan = with_plan(r#"uses.MutualExclusion = "MutualExclusion'""#);
     assert_fails(2, &[WEAKER, (THEOREMS, &plan)], &[], "which is not proved before it");
@@ -109,7 +202,7 @@ fn what_is_not_understood_is_an_error_with_its_line() {
         ("7", "expected a Boolean"),
         ("-1 < 0", "the prefix operator `-` is not supported"),
         (r"(\E x : x = c)", "`x` is not supported"),
-        ("(7 % 2 * 2 = 3)", "`%` to the left of"),
+        ("(7 % 2 * 2 = 3)", "syntax error: `%` followed by `*` needs parentheses"),
         ("free' # free", "`free` is read before it is assigned"),
         ("(LET old == free IN old' = old)", "`old` is an argument or a LET definition"),
         ("[a |-> 1].b = 1", "the record may have no field `b`"),

@@ -15,8 +15,20 @@ use crate::report::Report;
 use crate::solver::Solver;
 use crate::source::Source;
 
-/// No action may be disabled unless the plan says so, and no formula that the plan lists as violated may be proved.
+/// The assumptions must allow an initial state, no action may be disabled unless the plan says so, and no formula that
+/// the plan lists as violated may be proved.
 pub fn not_vacuous(goals: &Goals, solver: &Solver, report: &mut Report) -> Result<()> {
+    if let Some(formula) = goals.satisfiable()
+        && solver.has_model(formula)?
+    {
+        report.line("guard", "z3 has found constants that satisfy the assumptions, and an initial state");
+    } else if solver.proves_all(&goals.no_initial_state)? {
+        report.failure("Init is impossible: the assumptions contradict each other or Init");
+        return Ok(());
+    } else {
+        report
+            .line("warning", "no evidence that the assumptions can hold: neither a model nor a contradiction is known");
+    }
     for (action, steps) in &goals.enabled {
         let mut is_disabled = true;
         for step in steps {

@@ -76,6 +76,20 @@ pub fn fresh_name(stem: &str) -> String {
     format!("{stem}!{}", next_number())
 }
 
+impl Term {
+    /// Returns the names of the uninterpreted symbols in the term.
+    pub fn symbols(self) -> HashSet<Rc<str>> {
+        let (mut pending, mut visited, mut names) = (vec![self], HashSet::new(), HashSet::new());
+        while let Some(term) = pending.pop() {
+            if let Head::Symbol(name, _) = &term.head {
+                names.insert(name.clone());
+            }
+            pending.extend(term.arguments.iter().filter(|argument| visited.insert(**argument)));
+        }
+        names
+    }
+}
+
 impl Variable {
     pub fn fresh() -> Self {
         Self::Free(next_number())

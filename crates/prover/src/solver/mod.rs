@@ -113,6 +113,10 @@ impl Solver {
         Ok(self.z3.answers(&[self.query(goal, 0, self.effort.div_ceil(2), 0)])? == [Answer::Unsatisfiable])
     }
 
+    pub fn has_model(&self, formula: Term) -> Result<bool> {
+        Ok(self.z3.answers(&[self.satisfiability(&[formula], &[])])? == [Answer::Satisfiable])
+    }
+
     /// Returns a query for whether the formulas can hold if the symbols have these definitions.
     pub fn satisfiability(&self, formulas: &[Term], definitions: &[Definition]) -> String {
         Attempt { effort: 20, ..DEFAULTS }.query(self.effort, 0, formulas, definitions, "")

@@ -100,11 +100,15 @@ impl Translator {
     pub(super) fn some_element(&mut self, set: &Set) -> Result<Value> {
         let parameters: Vec<_> = self.bound.iter().map(|variable| variable.term()).collect();
         let (mut element, mut is_member) = (Value::Undefined, Vec::new());
-        for part in set.parts()? {
+        let parts = set.parts()?;
+        // Without it, the last part that has an element would always be chosen.
+        let which = (parts.len() > 1).then(|| Term::symbol(&fresh_name("part"), &parameters, Sort::Int));
+        for (index, part) in (0..).zip(parts) {
             let witness =
                 |variable: &Variable| (*variable, Term::symbol(&fresh_name("chosen"), &parameters, Sort::Int));
             let mut witnesses = Substitution::new(part.variables.iter().map(witness));
-            let guard = witnesses.apply(part.guard);
+            let is_chosen = which.map_or(Term::truth(true), |which| which.equals(Term::number(index)));
+            let guard = and([is_chosen, witnesses.apply(part.guard)]);
             element = Value::select(guard, &part.element.substituted(&mut witnesses), &element)?;
             is_member.push(guard);
         }

@@ -45,7 +45,8 @@ impl Translator {
 
     /// Returns the top-level declaration that a name refers to.
     pub(super) fn global(&self, name: &str, scope: &Scope) -> Option<&'static Declaration> {
-        self.source.get(name).filter(|found| scope.get(name).is_none() && found.order < scope.within.order)
+        let found = self.source.get(name).filter(|found| self.source.is_visible(found, scope.within))?;
+        (scope.get(name).is_none() && found.order < scope.within.order).then_some(found)
     }
 
     /// Returns the definition of a local or top-level operator, and the scope in which it is defined.
@@ -61,6 +62,11 @@ impl Translator {
         let arguments = self.values(arguments, scope)?;
         let global = self.global(name, scope);
         if scope.get(name).is_none() {
+            // Trusted facts and opaque operators are found by name, so a name must have one meaning in all modules.
+            if let Some(other) = self.source.get(name).filter(|other| !self.source.is_visible(other, scope.within)) {
+                let place = other.place();
+                return fail(format!("`{name}` is also defined at {place}, which is not visible here; rename it"));
+            }
             if let Some(&fact) = self.trusted.get(name) {
                 return self.use_fact(fact, &arguments, site);
             }

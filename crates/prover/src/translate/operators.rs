@@ -43,16 +43,12 @@ impl Translator {
         site: Site,
         scope: &Scope,
     ) -> Result<Value> {
-        // The syntax tree has no parentheses, and for these expressions they matter.
         match (operator, left) {
             (Op::And | Op::Or | Op::Implies, _) => return self.connective(operator, left, right, scope),
             (Op::Cartesian, Expr::Binary(Op::Cartesian, ..)) => {
                 return fail(
                     "`\\X` of three sets is not supported; write {<<a, b, c>> : a \\in A, b \\in B, c \\in C}",
                 );
-            }
-            (Op::Times | Op::Div, Expr::Binary(Op::Mod, ..)) => {
-                return fail("`%` to the left of `*` or `\\div` is not supported; name the remainder with LET");
             }
             _ => {}
         }

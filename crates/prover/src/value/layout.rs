@@ -50,6 +50,8 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
             Ok(Value::Set(Set::of_parts(each.collect::<Result<Vec<_>>>()?)))
         }
         Set::Functions { domain, range, .. } => {
+            // Otherwise the lengths of this sequence and of those in it would have one name.
+            let inner = if domain.is_none() && has_length(range) { &format!("{name}$item") } else { name };
             let domain = match domain {
                 Some(domain) => Set::clone(domain),
                 None => {
@@ -60,7 +62,7 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
             };
             Ok(Value::Function(Function::new(domain, |x| {
                 let new = if is_given { new.function()?.at(x.term()) } else { Value::Undefined };
-                visit(range, name, &[parameters, &[x]].concat(), &new, out)
+                visit(range, inner, &[parameters, &[x]].concat(), &new, out)
             })?))
         }
         Set::Union(_) | Set::Interval(..) => {
@@ -78,4 +80,9 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
             fail("a type must be a set of scalars, a singleton, SUBSET S, Seq(T), [S -> T] or [field : T]")
         }
     }
+}
+
+/// Returns whether the members of a type are sequences, or functions that lead to sequences.
+fn has_length(of: &Set) -> bool {
+    matches!(of, Set::Functions { domain, range, .. } if domain.is_none() || has_length(range))
 }

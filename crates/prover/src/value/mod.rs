@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 pub use function::Function;
 pub use layout::{define, lay_out};
-pub use set::{Part, Set};
+pub use set::{Part, Set, is_numbering};
 
 use crate::error::{Result, fail};
 use crate::logic::{Sort, Substitution, Term, and};

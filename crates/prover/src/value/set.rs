@@ -10,6 +10,10 @@ use crate::logic::{Sort, Substitution, Term, Variable, and, exists, forall, fres
 /// An interval with constant bounds and at most this many elements is listed element by element.
 const LISTED: i64 = 8;
 
+/// The stems of the symbols that number subsets and functions.
+const SUBSET: &str = "member";
+const FUNCTION: &str = "function";
+
 /// The set `{element : variables \in Int, guard}`.
 #[derive(Clone)]
 pub struct Part {
@@ -36,6 +40,11 @@ pub enum Set {
         range: Rc<Set>,
         numbering: String,
     },
+}
+
+/// Returns whether a symbol is part of a numbering of subsets or functions.
+pub fn is_numbering(symbol: &str) -> bool {
+    matches!(symbol.split_once('!'), Some((SUBSET | FUNCTION, _)))
 }
 
 impl Part {
@@ -80,11 +89,11 @@ impl Set {
     }
 
     pub fn subsets(base: Set) -> Self {
-        Self::Subsets { base: Rc::new(base), numbering: fresh_name("member") }
+        Self::Subsets { base: Rc::new(base), numbering: fresh_name(SUBSET) }
     }
 
     pub fn functions(domain: Option<Set>, range: Set) -> Self {
-        Self::Functions { domain: domain.map(Rc::new), range: Rc::new(range), numbering: fresh_name("function") }
+        Self::Functions { domain: domain.map(Rc::new), range: Rc::new(range), numbering: fresh_name(FUNCTION) }
     }
 
     fn shared_parts(&self) -> Result<Vec<Rc<Part>>> {
