@@ -49,6 +49,29 @@ fn liveness_is_checked_with_one_worker() {
 
 #[test]
 #[ignore = "needs Python and Java"]
+fn warnings_are_shown_and_unsound_liveness_checks_fail() {
+    const TOKEN: &str = r"---- MODULE Token ----
+EXTENDS TLC
+CONSTANT Nodes
+VARIABLE holder
+Spec == holder \in Nodes /\ [][holder' \in Nodes \ {holder}]_holder /\ WF_holder(holder' \in Nodes \ {holder})
+Settles == \E node \in Nodes : <>[](holder = node)
+Swaps == Permutations(Nodes)
+Stays == holder' = holder
+Mistyped == [[at |-> holder] EXCEPT !.to = holder].at = holder
+====";
+    let with = |lines| {
+        let config = format!("SPECIFICATION Spec\nCONSTANT Nodes = {{a, b}}\n{lines}\n");
+        tlc(&[("Token.tla", TOKEN), ("Token.cfg", &config)], &[])
+    };
+    expect(with("PROPERTY Settles"), Exit::NotSo, &["a property is violated"]);
+    expect(with("PROPERTY Settles\nSYMMETRY Swaps"), Exit::NotSo, &["may have missed", "warning: Declaring symmetry"]);
+    expect(with("PROPERTY Settles\nACTION_CONSTRAINT Stays"), Exit::NotSo, &["may have missed", "constraints"]);
+    expect(with("INVARIANT Mistyped\nSYMMETRY Swaps"), Exit::Fine, &["warning: The EXCEPT", "at line 9"]);
+}
+
+#[test]
+#[ignore = "needs Python and Java"]
 fn a_mistake_is_named() {
     expect(tlc(&[], &[]), Exit::Usage, &["has no runs"]);
     expect(with_run("constants = {", &[]), Exit::Usage, &["manifest.toml: "]);
