@@ -2,6 +2,7 @@
 //!
 //! `cargo run -p synod-api -- COMMIT...` prints each break and exits with 1 if there is one. Re-exports are followed
 //! into other packages of the workspace, so an item may move between packages as long as it keeps its public paths.
+//! `--selection=NAME`, which may be repeated, limits the comparison to some selections.
 
 mod interface;
 mod merge;
@@ -19,6 +20,7 @@ use workspace::Workspace;
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
 /// Packages that are documented together.
+#[derive(Hash)]
 struct Selection {
     name: &'static str,
     packages: &'static [&'static str],
@@ -29,11 +31,11 @@ struct Selection {
 const PACKAGES: &[&str] = &["synod", "synod-tool", "synod-testkit", "synod-problems", "synod-mutator", "synod-kv"];
 
 const SELECTIONS: [Selection; 5] = [
-    Selection { name: "synod without features", packages: &["synod"], features: Some(&[]) },
-    Selection { name: "synod with only algorithms", packages: &["synod"], features: Some(&["algorithms"]) },
-    Selection { name: "synod with only nodes", packages: &["synod"], features: Some(&["nodes"]) },
-    Selection { name: "synod with runtime", packages: &["synod"], features: Some(&["default", "runtime"]) },
-    Selection { name: "all packages with all features", packages: PACKAGES, features: None },
+    Selection { name: "no-features", packages: &["synod"], features: Some(&[]) },
+    Selection { name: "algorithms", packages: &["synod"], features: Some(&["algorithms"]) },
+    Selection { name: "nodes", packages: &["synod"], features: Some(&["nodes"]) },
+    Selection { name: "runtime", packages: &["synod"], features: Some(&["default", "runtime"]) },
+    Selection { name: "all-features", packages: PACKAGES, features: None },
 ];
 
 /// Changes that the strict comparison reports although they break no program, each as the parts of its line.
@@ -49,11 +51,13 @@ const COMPATIBLE: &[&[&str]] = &[
 type Release = Vec<(Vec<String>, Option<Interface>)>;
 
 fn main() -> ExitCode {
-    let commits = Vec::from_iter(env::args().skip(1));
-    let outcome = if commits.is_empty() || commits.iter().any(|commit| commit.starts_with('-')) {
-        Err("usage: synod-api COMMIT...".into())
-    } else {
-        count_breaks(&commits)
+    let (options, commits): (Vec<_>, Vec<_>) = env::args().skip(1).partition(|argument| argument.starts_with('-'));
+    let outcome = match selected(&options) {
+        Some(selections) if !commits.is_empty() => count_breaks(&commits, &selections),
+        _ => {
+            let names = SELECTIONS.map(|selection| selection.name).join("|");
+            Err(format!("usage: synod-api [--selection={names}]... COMMIT...").into())
+        }
     };
     match outcome {
         Ok(0) => ExitCode::SUCCESS,
@@ -65,15 +69,22 @@ fn main() -> ExitCode {
     }
 }
 
-fn count_breaks(commits: &[String]) -> Result<usize> {
+/// Returns the selections that `options` name, all of them if there are no options, or `None` if one is unknown.
+fn selected(options: &[String]) -> Option<Vec<&'static Selection>> {
+    let find = |option: &String| SELECTIONS.iter().find(|it| option.strip_prefix("--selection=") == Some(it.name));
+    if options.is_empty() { Some(SELECTIONS.iter().collect()) } else { options.iter().map(find).collect() }
+}
+
+fn count_breaks(commits: &[String], selections: &[&Selection]) -> Result<usize> {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let target = env::var_os("CARGO_TARGET_DIR").map_or(project.join("target"), PathBuf::from);
     // A directory of its own: build scripts watch `RUSTC_BOOTSTRAP`, so sharing one would rebuild the whole workspace.
     let target = std::path::absolute(target)?.join("api");
-    let releases = commits.iter().map(|commit| release(&project, commit, &target)).collect::<Result<Vec<_>>>()?;
+    let releases = commits.iter().map(|commit| release(&project, commit, &target, selections));
+    let releases = releases.collect::<Result<Vec<_>>>()?;
     let current = Workspace::open(&project, &target)?;
     let mut count = 0;
-    for (index, selection) in SELECTIONS.iter().enumerate() {
+    for (index, selection) in selections.iter().enumerate() {
         let is_released = releases.iter().any(|release| release[index].1.is_some());
         let now = if is_released { current.document(selection)?.1 } else { None }.unwrap_or_default();
         println!("{}: {} items", selection.name, now.len());
@@ -92,8 +103,8 @@ fn count_breaks(commits: &[String]) -> Result<usize> {
     Ok(count)
 }
 
-/// Returns the interfaces of a commit. They are cached until this program or the compiler changes.
-fn release(project: &Path, commit: &str, target: &Path) -> Result<Release> {
+/// Returns the interfaces of a commit. They are cached until this program, the compiler or the selections change.
+fn release(project: &Path, commit: &str, target: &Path, selections: &[&Selection]) -> Result<Release> {
     let git = || {
         let mut git = Command::new("git");
         git.current_dir(project);
@@ -103,7 +114,7 @@ fn release(project: &Path, commit: &str, target: &Path) -> Result<Release> {
         .map_err(|_| format!("commit {commit} is not in this checkout; if the clone is shallow, fetch its history"))?;
     let directory = target.join("released").join(hash.trim());
     let mut tools = DefaultHasher::new();
-    (fs::read(env::current_exe()?)?, run(Command::new("rustdoc").arg("-vV"))?).hash(&mut tools);
+    (fs::read(env::current_exe()?)?, run(Command::new("rustdoc").arg("-vV"))?, selections).hash(&mut tools);
     let cache = directory.join(format!("interfaces-{:x}.json", tools.finish()));
     if let Some(release) = fs::read_to_string(&cache).ok().and_then(|json| serde_json::from_str(&json).ok()) {
         return Ok(release);
@@ -117,7 +128,7 @@ fn release(project: &Path, commit: &str, target: &Path) -> Result<Release> {
     run(git().args(["archive", "--output"]).arg(&archive).arg(hash.trim()))?;
     run(Command::new("tar").current_dir(&directory).arg("-xf").arg(&archive))?;
     let workspace = Workspace::open(&directory, target)?;
-    let release = SELECTIONS.iter().map(|selection| workspace.document(selection)).collect::<Result<Release>>()?;
+    let release = selections.iter().map(|selection| workspace.document(selection)).collect::<Result<Release>>()?;
     fs::write(cache, serde_json::to_string(&release)?)?;
     Ok(release)
 }

@@ -205,3 +205,15 @@ fn missing_packages_and_features_are_reported() {
     assert_eq!(lacking, ["sample has no feature new", "later is not a library"]);
     assert!(interface.is_none());
 }
+
+#[test]
+fn options_choose_selections() {
+    let names = |options: &[&str]| {
+        let options = Vec::from_iter(options.iter().map(ToString::to_string));
+        selected(&options).map(|selections| Vec::from_iter(selections.iter().map(|selection| selection.name)))
+    };
+    assert_eq!(names(&[]).unwrap().len(), SELECTIONS.len());
+    assert_eq!(names(&["--selection=nodes", "--selection=runtime"]).unwrap(), ["nodes", "runtime"]);
+    assert_eq!(names(&["--selection=nodes", "--selection=node"]), None);
+    assert_eq!(names(&["--nodes"]), None);
+}
