@@ -21,24 +21,24 @@ use synod_models::{Case, Expectation, Explorable, StaterightChecker, algorithms,
 
 /// Systems with more states take stateright too long.
 const STATES_MAX: u64 = 300_000;
-/// Systems with more states take turns.
-const STATES_OF_ALL: u64 = 20_000;
+/// Systems with more states take turns, except for the smallest of each algorithm.
+const STATES_OF_ALL: u64 = 2_000;
 
 /// The systems of all algorithms that stateright can explore too, with their full names.
 fn systems() -> Vec<(String, Case)> {
     let (mut systems, mut slow) = (Vec::new(), 0);
     for algorithm in algorithms() {
-        let before = systems.len();
-        for case in algorithm.systems {
-            if !is_explored_wholly(&case) || case.unique > STATES_MAX {
-                continue;
-            }
-            slow += usize::from(case.unique > STATES_OF_ALL);
-            if case.unique <= STATES_OF_ALL || share::is_due(slow) {
+        let mut cases = algorithm.systems;
+        cases.retain(|case| is_explored_wholly(case) && case.unique <= STATES_MAX);
+        let smallest = cases.iter().map(|case| case.unique).min();
+        let smallest = smallest.unwrap_or_else(|| panic!("stateright can explore no system of {}", algorithm.name));
+        for case in cases {
+            let is_slow = case.unique > STATES_OF_ALL.max(smallest);
+            slow += usize::from(is_slow);
+            if !is_slow || share::is_due(slow) {
                 systems.push((format!("{}/{}", algorithm.name, case.name), case));
             }
         }
-        assert!(systems.len() > before, "no system of {} is held against stateright", algorithm.name);
     }
     systems
 }

@@ -1,10 +1,12 @@
 //! The systems that drop dead messages, against their full searches; and the systems with parameters, at other sizes.
 
 use synod::check::{Options, Report, Verdict};
-use synod_models::{Case, Explorable, algorithms};
+use synod_models::{Case, Explorable, algorithms, share};
 
 /// The full search of a system with more reduced states takes too long.
 const REDUCED_MAX: u64 = 25_000;
+/// Systems with more reduced states take turns.
+const REDUCED_OF_ALL: u64 = 2_000;
 /// A full search stops here. What it has decided by then is still compared.
 const FULL_MAX: u64 = 100_000;
 
@@ -38,8 +40,10 @@ fn dropping_dead_messages_changes_no_verdict() {
     let drops = |case: &Case| case.system.assumptions().iter().any(|line| line.starts_with("dead messages"));
     let small = Vec::from_iter(systems().filter(|(_, case)| drops(case) && case.unique <= REDUCED_MAX));
     assert!(small.len() >= 5);
-    for (name, case) in small {
-        compare(&name, &case);
+    for (index, (name, case)) in small.into_iter().enumerate() {
+        if case.unique <= REDUCED_OF_ALL || share::is_due(index) {
+            compare(&name, &case);
+        }
     }
 }
 

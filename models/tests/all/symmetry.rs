@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 use synod::check::{Options, Verdict};
-use synod_models::{Case, Explorable, StaterightChecker, algorithms};
+use synod_models::{Case, Explorable, StaterightChecker, algorithms, share};
 
 /// Systems with more states take too long when each is looked at.
 const STATES_MAX: u64 = 3_000_000;
-/// Stateright takes longer.
+/// Stateright takes longer. Systems with more states also take turns.
 const STATES_MAX_OF_STATERIGHT: u64 = 100_000;
 
 /// The systems with interchangeable processes of all algorithms, with their full names.
@@ -30,8 +30,11 @@ fn several_algorithms_have_interchangeable_processes() {
 #[test]
 fn the_orbits_are_all_the_states() {
     let mut counted = 0;
-    for (name, case) in systems() {
+    for (index, (name, case)) in systems().into_iter().enumerate() {
         let orbits = case.orbits.expect("only such systems are looked at");
+        if orbits > STATES_MAX_OF_STATERIGHT && !share::is_due(index) {
+            continue;
+        }
         let in_classes = case.check(&Options::default());
         assert!(case.is_met_by(&in_classes), "{name}: {in_classes}");
         assert!(in_classes.unique < orbits, "{name} is explored as if no processes were interchangeable");
