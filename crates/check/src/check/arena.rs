@@ -145,9 +145,10 @@ fn first(chunk: &[AtomicU64]) -> Quad {
 #[inline]
 fn locate(place: u64) -> (usize, u64, u64) {
     if place >> LARGEST_BITS == 0 {
-        let chunk = u64::BITS - (place >> FIRST_BITS).leading_zeros();
-        let size = 1 << (FIRST_BITS + chunk.saturating_sub(1));
-        return (chunk as usize, if chunk == 0 { 0 } else { size }, size);
+        const FIRST: u64 = 1 << FIRST_BITS;
+        let bits = (place | (FIRST - 1)).ilog2();
+        let start = 1 << bits & !(FIRST - 1);
+        return ((bits + 1 - FIRST_BITS) as usize, start, start.max(FIRST));
     }
     let size = 1 << LARGEST_BITS;
     ((LARGEST_BITS - FIRST_BITS) as usize + (place >> LARGEST_BITS) as usize, place & !(size - 1), size)

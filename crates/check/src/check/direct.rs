@@ -22,16 +22,19 @@ const PROCESSES_MAX: usize = 64;
 /// Expands rows without decoding them.
 pub(super) struct Direct<'a> {
     moves: Moves<'a>,
-    processes: usize,
+    /// Counts have narrow types, so that their sums need no overflow checks.
+    processes: u8,
     /// Whether the messages in flight are a set, written as bits.
     is_set: bool,
     /// The largest number of equal copies of a message in flight.
     copies: Option<usize>,
-    /// The current row, padded with zeros behind a set and with `LARGE` behind a list.
+    /// The current row, padded with zeros.
     words: Vec<Word>,
     /// The place of the messages in `words`, and their number of words.
-    first: usize,
-    flying: usize,
+    first: u16,
+    flying: u16,
+    /// The receiver of each message of a list.
+    receivers: Vec<u8>,
     planned: Vec<Planned>,
     /// For each 64 messages of a set and each process, the messages that are addressed to it.
     addressed: Vec<u64>,
@@ -54,12 +57,13 @@ impl<'a> Direct<'a> {
     pub fn new(rules: &'a Rules) -> Option<Self> {
         (rules.has_local_steps() && rules.dead.is_none() && rules.processes <= PROCESSES_MAX).then(|| Direct {
             moves: Moves::new(rules),
-            processes: rules.processes,
+            processes: rules.processes as u8,
             is_set: rules.network.is_set(),
             copies: rules.network.copies.map(usize::from),
             words: Vec::new(),
             first: 0,
             flying: 0,
+            receivers: Vec::new(),
             planned: Vec::new(),
             addressed: Vec::new(),
             known: 0,
@@ -69,8 +73,9 @@ impl<'a> Direct<'a> {
     /// Finds the steps of a state and returns their number, or `None` if the state needs the general code.
     pub fn plan(&mut self, cells: &mut Interned<'a>, row: &Row) -> Option<usize> {
         let row: &[Word] = row;
+        let processes = &row[..self.processes.into()];
         let (mut standings, mut up, mut byzantine) = (0_u128, 0_u64, 0_u64);
-        for (id, process) in row[..self.processes].iter().enumerate() {
+        for (id, process) in processes.iter().enumerate() {
             if *process == LARGE {
                 return None;
             }
@@ -82,7 +87,7 @@ impl<'a> Direct<'a> {
             up |= u64::from(standing == Standing::Up) << id;
             byzantine |= u64::from(standing == Standing::Byzantine) << id;
         }
-        let history = Some(row[self.processes]).filter(|history| *history != LARGE)?;
+        let history = Some(row[processes.len()]).filter(|history| *history != LARGE)?;
         let spent = self.load(row)?;
         let context = self.moves.enter(row, spent, standings);
 
@@ -92,7 +97,7 @@ impl<'a> Direct<'a> {
         } else {
             self.plan_list(cells, row, context);
         }
-        for (id, process) in row[..self.processes].iter().enumerate() {
+        for (id, process) in processes.iter().enumerate() {
             if byzantine >> id & 1 == 0 {
                 self.add(cells, row, context, (Owner::Process(id), *process), 0);
                 continue;
@@ -117,18 +122,19 @@ impl<'a> Direct<'a> {
             self.words.resize(row.len() + CHUNK, 0);
         }
         self.words[..row.len()].copy_from_slice(row);
-        *chunk_mut(&mut self.words, row.len()) = [if self.is_set { 0 } else { LARGE }; CHUNK];
-        let spent = SpentWords::read(&row[self.processes + 1..]);
-        self.first = self.processes + 1 + spent.count();
-        self.flying = row.len() - self.first;
-        let is_wide = !self.is_set && has_large(&row[self.first..]);
+        *chunk_mut(&mut self.words, row.len()) = [0; CHUNK];
+        let faults = usize::from(self.processes) + 1;
+        let spent = SpentWords::read(&row[faults..]);
+        let first = faults + spent.count();
+        (self.first, self.flying) = (first as u16, (row.len() - first) as u16);
+        let is_wide = !self.is_set && has_large(&row[first..]);
         (!is_wide && !spent.observer_panicked()).then_some(spent)
     }
 
     /// Returns the number of the process that a message is addressed to, if that process exists.
     #[inline]
     fn receiver(&self, cells: &mut Interned<'a>, row: &[Word], envelope: u32) -> Option<Word> {
-        row[..self.processes].get(cells.ends(&envelope).1).copied()
+        row[..self.processes.into()].get(cells.ends(&envelope).1).copied()
     }
 
     #[inline(always)]
@@ -139,31 +145,36 @@ impl<'a> Direct<'a> {
     }
 
     fn plan_list(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context) {
+        let (processes, list) = (&row[..self.processes.into()], &row[self.first.into()..]);
+        let mut receivers = std::mem::take(&mut self.receivers);
+        cells.receivers(list, &mut receivers);
         let mut last = LARGE;
-        for (place, word) in row[self.first..].iter().enumerate() {
+        for (place, (word, receiver)) in list.iter().zip(&receivers).enumerate() {
             // Equal copies are adjacent.
             if std::mem::replace(&mut last, *word) == *word {
                 continue;
             }
             let envelope = u32::from(*word);
-            let receiver = self.receiver(cells, row, envelope);
+            let receiver = processes.get(usize::from(*receiver)).copied();
             let is_ignored = |receiver: Word| cells.surely_ignores(&receiver.into(), &envelope);
             if !(context.only_reactions && receiver.is_some_and(is_ignored)) {
                 self.add(cells, row, context, (Owner::Message(envelope), receiver.unwrap_or(0)), place as u32);
             }
         }
+        self.receivers = receivers;
     }
 
     /// Looks at 64 messages at a time, because most messages of a set were received long ago and are ignored now.
     fn plan_set(&mut self, cells: &mut Interned<'a>, row: &[Word], context: Context, up: u64) {
         const WORDS: usize = u64::BITS as usize / BITS;
-        self.learn_addresses(cells, &row[self.first..]);
-        for index in 0..self.flying.div_ceil(WORDS) {
-            let words = &chunk(&self.words, self.first + index * WORDS)[..WORDS];
+        let (processes, first) = (usize::from(self.processes), usize::from(self.first));
+        self.learn_addresses(cells, &row[first..]);
+        for index in 0..usize::from(self.flying).div_ceil(WORDS) {
+            let words = &chunk(&self.words, first + index * WORDS)[..WORDS];
             let mut bits = words.iter().rev().fold(0, |bits, word| bits << BITS | u64::from(*word));
             if context.only_reactions {
                 let mut noticed = 0;
-                let addressed = &self.addressed[index * self.processes..][..self.processes];
+                let addressed = &self.addressed[index * processes..][..processes];
                 for (id, (process, addressed)) in row.iter().zip(addressed).enumerate() {
                     if up >> id & 1 == 1 {
                         noticed |= addressed & !cells.surely_ignored((*process).into(), index);
@@ -183,11 +194,12 @@ impl<'a> Direct<'a> {
     fn learn_addresses(&mut self, cells: &mut Interned<'a>, flying: &[Word]) {
         let Some(word) = flying.last() else { return };
         let messages = flying.len() * BITS - word.leading_zeros() as usize;
+        let processes = usize::from(self.processes);
         while (self.known as usize) < messages {
             let (_, to) = cells.ends(&self.known);
-            let begin = (self.known / u64::BITS) as usize * self.processes;
-            self.addressed.resize(begin + self.processes, 0);
-            if to < self.processes {
+            let begin = (self.known / u64::BITS) as usize * processes;
+            self.addressed.resize(begin + processes, 0);
+            if to < processes {
                 self.addressed[begin + to] |= 1 << (self.known % u64::BITS);
             }
             self.known += 1;
@@ -197,31 +209,35 @@ impl<'a> Direct<'a> {
     /// Performs step `which` of the [planned](Direct::plan) ones, and adds its successor to `mail` unless that is the
     /// state itself. Returns the move, and whether it changed the state.
     #[inline(always)]
-    pub fn perform(&self, cells: &Interned<'a>, which: usize, mail: &mut Mail) -> (&Move, bool) {
+    pub fn perform(&self, which: usize, mail: &mut Mail) -> (&Move, bool) {
         let Planned { index, place, history } = self.planned[which];
         let taken = self.moves.get(index);
-        let (sent, processes) = (self.moves.sent(taken), self.processes);
+        let (sent, processes) = (self.moves.sent(taken), usize::from(self.processes));
         let added = if self.is_set { sent.last().map_or(0, |last| *last as usize / BITS + 1) } else { sent.len() };
         let first = processes + 1 + taken.spent.count();
-        let row = mail.room(first + self.flying + added + CHUNK);
-
-        copy(row, 0, &self.words, 0, processes);
-        if let Some((id, process)) = taken.process {
-            row[usize::from(id)] = process;
-        }
-        row[processes] = history;
-        taken.spent.write(&mut row[processes + 1..]);
-        let place = taken.takes.then_some(place as usize);
-        let messages = &mut row[first..];
-        let (mut count, has_added) =
-            if self.is_set { self.write_set(messages, place, sent) } else { self.write_list(messages, place, sent) };
-        if let (true, Some((id, _))) = (taken.discards, taken.process) {
-            count = discard(cells, &mut messages[..count], id.into());
-        }
-        let has_changed = taken.changes | has_added | (history != self.words[processes]);
-        if has_changed {
-            mail.keep(first + count);
-        }
+        let mut has_changed = taken.changes | (history != self.words[processes]);
+        mail.write(
+            first + usize::from(self.flying) + added + CHUNK,
+            #[inline(always)]
+            |row| {
+                copy(row, &self.words, processes);
+                if let Some((id, process)) = taken.process {
+                    row[usize::from(id)] = process;
+                }
+                row[processes] = history;
+                taken.spent.write(&mut row[processes + 1..]);
+                let (messages, place) = (&mut row[first..], taken.takes.then_some(place as usize));
+                let (count, has_added) = match taken.process {
+                    _ if self.is_set => self.write_set(messages, place, sent),
+                    Some((id, _)) if taken.discards => {
+                        self.send(self.write_list_without_receiver(messages, id), messages, sent)
+                    }
+                    _ => self.send(self.write_list(messages, place), messages, sent),
+                };
+                has_changed |= has_added;
+                has_changed.then_some(first + count)
+            },
+        );
         (taken, has_changed)
     }
 
@@ -229,8 +245,8 @@ impl<'a> Direct<'a> {
     /// new.
     #[inline(always)]
     fn write_set(&self, out: &mut [Word], taken: Option<usize>, sent: &[u32]) -> (usize, bool) {
-        copy(out, 0, &self.words, self.first, self.flying);
-        let (mut count, mut has_added) = (self.flying, false);
+        let (mut count, mut has_added) = (self.flying.into(), false);
+        copy(out, &self.words[self.first.into()..], count);
         for envelope in sent {
             let (word, bit) = (*envelope as usize / BITS, 1 << (*envelope as usize % BITS));
             while count <= word {
@@ -247,86 +263,56 @@ impl<'a> Direct<'a> {
         (count, has_added)
     }
 
-    /// Writes the current list without the message at `taken` and with `sent`. Returns its length, and whether a
-    /// message was added.
+    /// Writes the current list without the message at `taken`, and returns its length.
     #[inline(always)]
-    fn write_list(&self, out: &mut [Word], taken: Option<usize>, sent: &[u32]) -> (usize, bool) {
-        let flying = &self.words[self.first..];
-        let mut merge = Merge { flying, read: 0, out, written: 0, skipped: taken.unwrap_or(usize::MAX) };
-        let mut has_added = false;
-        for (index, envelope) in sent.iter().enumerate() {
-            let word = *envelope as Word;
-            let place = smaller(flying, self.flying, word);
-            if let Some(copies) = self.copies {
-                let earlier = sent[..index].iter().filter(|other| *other == envelope).count();
-                if smaller(flying, self.flying, word + 1) - place + earlier >= copies {
-                    continue;
-                }
-            }
-            merge.pass(place);
-            merge.out[merge.written] = word;
-            merge.written += 1;
-            has_added = true;
+    fn write_list(&self, out: &mut [Word], taken: Option<usize>) -> usize {
+        let (list, count) = (&self.words[self.first.into()..], self.flying.into());
+        copy(out, list, count);
+        let Some(place) = taken else { return count };
+        copy(&mut out[place..], &list[place + 1..], count - 1 - place);
+        count - 1
+    }
+
+    /// Writes the current list without the messages to process `id`, and returns its length.
+    #[inline(always)]
+    fn write_list_without_receiver(&self, out: &mut [Word], id: u8) -> usize {
+        let mut kept = 0;
+        for (word, receiver) in self.words[self.first.into()..].iter().zip(&self.receivers) {
+            out[kept] = *word;
+            kept += usize::from(*receiver != id);
         }
-        merge.pass(self.flying);
-        (merge.written, has_added)
+        kept
     }
-}
 
-/// Copies a list of messages piece by piece, without one of them.
-struct Merge<'r> {
-    flying: &'r [Word],
-    read: usize,
-    out: &'r mut [Word],
-    written: usize,
-    skipped: usize,
-}
-
-impl Merge<'_> {
-    /// Copies the messages before place `end`.
+    /// Inserts `sent` into a sorted list of `count` messages. Returns its new length, and whether a message was added.
     #[inline(always)]
-    fn pass(&mut self, end: usize) {
-        // Both pieces are copied even if one is empty, which costs less than a mispredicted branch.
-        let skips = (self.read <= self.skipped) & (self.skipped < end);
-        let middle = if skips { self.skipped } else { end };
-        copy(self.out, self.written, self.flying, self.read, middle - self.read);
-        self.written += middle - self.read;
-        let rest = middle + usize::from(skips);
-        copy(self.out, self.written, self.flying, rest, end - rest);
-        self.written += end - rest;
-        self.read = end;
+    fn send(&self, count: usize, list: &mut [Word], sent: &[u32]) -> (usize, bool) {
+        let mut length = count;
+        for word in sent.iter().map(|envelope| *envelope as Word) {
+            if self.copies.is_some_and(|copies| list[..length].iter().filter(|other| **other == word).count() >= copies)
+            {
+                continue;
+            }
+            // Messages are numbered in the order of their discovery, so new ones tend to belong near the end.
+            let mut place = length;
+            while place > 0 && list[place - 1] > word {
+                list[place] = list[place - 1];
+                place -= 1;
+            }
+            list[place] = word;
+            length += 1;
+        }
+        (length, length > count)
     }
-}
-
-/// Moves the messages that are not addressed to process `id` to the front, and returns their number.
-fn discard(cells: &Interned<'_>, messages: &mut [Word], id: usize) -> usize {
-    let (ends, mut kept) = (cells.known_ends(), 0);
-    for place in 0..messages.len() {
-        let envelope = messages[place];
-        messages[kept] = envelope;
-        kept += usize::from(usize::from(ends[usize::from(envelope)].1) != id);
-    }
-    kept
-}
-
-/// Returns how many of the first `count` words are less than `bound`. The words behind them must be `LARGE`.
-#[inline(always)]
-fn smaller(words: &[Word], count: usize, bound: Word) -> usize {
-    let (mut smaller, mut place): (Word, _) = (0, 0);
-    while place < count {
-        smaller = chunk(words, place).iter().fold(smaller, |sum, word| sum.wrapping_add(Word::from(*word < bound)));
-        place += CHUNK;
-    }
-    smaller.into()
 }
 
 /// Copies `count` words, and up to a chunk of those behind them.
 #[inline(always)]
-fn copy(to: &mut [Word], at: usize, from: &[Word], begin: usize, count: usize) {
-    *chunk_mut(to, at) = *chunk(from, begin);
+fn copy(to: &mut [Word], from: &[Word], count: usize) {
+    *chunk_mut(to, 0) = *chunk(from, 0);
     let mut done = CHUNK;
     while done < count {
-        *chunk_mut(to, at + done) = *chunk(from, begin + done);
+        *chunk_mut(to, done) = *chunk(from, done);
         done += CHUNK;
     }
 }

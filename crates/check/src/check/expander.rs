@@ -153,7 +153,7 @@ impl<'a> Expander<'a> {
     }
 
     /// Returns whether the current state satisfies condition `index`.
-    #[inline]
+    #[inline(always)]
     pub fn holds(&mut self, index: usize) -> Result<bool, String> {
         let processes = self.rules.processes;
         if !self.is_decoded
@@ -239,7 +239,7 @@ impl<'a> Expander<'a> {
         let direct = direct.as_ref().expect("it has planned the steps");
         let (mut taken, mut quiescent) = (0, true);
         for which in 0..steps {
-            let (performed, changed) = direct.perform(cells, which, mail);
+            let (performed, changed) = direct.perform(which, mail);
             quiescent &= !(changed & performed.is_due);
             let mut fate = if changed { Fate::Written } else { Fate::Same };
             if changed && (!self.cuts.is_empty() || quotient.is_some()) {

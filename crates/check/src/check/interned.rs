@@ -11,6 +11,7 @@
 use super::hash::Map;
 use super::memo::{Memo, Pairs};
 use super::quotient::Dead;
+use super::rows::Word;
 use super::source::{NOTHING_SEEN, Numbers, Source};
 use crate::system::{Cause, Cells, Death, Outlook, Sort, Standing, Tick};
 use std::sync::Arc;
@@ -125,10 +126,14 @@ impl Interned<'_> {
         self.ignored.word(process, index)
     }
 
-    /// Returns the sender and the receiver of each message, at least up to the last one that was asked about.
+    /// Replaces `receivers` by the receiver of each of these messages, which must be sorted.
     #[inline]
-    pub fn known_ends(&self) -> &[(u8, u8)] {
-        &self.ends
+    pub fn receivers(&mut self, messages: &[Word], receivers: &mut Vec<u8>) {
+        if let Some(last) = messages.last() {
+            self.ends(&u32::from(*last));
+        }
+        receivers.clear();
+        receivers.extend(messages.iter().map(|message| self.ends[usize::from(*message)].1));
     }
 
     /// Returns the history after these observations; `None` if the observer panics.

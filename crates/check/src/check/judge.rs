@@ -49,7 +49,7 @@ impl Judge {
 
     /// Returns the remembered verdict on the states with these processes and this history, if the condition reads only
     /// one of the two and the verdict is not due for a test.
-    #[inline]
+    #[inline(always)]
     pub fn recalls(&mut self, condition: usize, processes: &[Word], history: Word) -> Option<bool> {
         let memory = &mut self.memories[condition];
         if memory.doubt.is_due() {

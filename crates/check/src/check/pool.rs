@@ -2,7 +2,7 @@
 
 use super::hash::Mix;
 use std::collections::HashMap;
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+use std::hash::{BuildHasher, BuildHasherDefault, Hash};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 /// A pool of values. Equal values have equal numbers, in the order in which they were added.
@@ -57,7 +57,7 @@ impl<T: PartialEq + Hash + ?Sized> Pool<T> {
 
     /// Returns the number of a shared value, which is added if it is new.
     pub fn number_shared(&self, value: Arc<T>) -> u32 {
-        let hash = BuildHasherDefault::<DefaultHasher>::default().hash_one(&*value);
+        let hash = BuildHasherDefault::<Mix>::default().hash_one(&*value);
         let mut entries = self.entries.write().unwrap_or_else(PoisonError::into_inner);
         let mut candidate = entries.index.latest(hash);
         while let Some(number) = candidate {

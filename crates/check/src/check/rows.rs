@@ -1,7 +1,7 @@
 //! Rows: states encoded as sequences of small integers, packed four to a machine word.
 
 use super::hash;
-use std::ops::Deref;
+use std::ops::{Deref, Range};
 
 /// An element of a row. Numbers below 2^16 - 1 take one word each, and systems seldom have more cells.
 pub(super) type Word = u16;
@@ -118,41 +118,42 @@ impl Mail {
     }
 
     pub fn push(&mut self, row: &Row) {
-        self.room(row.len());
         let end = self.used + row.quads.len();
+        self.reserve(end);
         self.quads[self.used..end].copy_from_slice(&row.quads);
         self.used = end;
         self.begins.push(end);
     }
 
-    /// Returns room for the next row to be written in place: at least `words` words, with arbitrary contents.
-    #[inline(always)]
-    pub fn room(&mut self, words: usize) -> &mut [Word] {
-        let end = self.used + words / WORDS + 2;
-        if self.quads.len() < end {
-            self.grow(end);
-        }
-        &mut bytemuck::cast_slice_mut(&mut self.quads[self.used..])[1..]
-    }
-
-    #[cold]
-    fn grow(&mut self, quads: usize) {
-        self.quads.resize(quads * 2, 0);
-    }
-
-    /// Adds the first `words` words of the [room](Mail::room) as a row.
+    /// Lets `write` fill a row in place. It gets at least `room` words with arbitrary contents, and returns the length
+    /// of the row, or `None` to add no row.
     ///
     /// # Panics
     ///
     /// When the row is too long.
     #[inline(always)]
-    pub fn keep(&mut self, words: usize) {
-        assert_fits(words);
+    pub fn write(&mut self, room: usize, write: impl FnOnce(&mut [Word]) -> Option<usize>) {
+        self.reserve(self.used + room / WORDS + 2);
         let all: &mut [Word] = bytemuck::cast_slice_mut(&mut self.quads[self.used..]);
-        all[0] = words as Word;
-        *all[words + 1..].first_chunk_mut().expect("the room has a spare quad") = [0; WORDS];
+        let (length, row) = all.split_first_mut().expect("the room is not empty");
+        let Some(words) = write(row) else { return };
+        assert_fits(words);
+        *length = words as Word;
+        *row[words..].first_chunk_mut().expect("the room has a spare quad") = [0; WORDS];
         self.used += words / WORDS + 1;
         self.begins.push(self.used);
+    }
+
+    #[inline(always)]
+    fn reserve(&mut self, quads: usize) {
+        if self.quads.len() < quads {
+            self.grow(quads);
+        }
+    }
+
+    #[cold]
+    fn grow(&mut self, quads: usize) {
+        self.quads.resize(quads * 2, 0);
     }
 
     /// Removes the last row.
@@ -169,6 +170,12 @@ impl Mail {
     #[inline]
     pub fn row(&self, index: usize) -> &[Quad] {
         &self.quads[self.begins[index]..self.begins[index + 1]]
+    }
+
+    /// Returns the rows in a range.
+    #[inline]
+    pub fn rows(&self, range: Range<usize>) -> impl Iterator<Item = &[Quad]> {
+        self.begins[range.start..=range.end].windows(2).map(|ends| &self.quads[ends[0]..ends[1]])
     }
 
     /// Returns the words of the last row.
@@ -211,8 +218,11 @@ mod tests {
             let row = Row::from(vec![7; length]);
             mail.push(&Row::from(vec![9; 30]));
             mail.pop();
-            mail.room(length)[..length].fill(7);
-            mail.keep(length);
+            mail.write(length, |_| None);
+            mail.write(length, |row| {
+                row[..length].fill(7);
+                Some(length)
+            });
             mail.push(&row);
             assert_eq!([mail.row(2 * length), mail.row(2 * length + 1)], [row.quads(); 2]);
             assert_eq!((mail.len(), mail.last()), (2 * length + 2, &*row));

@@ -200,14 +200,14 @@ impl Visited {
         mut other: impl FnMut(usize, u64),
     ) {
         let (slots, mask) = (&*self.table.0, self.table.mask());
-        let (mut hashes, mut entries) = ([0; BATCH], [0; BATCH]);
+        let (mut batch, mut hashes, mut entries) = ([&[][..]; BATCH], [0; BATCH], [0; BATCH]);
         // The rows of the batch whose tag was found, and the rest.
         let (mut tagged, mut rest) = ([0_u8; BATCH], [0_u8; BATCH]);
         let mut stored = [Stored::default(); BATCH];
         for start in rows.clone().step_by(BATCH) {
             let hashes = &mut hashes[..BATCH.min(rows.end - start)];
-            for (index, hash) in (start..rows.end).zip(hashes.iter_mut()) {
-                *hash = hash::of_quads(self.seed, mail.row(index).iter().copied());
+            for ((row, kept), hash) in mail.rows(start..start + hashes.len()).zip(&mut batch).zip(hashes.iter_mut()) {
+                (*kept, *hash) = (row, hash::of_quads(self.seed, row.iter().copied()));
             }
             for (entry, hash) in entries.iter_mut().zip(&*hashes) {
                 *entry = slots[*hash as usize & mask].load(Ordering::Acquire);
@@ -224,15 +224,15 @@ impl Visited {
                 tags += usize::from(*entry != 0);
                 others += usize::from(*entry == 0);
             }
-            let tagged = || tagged[..tags].iter().map(|index| usize::from(*index));
-            let place = |index: usize| (entries[index] & PLACE_MASK) - 1;
+            let tagged = || tagged[..tags].iter().map(|index| usize::from(*index) % BATCH);
+            let place = |index: usize| entries[index].wrapping_sub(1) & PLACE_MASK;
             for (stored, index) in stored.iter_mut().zip(tagged()) {
                 let (thread, offset) = parts(place(index));
-                *stored = self.arenas[thread].stored(offset, mail.row(start + index).len());
+                *stored = self.arenas[thread].stored(offset, batch[index].len());
             }
             std::hint::black_box(stored[..tags].iter().fold(0, |bits, stored| bits ^ stored.touch()));
             for (stored, index) in stored.iter().zip(tagged()) {
-                if stored.is(mail.row(start + index)) {
+                if stored.is(batch[index]) {
                     known(start + index, place(index));
                 } else {
                     other(start + index, hashes[index]);
