@@ -39,11 +39,11 @@ pub fn relays<A: RelayActor>(system: System<A, Deliveries>, stopped: usize) -> S
         view.messages.iter().any(|awaited| {
             let (to, message) = (awaited.to, &awaited.message);
             let copies = view.messages.iter().filter(|copy| copy.to == to && copy.message == *message);
-            let senders: ProcessSet = copies.map(|copy| copy.from).collect();
-            let senders = senders.intersection(view.history.crashed);
-            view.history.by(to).contains_key(&(message.sender, message.payload))
-                && senders.contains(message.sender)
-                && senders.len() >= stopped
+            let crashed = view.history.crashed;
+            awaited.from == message.sender
+                && crashed.contains(message.sender)
+                && view.history.by(to).contains_key(&(message.sender, message.payload))
+                && copies.map(|copy| copy.from).collect::<ProcessSet>().intersection(crashed).len() >= stopped
         })
     })
 }
