@@ -11,6 +11,14 @@ use std::{env, fs};
 /// The options that make rustdoc write JSON. They are unstable, so they also need `RUSTC_BOOTSTRAP`.
 const AS_JSON: &str = "-Zunstable-options --output-format=json --document-hidden-items --cap-lints=allow";
 
+/// Overrides the profiles of the checkouts, whose differences would build each dependency twice.
+const PROFILE: [(&str, &str); 4] = [
+    ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),
+    ("CARGO_PROFILE_DEV_DEBUG", "false"),
+    ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
+    ("CARGO_PROFILE_DEV_OVERFLOW_CHECKS", "true"),
+];
+
 /// A checkout, and the target directory that it shares with others so that dependencies are built once.
 pub struct Workspace {
     directory: PathBuf,
@@ -118,7 +126,7 @@ impl Workspace {
     fn cargo(&self, subcommand: &str) -> Command {
         let mut cargo = Command::new(env::var_os("CARGO").unwrap_or("cargo".into()));
         cargo.current_dir(&self.directory).args([subcommand, "--quiet", "--locked"]);
-        cargo.env("CARGO_TARGET_DIR", &self.target).env("CARGO_INCREMENTAL", "0");
+        cargo.env("CARGO_TARGET_DIR", &self.target).env("CARGO_INCREMENTAL", "0").envs(PROFILE);
         cargo.env("RUSTC_BOOTSTRAP", "1").env("RUSTDOCFLAGS", AS_JSON);
         cargo
     }
