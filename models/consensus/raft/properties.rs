@@ -17,9 +17,9 @@ use synod::system::{Processes, System, View, processes};
 pub fn safe<H: Data>(system: System<Server, H>) -> System<Server, H> {
     let system = system
         .always("election safety")
-        .everything(|view| is_function(leaders(view)))
+        .everything(has_one_leader_per_term)
         .always("one vote per term")
-        .everything(|view| is_function(votes(view)))
+        .everything(has_one_vote_per_term)
         .always("leader append-only")
         .everything(leaders_append_only)
         .always("log matching")
@@ -56,38 +56,54 @@ fn of_what_is_committed() -> [Named; 3] {
     ]
 }
 
-/// Returns `true` if no key has two different values.
-fn is_function<K: PartialEq>(pairs: impl Iterator<Item = (K, Id)>) -> bool {
-    let mut known: Vec<(K, Id)> = Vec::with_capacity(16);
-    for (key, value) in pairs {
-        match known.iter().find(|(other, _)| *other == key) {
-            Some((_, other)) if *other != value => return false,
-            Some(_) => {}
-            None => known.push((key, value)),
+/// Returns `true` if no key has two different values. Every state is checked, usually without optimization, so these
+/// properties use plain loops.
+fn is_function<K: PartialEq>(mut pairs: &[(K, Id)]) -> bool {
+    while let [(key, value), rest @ ..] = pairs {
+        let mut others = rest;
+        while let [(other_key, other_value), rest @ ..] = others {
+            if *other_key == *key && *other_value != *value {
+                return false;
+            }
+            others = rest;
         }
+        pairs = rest;
     }
     true
 }
 
-/// Who leads each term, or has led it and said so.
-fn leaders<H>(view: View<'_, Server, H>) -> impl Iterator<Item = (u64, Id)> {
-    let leading = view.processes.states().filter(|(_, state)| state.is_leader());
-    let leading = leading.map(|(id, state)| (state.term(), id));
-    let appends = view.messages.iter().filter(|envelope| matches!(envelope.message.body, Body::AppendEntries { .. }));
-    let appending = appends.map(|envelope| (envelope.message.term, envelope.from));
-    leading.chain(appending)
+/// A server counts as the leader of a term if it leads that term, or has sent entries in it.
+fn has_one_leader_per_term<H>(view: View<'_, Server, H>) -> bool {
+    let mut leaders = Vec::with_capacity(16);
+    for (id, state) in view.processes.states() {
+        if state.is_leader() {
+            leaders.push((state.term(), id));
+        }
+    }
+    for sent in view.messages.iter() {
+        if let Body::AppendEntries { .. } = sent.message.body {
+            leaders.push((sent.message.term, sent.from));
+        }
+    }
+    is_function(&leaders)
 }
 
-/// For whom each server has voted in each term: what it has stored and told others, and as a candidate for itself.
-fn votes<H>(view: View<'_, Server, H>) -> impl Iterator<Item = ((Id, u64), Id)> {
-    let stored =
-        view.processes.stored().filter_map(|(id, durable)| Some((id, durable.ballot.term, durable.ballot.vote?)));
-    let told = view.messages.iter().filter_map(|envelope| match envelope.message.body {
-        Body::VoteGranted => Some((envelope.from, envelope.message.term, envelope.to)),
-        Body::RequestVote { .. } => Some((envelope.from, envelope.message.term, envelope.from)),
-        _ => None,
-    });
-    stored.chain(told).map(|(voter, term, vote)| ((voter, term), vote))
+/// A server has voted as it has stored and as it has told others. A candidate votes for itself.
+fn has_one_vote_per_term<H>(view: View<'_, Server, H>) -> bool {
+    let mut votes = Vec::with_capacity(16);
+    for (id, durable) in view.processes.stored() {
+        if let Some(candidate) = durable.ballot.vote {
+            votes.push(((id, durable.ballot.term), candidate));
+        }
+    }
+    for sent in view.messages.iter() {
+        match sent.message.body {
+            Body::VoteGranted => votes.push(((sent.from, sent.message.term), sent.to)),
+            Body::RequestVote { .. } => votes.push(((sent.from, sent.message.term), sent.from)),
+            _ => {}
+        }
+    }
+    is_function(&votes)
 }
 
 /// What a leader has sent in its term is still in its log, where it was, unless a snapshot stands for it.
@@ -108,7 +124,8 @@ fn leaders_append_only<H>(view: View<'_, Server, H>) -> bool {
 /// Two logs that have an entry of the same term at the same index agree up to there.
 fn logs_match(processes: Processes<'_, Server>) -> bool {
     let logs: Vec<_> = processes.stored().map(|(_, durable)| &durable.log).collect();
-    logs.iter().all(|one| logs.iter().all(|other| one.agrees_up_to(other) >= last_same_term(one, other)))
+    let matches = |one: &Log<_>, other: &Log<_>| one.agrees_up_to(other) >= last_same_term(one, other);
+    (1..logs.len()).all(|index| logs[..index].iter().all(|other| matches(logs[index], other)))
 }
 
 fn last_same_term<T>(one: &Log<T>, other: &Log<T>) -> u64 {

@@ -241,17 +241,49 @@ impl<'a, A: Module> Processes<'a, A> {
 
     /// Returns all processes, in ID order.
     pub fn iter(&self) -> impl Iterator<Item = (Id, &'a Process<A>)> + use<'a, A> {
-        self.0.iter().enumerate().map(|(id, process)| (Id::from(id), *process))
+        self.parts(Some)
     }
 
     /// Returns the volatile states of the processes that are up.
     pub fn states(&self) -> impl Iterator<Item = (Id, &'a A::State)> + use<'a, A> {
-        self.iter().filter_map(|(id, process)| Some((id, process.state()?)))
+        self.parts(|process| process.state())
     }
 
     /// Returns the stored states of all processes that have one, up or down.
     pub fn stored(&self) -> impl Iterator<Item = (Id, &'a A::Storage)> + use<'a, A> {
-        self.iter().filter_map(|(id, process)| Some((id, process.storage.as_ref()?)))
+        self.parts(|process| process.storage.as_ref())
+    }
+
+    fn parts<T>(&self, part: fn(&'a Process<A>) -> Option<&'a T>) -> Parts<'a, Process<A>, T> {
+        Parts { rest: self.0, next: 0, part }
+    }
+}
+
+/// One part of each process that has it. Properties are often unoptimized, and a chain of iterator adapters then costs
+/// more than the property itself.
+struct Parts<'a, P, T> {
+    rest: &'a [&'a P],
+    next: usize,
+    part: fn(&'a P) -> Option<&'a T>,
+}
+
+impl<'a, P, T> Iterator for Parts<'a, P, T> {
+    type Item = (Id, &'a T);
+
+    #[inline]
+    fn next(&mut self) -> Option<Self::Item> {
+        while let [process, rest @ ..] = self.rest {
+            let id = self.next;
+            (self.rest, self.next) = (rest, id + 1);
+            if let Some(part) = (self.part)(process) {
+                return Some((Id::from(id), part));
+            }
+        }
+        None
+    }
+
+    fn size_hint(&self) -> (usize, Option<usize>) {
+        (0, Some(self.rest.len()))
     }
 }
 
