@@ -252,7 +252,7 @@ pub fn succession<H: Data>(system: System<Server, H>) -> System<Server, H> {
 }
 
 /// Asserts that Figure 8 of the paper is reachable: a leader knows that a majority has an entry from an earlier term,
-/// and a later leader lacks that entry.
+/// and a later leader overwrites that entry. The system must have three servers.
 pub fn figure_8<H: Data>(system: System<Server, H>) -> System<Server, H> {
     system
         .sometimes("an entry of an earlier term is on a majority, and not committed")
@@ -265,8 +265,15 @@ pub fn figure_8<H: Data>(system: System<Server, H>) -> System<Server, H> {
         })
         .sometimes("an entry that was on a majority is replaced")
         .processes(|p| {
-            p.stored().filter(|(_, durable)| durable.log.term_at(1) == Some(2)).count() == 2
-                && p.stored().any(|(id, durable)| usize::from(id) == 0 && durable.log.term_at(1) == Some(1))
+            // A leader and one follower are a majority of three, and the follower has confirmed the entry.
+            p.states().any(|(_, state)| {
+                let Role::Leader { followers, .. } = &state.role else { return false };
+                p.stored().any(|(id, stored)| {
+                    let index = followers.get(&id).map_or(0, |progress| progress.matched);
+                    let (own, confirmed) = (stored.log.term_at(index), state.durable.log.term_at(index));
+                    index > 0 && own.is_some() && own != confirmed
+                })
+            })
         })
 }
 
