@@ -179,11 +179,22 @@ fn state_after(number: usize, run: &[u8]) -> (System<Toy, Vec<u8>>, State<Toy, V
     (system, state)
 }
 
-/// All that a state has.
+/// All that properties see of a state.
 fn parts(view: View<'_, Toy, Vec<u8>>) -> impl PartialEq + use<> {
     let processes: Vec<ToyCell> = view.processes.iter().map(|(_, process)| process.clone()).collect();
     let messages: Vec<Envelope<u8>> = view.messages.iter().cloned().collect();
     (processes, messages, view.history.clone(), *view.spent)
+}
+
+#[test]
+fn states_differ_by_the_messages_that_are_due() {
+    let number = sample::of_every_kind().iter().position(|(name, _)| *name == "ticks in the end").unwrap();
+    let (system, one) = state_after(number, &[1, 0, 1, 1, 1]);
+    let (_, other) = state_after(number, &[3, 1, 3, 1, 3]);
+    assert!(system.view(&one, parts) == system.view(&other, parts));
+    assert!(one != other && record(&one) != record(&other));
+    let due = |state| format!("{state:?}").matches("before the next tick").count();
+    assert_ne!(due(&one), due(&other));
 }
 
 proptest! {
@@ -246,7 +257,9 @@ proptest! {
     fn of_states(number in 0..sample::of_every_kind().len(), one in vec(0..4_u8, 0..6), other in vec(0..4_u8, 0..6)) {
         let (system, one) = state_after(number, &one);
         let (_, other) = state_after(number, &other);
-        let equal = system.view(&one, parts) == system.view(&other, parts);
+        // Only the printed form shows which messages are due before the next tick.
+        let all = |state| (system.view(state, parts), format!("{state:?}"));
+        let equal = all(&one) == all(&other);
         prop_assert_eq!(one == other, equal);
         prop_assert_eq!(record(&one) == record(&other), equal);
         prop_assert!(one == one.clone());
