@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use synod::check::{Options, Report, Verdict, check};
-use synod::system::{Fair, Fairness, Faults, Network, Predicate, Script, System};
+use synod::system::{Fair, Fairness, Faults, Limit, Network, Predicate, Script, System};
 use synod_tests::{Toy, is_in, processes};
 
 /// What TLC finds in a run: how it ends, and how many states there are where it ends well.
@@ -122,6 +122,10 @@ fn trap(timers: &'static [u8]) -> System<Toy> {
 }
 
 fn fifo_head() -> System<Toy> {
+    alternating(Network::fifo().loss(Limit::Unlimited)).fairness(Fair::Deliveries, Fairness::Strong)
+}
+
+fn alternating(network: Network) -> System<Toy> {
     let process = starting(&[], &[1]).on_timeout(|it, timer| {
         it.send(1, if it.state.is_empty() { 1 } else { 2 });
         flip(it.state);
@@ -132,7 +136,7 @@ fn fifo_head() -> System<Toy> {
             it.state.push(message);
         }
     });
-    System::new([process, receiver]).network(Network::fifo().fair_loss().copies(1))
+    System::new([process, receiver]).network(network.copies(1))
 }
 
 fn crashed_sender() -> System<Toy> {
@@ -183,6 +187,7 @@ fn systems() -> Vec<(&'static str, System<Toy>)> {
                 .processes(|p| p.get(1.into()).state().is_some_and(|kept| !kept.is_empty()))
         }),
         ("FifoHeadTwo", fifo_head().eventually("TwoArrives").that(arrived(2))),
+        ("FifoFairLoss", alternating(Network::fifo().fair_loss()).eventually("TwoArrives").that(arrived(2))),
         ("CrashedSender", {
             crashed_sender().eventually("ArrivesOrCrashed").everything(move |view| has(view) || !first_is_up(view))
         }),

@@ -131,8 +131,8 @@ OneIsPossible     == p = 1 \/ ENABLED (Flip /\ p' = 1)
 EventuallyTrapped == <>(p = 9)
 
 -----------------------------------------------------------------------------
-(* fifo_head: over a FIFO channel that loses, but not always, 1 and 2 are sent in turn for ever. Something arrives; but the
-   fair action is the delivery of the head of the channel, so it may be that each 2 is lost. No number is twice in flight. *)
+(* fifo_head: 1 and 2 are sent in turn over a lossy FIFO channel, which holds each at most once. If only the delivery of the
+   head is fair, some message arrives, but every 2 may be lost. On a fair-loss link, the delivery of each message is fair. *)
 
 InFlight(m) == \E i \in 1 .. Len(flight) : flight[i] = m
 
@@ -143,6 +143,8 @@ SendInTurn ==
   /\ UNCHANGED <<q, timers, up>>
 
 FifoHead == Starts(<<>>, {1}) /\ [][SendInTurn \/ Deliver \/ Lose]_vars /\ WF_vars(SendInTurn) /\ SF_vars(Deliver)
+
+FifoFairLoss == FifoHead /\ \A m \in {1, 2} : SF_vars(Deliver /\ Head(flight) = m)
 
 SomeArrive == <>(q # <<>>)
 TwoArrives == <>Kept(2)

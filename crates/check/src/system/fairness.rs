@@ -5,7 +5,8 @@
 //! - [`Fair::Deliveries`], unordered: one action per message value (sender, receiver, content). A coarser action would
 //!   let one message starve behind others, and copies cannot be distinguished. Strong fairness gives the textbook's
 //!   fair-loss links.
-//! - [`Fair::Deliveries`], FIFO: one action per channel, which delivers its head.
+//! - [`Fair::Deliveries`], FIFO: one action per channel, which delivers its head. On fair-loss links there is one per
+//!   message value instead, or a channel could lose every copy of one message and deliver the others.
 //! - [`Fair::Timers`]: one action per process and timer value, so that no timer starves behind another.
 //! - [`Fair::Requests`]: one action per process, whichever request its script offers next.
 //! - [`Fair::Choices`]: one action per pending key, whichever value is chosen.

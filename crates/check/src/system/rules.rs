@@ -159,7 +159,8 @@ impl Rules {
             Step::Deliver { envelope, kept: false, death: None } if from_up => {
                 let (from, to) = (envelope.from, envelope.to);
                 let fairness = self.fairness_of_delivery(from, to);
-                if self.network.fifo {
+                let is_fair_loss = self.network.fair && fairness == Fairness::Strong;
+                if self.network.fifo && !is_fair_loss {
                     (FairAction::DeliverHead { from, to }, fairness)
                 } else {
                     (FairAction::Deliver(envelope.message), fairness)
