@@ -4,7 +4,7 @@ use crate::puppet::{NETWORKS, Puppet, Puppets, model};
 use stateright::Expectation;
 use stateright::actor::{ActorModel, Network};
 use std::sync::atomic::{AtomicU64, Ordering};
-use synod::check::{Verdict, Walks, check};
+use synod::check::{Report, Verdict, Walks, check};
 use synod::system::{Kind, Reads};
 
 /// Two senders and a receiver that keeps what it hears; the history counts what has arrived.
@@ -59,25 +59,27 @@ static EVALUATIONS: AtomicU64 = AtomicU64::new(0);
 
 #[test]
 fn a_property_is_evaluated_once_for_each_value_of_what_it_reads() {
-    // The receiver hears three of nine messages, so the history takes four values in some hundred states.
+    // Six receivers get two messages each, in 5^6 states with 13 values of the history.
+    const MESSAGES: &[(usize, u8)] =
+        &[(1, 1), (1, 2), (2, 1), (2, 2), (3, 1), (3, 2), (4, 1), (4, 2), (5, 1), (5, 2), (6, 1), (6, 2)];
     let many = || {
         ActorModel::new((), 0)
-            .actors([Puppet::sending(&[(1, 1), (1, 2), (1, 3), (1, 4), (1, 5), (1, 6), (1, 7)]), Puppet::keeping()])
+            .actor(Puppet::sending(MESSAGES))
+            .actors((0..6).map(|_| Puppet::keeping()))
             .init_network(NETWORKS[0](vec![]))
             .record_msg_in(|(), count: &u8, _| Some(count + 1))
             .property(Expectation::Always, "few", |_: &Puppets<u8>, state| {
                 EVALUATIONS.fetch_add(1, Ordering::Relaxed);
-                state.history <= 7
+                state.history <= 12
             })
     };
     let everything = check(&many()).threads(1).verified();
     assert_eq!(EVALUATIONS.swap(0, Ordering::Relaxed), everything.unique);
     let declared = check(&many()).threads(1).reads("few", Reads::History).verified();
     assert_eq!(declared.unique, everything.unique);
-    // Once for each of eight counts, and then as a test of the declaration: the first thousand times, and seldom after
-    // that.
+    // Once for each count, and then to validate the declaration: the first thousand times, and seldom after that.
     let evaluations = EVALUATIONS.load(Ordering::Relaxed);
-    assert!(everything.unique > 10_000 && (8..1100).contains(&evaluations), "{evaluations} in {}", everything.unique);
+    assert!(everything.unique > 10_000 && (13..1100).contains(&evaluations), "{evaluations} in {}", everything.unique);
 }
 
 #[test]
@@ -103,6 +105,40 @@ fn each_part_may_be_declared() {
 fn a_property_that_reads_more_than_it_declares_is_found_out() {
     let model = heard().property(Expectation::Always, "sly", |_, state| *state.actor_states[2] != [3]);
     check(&model).threads(1).reads("sly", Reads::History).run();
+}
+
+#[test]
+fn a_wrong_declaration_is_refused_however_late_the_value_appears() {
+    // The actor counts its timeouts in base 50.
+    fn count(digits: &[u8]) -> usize {
+        digits.iter().fold(0, |sum, digit| sum * 50 + usize::from(*digit))
+    }
+    let counter = || {
+        Puppet::new().on_start(|it, _| it.arm(1)).on_timeout(|it, timer| {
+            let next = count(&it.state) + 1;
+            *it.state.to_mut() = vec![(next / 50) as u8, (next % 50) as u8];
+            if next < 2_400 {
+                it.arm(timer);
+            }
+        })
+    };
+    for reads in [Reads::Messages, Reads::History] {
+        let model = model([counter()], NETWORKS[0](vec![]))
+            .property(Expectation::Always, "late", |_, state| count(&state.actor_states[0]) != 1_567);
+        let refused = check(&model).threads(1).reads("late", reads).try_run().unwrap_err();
+        assert!(refused.why.starts_with("\"late\" reads more of a state than declared"), "{refused}");
+    }
+}
+
+#[test]
+fn the_report_lists_declarations_as_assumptions() {
+    let model = heard().property(Expectation::Always, "few", |_, state| state.history <= 3);
+    let declared = |report: Report| report.assumptions.into_iter().find(|line| line.contains("reads only"));
+    assert_eq!(declared(check(&model).verified()), None);
+    assert_eq!(
+        declared(check(&model).reads("few", Reads::History).verified()).as_deref(),
+        Some("\"few\" reads only the history (validated on a sample of states)")
+    );
 }
 
 #[test]

@@ -19,7 +19,7 @@ pub(super) struct Judge {
 
 struct Memory {
     reads: Reads,
-    doubt: Doubt,
+    doubt: Option<Doubt>,
     /// The verdict for each history, by its number.
     histories: Vec<Option<bool>>,
     /// The messages for which the condition is false, and those for which it is true; created on first use.
@@ -34,7 +34,7 @@ impl Judge {
     pub fn new(conditions: &Conditions, processes: usize) -> Self {
         let memory = |(index, reads): (usize, &Reads)| Memory {
             reads: *reads,
-            doubt: Doubt::new(conditions, index),
+            doubt: Doubt::new(conditions, index, processes),
             histories: Vec::new(),
             parts: None,
             last: true,
@@ -48,20 +48,16 @@ impl Judge {
     }
 
     /// Returns the remembered verdict on the states with these processes and this history, if the condition reads only
-    /// one of the two and the verdict is not due for a test.
+    /// one of the two, and that needs no validation.
     #[inline(always)]
     pub fn recalls(&mut self, condition: usize, processes: &[Word], history: Word) -> Option<bool> {
-        let memory = &mut self.memories[condition];
-        if memory.doubt.is_due() {
-            return None;
-        }
-        let verdict = match memory.reads {
+        let memory = &self.memories[condition];
+        match memory.reads {
+            _ if memory.doubt.is_some() => None,
             Reads::History => *memory.histories.get(usize::from(history))?,
             Reads::Processes => self.by_processes.get(processes, condition),
             Reads::Messages | Reads::Everything => None,
-        }?;
-        memory.doubt.pass();
-        Some(verdict)
+        }
     }
 
     /// Returns whether the state satisfies the condition with this index.
@@ -85,8 +81,8 @@ impl Judge {
             Reads::Messages => memory.by_part(&state.network, judge),
             Reads::Everything => return judge(),
         }?;
-        if remembered {
-            memory.doubt.test(verdict, || source.holds(condition, state));
+        if remembered && let Some(doubt) = &mut memory.doubt {
+            doubt.test(state, verdict, || source.holds(condition, state));
         }
         Ok(verdict)
     }

@@ -309,6 +309,15 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         if model.properties.iter().any(|property| property.expectation == Expectation::Eventually) {
             lines.push("a run continues while any step is enabled".to_string());
         }
+        for (property, reads) in model.properties.iter().zip(&self.reads) {
+            let part = match reads {
+                Reads::History => "history",
+                Reads::Processes => "actors",
+                Reads::Messages => "network",
+                Reads::Everything => continue,
+            };
+            lines.push(format!("\"{}\" reads only the {part} (validated on a sample of states)", property.name));
+        }
         lines
     }
 

@@ -10,7 +10,9 @@ impl<A: Shareable, C: Clone + Sync, H: History> Check<'_, ActorModel<A, C, H>> {
     /// that part instead of once per state. [`Reads::Processes`] covers the actors' states, timers, choices and
     /// storage. [`Reads::Messages`] covers the network, except for its last delivered message.
     ///
-    /// The checker validates the declaration on a sample of states.
+    /// The checker validates the declaration on a sample of states, which includes every value of each actor, message
+    /// and history. A property that depends on a combination of them can escape it, so the report lists the declaration
+    /// as an assumption. Remove the declaration for a verdict without that assumption.
     ///
     /// ```
     /// # use synod::stateright;
