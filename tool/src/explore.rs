@@ -15,7 +15,7 @@ mod walk;
 use crate::args;
 use crate::exit::{Exit, Refusal};
 use crate::interrupt::Interrupt;
-use crate::output::Output;
+use crate::output::{Output, program};
 use crate::select::{self, Chosen};
 use site::Site;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
@@ -48,6 +48,12 @@ pub fn run(args: &args::Explore, algorithms: &[Algorithm], out: &mut Output<'_>)
 /// Serves stateright's Explorer. It runs on the type-erased system, so it is compiled only once.
 fn serve_stateright(chosen: Chosen<'_>, address: SocketAddr, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     let system = chosen.case.system.clone();
+    let liveness = system.properties().into_iter().filter(|(_, kind)| kind.is_liveness());
+    let unchecked = Vec::from_iter(liveness.map(|(name, _)| format!("\"{name}\""))).join(", ");
+    if !unchecked.is_empty() {
+        let command = format!("{} check {}", program(), chosen.name());
+        out.remark(format_args!("stateright's Explorer cannot check liveness; for {unchecked}, run `{command}`"));
+    }
     let server = thread::spawn(move || system.serve(address));
     while !server.is_finished() {
         if TcpStream::connect(reachable(address)).is_ok() {

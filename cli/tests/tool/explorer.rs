@@ -87,6 +87,20 @@ fn an_algorithm_s_name_stands_for_its_first_system() {
     assert!(explorer.process.try_wait().expect("its status").is_none(), "it goes on");
 }
 
+#[test]
+fn stateright_s_explorer_lists_the_properties_that_it_cannot_check() {
+    let unchecked = |system: &str| {
+        let explorer = Explorer::start(&format!("explore {system} --stateright --addr 127.0.0.1:0"));
+        let status: Value = serde_json::from_str(&explorer.get("/.status")).expect("JSON");
+        let names = status["properties"].as_array().expect("properties").iter().map(|property| &property[1]);
+        Vec::from_iter(
+            names.filter_map(|name| Some(name.as_str()?.strip_prefix("NOT CHECKED in this UI: ")?.to_string())),
+        )
+    };
+    assert_eq!(unchecked("two_phase/blocked_for_ever"), ["eventually always everyone decides eventually"]);
+    assert_eq!(unchecked("eager/uniform"), [""; 0]);
+}
+
 #[cfg(unix)]
 #[test]
 fn an_interrupt_ends_it_with_130() {

@@ -23,7 +23,8 @@ impl AnySystem {
         }
     }
 
-    /// Serves stateright's Explorer until the process exits.
+    /// Serves stateright's Explorer until the process exits. It cannot check liveness properties, and lists them as
+    /// "NOT CHECKED".
     ///
     /// # Panics
     ///
@@ -31,7 +32,11 @@ impl AnySystem {
     // Inline, so that the caller compiles stateright's server: this crate's build is on the critical path.
     #[inline]
     pub fn serve(&self, address: SocketAddr) {
-        self.clone().checker().serve(address);
+        let liveness = self.properties().into_iter().filter(|(_, kind)| kind.is_liveness());
+        let mut system = self.clone();
+        system.unchecked =
+            liveness.map(|(name, kind)| &*format!("NOT CHECKED in this UI: {kind} {name}").leak()).collect();
+        system.checker().serve(address);
     }
 }
 

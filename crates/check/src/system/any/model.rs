@@ -47,6 +47,8 @@ pub struct AnySystem {
     cuts: Arc<[Reads]>,
     pub(super) exhaustive: bool,
     counts_only: bool,
+    /// Entries for stateright's list of properties, which name the properties that it cannot check.
+    pub(super) unchecked: Vec<&'static str>,
     pub(super) resizable: Option<Resizable>,
 }
 
@@ -64,6 +66,7 @@ impl AnySystem {
             cuts: system.cuts().into(),
             exhaustive: false,
             counts_only: false,
+            unchecked: Vec::new(),
             resizable: None,
             system,
         }
@@ -300,6 +303,8 @@ impl Model for AnySystem {
         properties.push(stateright::Property::always(NO_PANIC, |system: &AnySystem, state: &AnyState| {
             !system.has_panicked(state)
         }));
+        // stateright shows a `sometimes` without an example as a warning, and never as a success.
+        properties.extend(self.unchecked.iter().map(|name| stateright::Property::sometimes(name, |_, _| false)));
         if self.exhaustive {
             properties.push(stateright::Property::sometimes("never", |_, _| false));
         }
