@@ -7,11 +7,13 @@ use std::collections::{HashMap, HashSet};
 /// Converts values, and remembers which collections are maps.
 ///
 /// An empty set and an empty map both print as `{}`. A value at the same position of the same type that is not empty
-/// settles which it is.
+/// settles which it is. Failing that, the same field of the same record in another position does.
 #[derive(Default)]
 pub(super) struct Encoder {
     /// For each position at which a set or a map had elements, whether it is a map.
     is_map: HashMap<String, bool>,
+    /// The same by [`field`].
+    is_map_by_field: HashMap<String, bool>,
     /// The positions at which only `{}` was seen.
     unsettled: HashSet<String>,
     /// The values that were only looked at.
@@ -76,11 +78,12 @@ impl Encoder {
 
     fn set_or_map(&mut self, position: String, parts: &[Part<'_>]) -> Json {
         let Some(first) = parts.first() else {
-            let is_map = self.is_map.get(&position) == Some(&true);
+            let is_map = self.is_map.get(&position).or(self.is_map_by_field.get(field(&position))) == Some(&true);
             self.unsettled.insert(position);
             return if is_map { json!({ "#map": [] }) } else { json!({ "#set": [] }) };
         };
         self.is_map.insert(position.clone(), first.label.is_some());
+        self.is_map_by_field.entry(field(&position).to_string()).or_insert(first.label.is_some());
         if first.label.is_none() {
             return json!({ "#set": self.elements(&position, parts) });
         }
@@ -90,6 +93,15 @@ impl Encoder {
         };
         json!({ "#map": parts.iter().map(entry).collect::<Vec<_>>() })
     }
+}
+
+/// Returns a position from its last named field of a record on, or all of it if it has no such field.
+fn field(position: &str) -> &str {
+    let is_field = |start: &usize| {
+        let step = position[start + 1..].split('/').next().and_then(|step| step.split_once('.'));
+        step.is_some_and(|(record, field)| is_name(record) && is_name(field))
+    };
+    &position[position.rmatch_indices('/').map(|(start, _)| start).find(is_field).unwrap_or(0)..]
 }
 
 pub(super) fn integer(number: impl ToString) -> Json {
@@ -151,4 +163,28 @@ fn unescaped(text: &str) -> Option<String> {
         });
     }
     Some(plain)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_empty_field_has_the_type_that_it_has_in_another_position() {
+        let mut encoder = Encoder::default();
+        encoder.encode("state", "State { page: Page { values: {1: 2}, spare: Some({3: 4}), owners: {5} } }");
+        let page = encoder.encode("message", "Grant(Page { values: {}, spare: Some({}), owners: {} })");
+        let fields = &page["value"]["value"];
+        assert_eq!(fields["values"], json!({ "#map": [] }));
+        assert_eq!(fields["spare"]["value"], json!({ "#map": [] }));
+        assert_eq!(fields["owners"], json!({ "#set": [] }));
+    }
+
+    #[test]
+    fn a_generic_field_keeps_the_type_of_its_own_position() {
+        let mut encoder = Encoder::default();
+        encoder.encode("state", "Versioned { value: {1: 2} }");
+        encoder.encode("message", "Versioned { value: {1} }");
+        assert_eq!(encoder.encode("message", "Versioned { value: {} }")["value"]["value"], json!({ "#set": [] }));
+    }
 }
