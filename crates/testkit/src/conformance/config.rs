@@ -11,8 +11,9 @@ pub(super) fn constants(run: &Run) -> Result<BTreeMap<String, Value>, Error> {
     };
     let definitions: String = run.constants.iter().map(definition).collect();
     let module = format!("---- MODULE Constants ----\nEXTENDS Naturals, FiniteSets, TLC\n{definitions}====\n");
-    let module =
-        Spec::parse(&module).map_err(|error| Error::new(format!("the constants of {}: {error}", run.config)))?;
+    let invalid = |why: String| Error::new(format!("the constants of {}: {why}", run.config));
+    let module = synod_tla::parse(&module).map_err(|error| invalid(error.message))?;
+    let module = Spec::parse(&module.text).map_err(|error| invalid(error.to_string()))?;
     let evaluator = Evaluator::new(&module, BTreeMap::new()).expect("they are defined, and not declared");
     let value = |name: &String| {
         let value = evaluator.value_of(name, &State::new());
@@ -45,6 +46,16 @@ mod tests {
             ("None", string("None")),
         ]);
         assert_eq!(constants(Manifest::read().run("MCPaxosOneCrash")), Ok(expected));
+    }
+
+    #[test]
+    fn a_constant_that_tlc_would_read_differently_is_refused() {
+        for text in [r"TRUE \/ TRUE /\ FALSE", r#""a\rb""#] {
+            let mut run = Manifest::read().run("MCPaxosOneCrash").clone();
+            run.constants.insert("N".to_string(), text.to_string());
+            let error = constants(&run).unwrap_err().to_string();
+            assert!(error.starts_with("the constants of MCPaxosOneCrash: "), "{error}");
+        }
     }
 
     #[test]

@@ -165,3 +165,29 @@ fn operator(disjunct: &Expr) -> Option<String> {
         _ => None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tla_eval::{Evaluator, State, Value};
+
+    #[test]
+    fn bullets_are_aligned_by_tab_stops() {
+        // The tab puts the last bullet below the inner one. As one column, it would continue the outer list.
+        const TEXT: &str =
+            "---- MODULE M ----\nNext == TRUE\nInit ==\n /\\ TRUE\n /\\ ~   /\\ TRUE\n\t/\\ FALSE\n====\n";
+        let read = Specification::read(&Source::Modules(&[("M", TEXT)]), "M").unwrap();
+        let init = Evaluator::new(&read.spec, BTreeMap::new()).unwrap().value_of("Init", &State::new());
+        assert_eq!(init.unwrap(), Value::Bool(true));
+    }
+
+    #[test]
+    fn a_name_that_is_local_to_an_imported_module_is_refused() {
+        let source = Source::Modules(&[
+            ("M", "---- MODULE M ----\nEXTENDS Sequences, Helper\nInit == Len(<<1>>) = 1\nNext == TRUE\n====\n"),
+            ("Helper", "---- MODULE Helper ----\nLOCAL Len(s) == 0\n====\n"),
+        ]);
+        let error = Specification::read(&source, "M").err().unwrap().to_string();
+        assert!(error.starts_with("M.tla:3:9: `Len` is also a LOCAL definition of Helper"), "{error}");
+    }
+}
