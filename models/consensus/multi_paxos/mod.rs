@@ -164,13 +164,21 @@ fn settles(system: System<Server, Atomic>) -> System<Server, Atomic> {
     system.finally("operations end").history(|seen| seen.judge.is_idle())
 }
 
+/// Requires a run in which each server completes its number of `operations`, also those that overlap.
+fn ending(system: System<Server, Atomic>, operations: &'static [u16]) -> System<Server, Atomic> {
+    system.sometimes("every operation ends").everything(move |view| {
+        view.history.judge.is_idle() && view.processes.iter().zip(operations).all(|((_, it), all)| it.asked == *all)
+    })
+}
+
 fn no_quorum() -> System<Server, Atomic> {
     settles(safe(servers(majorities(2), 1), ONE)).network(Network::unordered()).crash_stop(1)
 }
 
 fn two_ballots() -> System<Server, Atomic> {
     let servers = each(servers(majorities(2), 2), Server::one_by_one);
-    impatient(settles(safe(servers, &[&[], &[Write(3)]])), 0, &[Write(1), Write(2)])
+    let system = settles(safe(servers, &[&[], &[Write(3)]])).without_property("every operation ends");
+    ending(impatient(system, 0, &[Write(1), Write(2)]), &[2, 1])
         .sometimes("neighbouring slots have votes of different ballots")
         .processes(|p| p.stored().any(|(_, saved)| saved.votes.spans().count() == 2))
 }
@@ -190,7 +198,7 @@ fn one_server() -> System<Server, Atomic> {
 
 fn pipelined() -> System<Server, Atomic> {
     let servers = servers(quorums(3, &[0b001, 0b010, 0b100], &[0b111]), 1);
-    settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read]]))
+    ending(settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read]])), &[0, 3])
 }
 
 fn full_window() -> System<Server, Atomic> {
@@ -231,7 +239,7 @@ fn overlaps() -> System<Server, Atomic> {
 fn two_reads() -> System<Server, Atomic> {
     let mut servers = servers(decided_by_the_second(), 2);
     servers[0].timers = &[Timer::Election, Timer::Heartbeat];
-    impatient(impatient(settles(safe(servers, &[])), 0, &[Read, Read]), 1, &[Write(1)])
+    ending(impatient(impatient(settles(safe(servers, &[])), 0, &[Read, Read]), 1, &[Write(1)]), &[2, 1])
 }
 
 fn restarted_reader() -> System<Server, Atomic> {

@@ -46,10 +46,11 @@ fn recovering(system: System<Server, Atomic>) -> System<Server, Atomic> {
     })
 }
 
-fn applying(system: System<Server, Atomic>, commands: &'static [Value]) -> System<Server, Atomic> {
+/// `server` must be one that starts without some of the `commands`.
+fn applying(system: System<Server, Atomic>, server: usize, commands: &'static [Value]) -> System<Server, Atomic> {
     system
         .sometimes("a server applies the recovered commands")
-        .processes(move |p| p.states().any(|(_, state)| state.machine.0 == commands))
+        .processes(move |p| p.get(Id::from(server)).state().is_some_and(|state| state.machine.0 == commands))
 }
 
 /// Server 1 alone has voted for three commands in ballot 4. In ballot 6 the others have chosen two of server 0, but
@@ -64,7 +65,7 @@ pub(super) fn conflicting_votes() -> System<Server, Atomic> {
         disk(7, &[11, 12], 0, &[(6, 2)]),
     ];
     let servers = each(from_disks(servers(majorities(3), 2), disks), without_the_third);
-    applying(recovering(safe(servers, &[&[], &[Write(1)]])), &[11, 12, 1]).network(any_network())
+    applying(recovering(safe(servers, &[&[], &[Write(1)]])), 1, &[11, 12, 1]).network(any_network())
 }
 
 /// Server 0 alone has voted for three commands in ballot 3. In ballot 4 the others have chosen two of server 1, but
@@ -74,7 +75,7 @@ fn fetching_twice() -> System<Server, Atomic> {
     let disks = [disk(3, &[11, 12, 13], 0, &[(3, 3)]), chosen(), chosen()];
     let servers = each(from_disks(servers(majorities(3), 1), disks), |server| without_the_third(server.one_by_one()));
     let system = guarantees(each(servers, |server| Server { campaigns_once: true, ..server }), &[]);
-    applying(system, &[21, 22])
+    applying(system, 0, &[21, 22])
 }
 
 pub(super) fn duplicated_fetch() -> System<Server, Atomic> {
@@ -95,14 +96,14 @@ pub(super) fn diverged(candidates: usize) -> Vec<Server> {
 /// Server 0 learns how many slots are decided before it has their values, as a follower or as a candidate.
 pub(super) fn stale_votes() -> System<Server, Atomic> {
     let system = safe(each(diverged(2), Server::one_by_one), &[&[Write(1)]]).network(Network::unordered());
-    applying(recovering(system), &[21, 22, 1])
+    applying(recovering(system), 0, &[21, 22, 1])
 }
 
 /// A snapshot replaces the first two votes of server 0, which must keep the third. The transfer may be overtaken by a
 /// newer snapshot or a higher ballot.
 pub(super) fn stale_votes_and_snapshots() -> System<Server, Atomic> {
     let servers = each(diverged(2), |server| server.compacting(1, 0));
-    applying(recovering(safe(servers, &[&[], &[Write(1)]])), &[21, 22, 1]).network(any_network())
+    applying(recovering(safe(servers, &[&[], &[Write(1)]])), 0, &[21, 22, 1]).network(any_network())
 }
 
 /// Server 0 has decided four commands in ballot 3, with server 1. Server 2 has missed them.

@@ -63,16 +63,15 @@ pub fn everything_ends<A: Keeping, J: JudgeOfRegisters, const N: usize>(
         .processes(move |p| operations.iter().all(|(process, operations)| has_ended(p, *process, *operations)))
 }
 
-/// Requires a run in which `process` completes `operations` operations although another process has crashed
-/// permanently.
+/// Requires a run in which `process` completes `operations` operations and another process crashes permanently.
 pub fn stops<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>, process: usize, operations: u16) -> Systems<A, J> {
     system
-        .sometimes("operations end though a process has stopped")
+        .sometimes("a permanent crash, and operations end")
         .everything(move |view: View<'_, A, _>| view.spent.stops > 0 && has_ended(view.processes, process, operations))
 }
 
 /// Requires a run with a crash in which all processes recover, and `process` completes the last of its `operations`
-/// operations.
+/// operations, which must begin with a query.
 pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
     system: Systems<A, J>,
     process: usize,
@@ -80,7 +79,9 @@ pub fn recoveries<A: Abdlike, J: JudgeOfRegisters>(
 ) -> Systems<A, J> {
     system.sometimes("a recovery, and operations end").everything(move |view: View<'_, A, _>| {
         let all_are_up = view.processes.iter().all(|(_, process)| process.is_up());
-        view.spent.crashes > 0 && all_are_up && has_ended(view.processes, process, operations)
+        // A crash also ends the wait for a response, but it resets the count of queries.
+        let has_queried = view.processes.get(Id::from(process)).state().is_some_and(|state| state.queries > 0);
+        view.spent.crashes > 0 && all_are_up && has_queried && has_ended(view.processes, process, operations)
     })
 }
 
@@ -97,7 +98,9 @@ pub fn resumes<A: Replicated, H: Data>(system: System<A, H>) -> System<A, H> {
 pub fn writes_again<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>) -> Systems<A, J> {
     system.sometimes("a restarted writer writes again").everything(|view: View<'_, A, _>| {
         let stored = |value| versions(view.processes).any(|version| version.value == value);
-        view.spent.crashes > 0 && stored(1) && stored(2) && has_ended(view.processes, 0, 2)
+        let writer = view.processes.get(Id::from(0)).state();
+        let is_writing = writer.is_some_and(|state| state.replica.incarnation > 1 && state.operation.is_some());
+        is_writing && stored(1) && stored(2)
     })
 }
 
@@ -108,13 +111,13 @@ pub fn losses<A: Abdlike, J: JudgeOfRegisters>(
     operations: u16,
 ) -> Systems<A, J> {
     system
-        .sometimes("operations end after a loss")
+        .sometimes("a loss, and operations end")
         .everything(move |view: View<'_, A, _>| view.spent.losses > 0 && has_ended(view.processes, process, operations))
 }
 
-/// Requires a run in which `process` completes `operations` operations during a network partition.
+/// Requires a run in which `process` completes `operations` operations and the network partitions.
 pub fn cuts<A: Abdlike, J: JudgeOfRegisters>(system: Systems<A, J>, process: usize, operations: u16) -> Systems<A, J> {
-    system.sometimes("operations end on the side of the many").everything(move |view: View<'_, A, _>| {
+    system.sometimes("a cut, and operations end").everything(move |view: View<'_, A, _>| {
         view.spent.cut.is_some() && has_ended(view.processes, process, operations)
     })
 }

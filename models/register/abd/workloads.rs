@@ -101,7 +101,7 @@ fn restarted<A: Abdlike>(
 fn writing_again<A: Abdlike>(actors: Vec<A>, network: Network, reads: &[Operation<Value>]) -> System<A, Atomic> {
     let system = restarted(actors, network, Faults::at_most(1).among([0]), &[Write(1), Write(2)], reads);
     let system = properties::one_value_for_each_timestamp(system);
-    properties::writes_again(properties::recoveries(system, 0, 2))
+    properties::writes_again(system)
 }
 
 /// The writer crashes, possibly during its write, then recovers and writes another value.

@@ -130,16 +130,18 @@ fn invariants<H: Data>(system: System<Process, H>) -> System<Process, H> {
 /// Returns a system in which transactions abort for exactly these reasons. The last readings are past all timestamps.
 fn scripted(workload: Workload, reasons: &'static [Abort]) -> System<Process, Outcomes> {
     let system = invariants(serializable(workload.processes(), Vec::new()));
-    workload
+    let system = workload
         .drive(system)
         .always("a transaction aborts only for an expected reason")
         .history(move |outcomes| outcomes.aborts.iter().all(|abort| reasons.contains(abort)))
-        .sometimes("each expected reason occurs")
-        .history(move |outcomes| outcomes.aborts.len() == reasons.len())
         .finally("every transaction ends, and nothing is left over")
         .everything(|view| {
             view.history.judge.is_idle() && states(view.processes).all(|it| it.open.is_empty() && it.held.is_empty())
-        })
+        });
+    match reasons.len() {
+        0 => system,
+        all => system.sometimes("each expected reason occurs").history(move |outcomes| outcomes.aborts.len() == all),
+    }
 }
 
 fn two_keys() -> System<Process, Outcomes> {

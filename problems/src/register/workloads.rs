@@ -23,14 +23,17 @@ pub fn in_sequence<A: RegisterActor, J: RegisterChecker>(
     scripts: Scripts,
 ) -> System<A, Operations<J>> {
     let system = (0..).zip(scripts).fold(system, |system, (process, script)| sequential(system, process, script));
-    termination(system)
-        .always("nothing is refused")
-        .history(|operations| !operations.refused)
-        .sometimes("every operation ends")
-        .processes(move |processes| {
-            let mut all = processes.iter().zip(scripts);
-            all.all(|((_, process), script)| usize::from(process.asked) == script.len() && process.waiting.is_none())
-        })
+    let system = termination(system).always("nothing is refused").history(|operations| !operations.refused);
+    if scripts.iter().all(|script| script.is_empty()) {
+        return system;
+    }
+    system.sometimes("every operation ends").everything(move |view| {
+        // A crash also ends the wait for a response.
+        let mut clients = view.processes.iter().zip(scripts).filter(|(_, script)| !script.is_empty());
+        view.spent.crashes == 0
+            && clients
+                .all(|((_, it), script)| it.is_up() && usize::from(it.asked) == script.len() && it.waiting.is_none())
+    })
 }
 
 /// Adds a workload in which process 0 requests a read, whether or not its write has completed. The register must
