@@ -102,7 +102,7 @@ pub fn takeover<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> 
         .sometimes("two values are proposed and one is decided")
         .history(|d: &Decisions| d.proposed.len() >= 2 && d.decided.len() == 1)
         .sometimes("everyone has decided")
-        .processes(|p| p.states().all(|(_, s)| s.decided.is_some()))
+        .processes(|p| p.iter().all(|(_, process)| process.state().is_some_and(|s| s.decided.is_some())))
         .sometimes("a ballot takes over the value of another owner's")
         .processes(|p| some_two_votes(p, |a, b| a.ballot.owner != b.ballot.owner && a.value == b.value))
 }
@@ -117,12 +117,10 @@ fn some_two_votes<A: Synod>(processes: Processes<'_, A>, are: impl Fn(&Vote<Valu
     votes().any(|one| votes().any(|other| are(one, other)))
 }
 
-/// Requires a run with a crash, in which all processes recover and there is a decision.
+/// Requires a run with a crash, in which every process has decided since it last started.
 pub fn recoveries<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
     system.sometimes("a decision after a recovery").everything(|view: View<'_, A, Decisions>| {
-        view.spent.crashes > 0
-            && view.processes.iter().all(|(_, process)| process.is_up())
-            && !view.history.decided.is_empty()
+        view.spent.crashes > 0 && view.history.by.len() == view.processes.count()
     })
 }
 
@@ -141,7 +139,7 @@ pub fn crash_between_phases<A: Synod>(system: System<A, Decisions>) -> System<A,
 
 /// Requires a run in which a process crashes permanently and the others decide.
 pub fn stops<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.sometimes("a decision though a process has stopped").everything(|view: View<'_, A, Decisions>| {
+    system.sometimes("a permanent crash and a decision").everything(|view: View<'_, A, Decisions>| {
         view.spent.stops > 0 && view.processes.states().all(|(_, s)| s.decided.is_some())
     })
 }
@@ -157,7 +155,7 @@ pub fn network_faults<A: Synod>(system: System<A, Decisions>) -> System<A, Decis
 
 /// Requires a run with a network partition that heals, and a decision.
 pub fn cuts<A: Synod>(system: System<A, Decisions>) -> System<A, Decisions> {
-    system.sometimes("a decision after a heal").everything(|view: View<'_, A, Decisions>| {
+    system.sometimes("a heal and a decision").everything(|view: View<'_, A, Decisions>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && !view.history.decided.is_empty()
     })
 }

@@ -10,6 +10,7 @@ use super::linearizable::{Judged, judged};
 use super::live::{first_leads, in_step};
 use super::reads::{one_after_the_other, propose, read};
 use super::{Answers, FIRST, Known, Server, answered, contested, properties, proposing, without_retransmission};
+use synod::consensus::raft::Body;
 use synod::event::Data;
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, View};
@@ -60,7 +61,12 @@ fn reads_after_a_crash(servers: Vec<Server>) -> System<Server, Judged> {
     let again = without_retransmission(again(system));
     again.sometimes("what is read after the crash is newer").everything(|view: View<'_, Server, Judged>| {
         let answers = [2, 3].map(|number| view.history.read.get(&number).copied());
-        answers == [Some(1), Some(2)] && learner(view.processes.get(Id::from(1)).state(), |_| true)
+        // The network keeps every message, so the requests show in which incarnation each read began.
+        let has_read_in = |incarnation| {
+            let mut bodies = view.messages.iter().map(|sent| &sent.message.body);
+            bodies.any(|body| matches!(body, Body::Read { turn } if turn.incarnation == incarnation))
+        };
+        answers == [Some(1), Some(2)] && has_read_in(1) && has_read_in(2)
     })
 }
 

@@ -47,7 +47,9 @@ fn catching_up(servers: Vec<Server>) -> System<Server, Answers> {
         .sometimes("a learner that was down applies the command")
         .processes(|p| {
             let learner = p.get(Id::from(1)).state();
-            learner.is_some_and(|state| state.durable.incarnation == 2 && !state.machine.0.is_empty())
+            // A snapshot could be from before the crash, whereas entries are applied anew.
+            let has_applied = |state: &Known| state.durable.snapshot.is_none() && !state.machine.0.is_empty();
+            learner.is_some_and(|state| state.durable.incarnation == 2 && has_applied(state))
         })
 }
 

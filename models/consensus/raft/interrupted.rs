@@ -122,7 +122,10 @@ fn a_leader_is_partitioned() -> System<Server, Answers> {
         .script(0, Script::at_any_time([propose_all(&[1])]));
     everyone_applies(answered_eventually(in_step(system)))
         .sometimes("the command is forwarded to the next leader")
-        .processes(|p| state(p, 0).is_some_and(|it| it.leader.is_some() && !it.is_leader() && !it.proposals.is_empty()))
+        .processes(|p| {
+            let is_deposed = |it: &Known| it.term() > 1 && it.leader.is_some() && !it.is_leader();
+            state(p, 0).is_some_and(|it| is_deposed(it) && !it.proposals.is_empty())
+        })
 }
 
 fn requests_across_a_restart() -> System<Server, Answers> {
@@ -167,6 +170,6 @@ fn transfer_during_a_change() -> System<Server, Outcomes> {
         .network(Network::fifo())
         .script(0, Script::at_any_time(requests));
     answered_eventually(in_step(system))
-        .sometimes("the joint configuration is appended during the transfer")
+        .sometimes("a transfer is pending in a joint configuration")
         .processes(|p| state(p, 0).is_some_and(|it| it.handover.is_some() && it.configurations.current().is_joint()))
 }

@@ -103,6 +103,11 @@ fn commits(state: &Known, configuration: Configuration) -> bool {
     state.configurations.current() == configuration && state.configurations.index() <= state.commit
 }
 
+/// Returns the term of the entry with the server's current configuration, or 0 if the log has no such entry.
+fn configured_in(state: &Known) -> u64 {
+    state.durable.log.term_at(state.configurations.index()).unwrap_or(0)
+}
+
 fn one_becomes_three() -> System<Server, Outcomes> {
     changing(members(3, &[0]), &[0, 1, 2], FIRST)
 }
@@ -178,13 +183,13 @@ fn rivals_in_a_change(servers: Vec<Server>) -> System<Server, Outcomes> {
     let elected_by = |configuration: Configuration| {
         move |p: Processes<'_, Server>| {
             let mut leaders = p.states().filter(|(_, state)| state.is_leader() && state.term() == 2);
-            leaders.any(|(_, state)| state.configurations.current() == configuration)
+            leaders.any(|(_, state)| state.configurations.current() == configuration && configured_in(state) < 2)
         }
     };
     let (old, new) = (voters(&[0, 1, 2]), voters(&[0, 1, 3]));
     properties::rivals(system)
         .sometimes("old voters elect a leader, though the change has begun")
-        .processes(elected_by(old))
+        .processes(move |p| elected_by(old)(p) && p.states().any(|(_, state)| state.configurations.current() != old))
         .sometimes("old and new voters elect a leader")
         .processes(elected_by(old.towards(new).expect("neither is joint")))
         .sometimes("new voters elect a leader")
@@ -198,9 +203,9 @@ fn recovering(system: System<Server, Outcomes>) -> System<Server, Outcomes> {
         .sometimes("a server recovers in a joint configuration")
         .processes(|p| {
             let joint = |state: &Known| state.configurations.current().is_joint();
-            p.states().any(|(_, state)| state.durable.incarnation == 2 && joint(state))
+            p.states().any(|(_, state)| state.durable.incarnation == 2 && state.leader.is_none() && joint(state))
         })
-        .sometimes("the change is done after a recovery")
+        .sometimes("a recovery, and the change is done")
         .everything(|view: View<'_, Server, Outcomes>| {
             is_done(view.history) && view.processes.states().any(|(_, state)| state.durable.incarnation == 2)
         })
@@ -248,8 +253,8 @@ fn a_change_ends(servers: Vec<Server>) -> System<Server, Outcomes> {
     ending(in_step(system))
         .sometimes("another than the one that was asked ends the change")
         .everything(|view: View<'_, Server, Outcomes>| {
-            let both = view.processes.states().filter(|(_, state)| commits(state, voters(&[1, 2]))).count() == 2;
-            both && !is_done(view.history)
+            let has_ended = |state: &Known| commits(state, voters(&[1, 2])) && configured_in(state) > 1;
+            view.processes.states().filter(|(_, state)| has_ended(state)).count() == 2 && !is_done(view.history)
         })
         .sometimes("the change is done")
         .history(is_done)
@@ -300,7 +305,8 @@ fn a_removed_leader_is_needed(servers: Vec<Server>) -> System<Server, Outcomes> 
         .processes(|p| {
             let first = p.get(Id::from(0)).state();
             first.is_some_and(|state| {
-                state.is_leader() && state.term() > 1 && state.configurations.current() == voters(&[1])
+                let is_removed = state.configurations.current() == voters(&[1]);
+                state.is_leader() && is_removed && configured_in(state) < state.term()
             })
         })
 }

@@ -137,7 +137,7 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
     ("election", "first_term", "a leader"),
     ("split votes", "first_term", "two candidates of a term"),
     ("one term after another", "split_votes_in_three_terms", "a leader of the last term"),
-    ("a vote survives a crash", "votes_with_a_crash", "a leader after the recovery of one that had voted"),
+    ("a vote survives a crash", "votes_with_a_crash", "a server recovers with its vote"),
     ("a deposed leader", "leaders", "leaders of two terms at the same time"),
     ("entries that are replaced", "leaders", "logs that conflict"),
     ("what an earlier leader has left is committed", "leaders", "an entry of an earlier term is committed"),
@@ -185,7 +185,7 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
         "three_become_two_in_two_terms",
         "a leader goes on with the change of another",
     ),
-    ("a change over a crash", "three_become_two_with_a_crash", "the change is done after a recovery"),
+    ("a change over a crash", "three_become_two_with_a_crash", "a recovery, and the change is done"),
     ("election of a removed server", "a_removed_leader_is_needed", "a server that is removed is elected"),
     ("changes that exclude one another", "changes_of_two_leaders", "two changes have begun"),
     ("elections by old and new voters", "rivals_in_a_change", "old and new voters elect a leader"),
@@ -224,8 +224,8 @@ pub const FEATURES: &[(&str, &str, &str)] = &[
     ("flow control in bytes", "entries_are_probed", "a probe shows a loss"),
     ("sessions that make room", "sessions_make_room", "each client is told what came of its commands"),
     ("a leader whom one does not hear", "one_is_cut_off", "one that hears of no leader asks for votes"),
-    ("requests that outlive their leader", "asked_before_an_election", "whoever leads next has waited for a read"),
-    ("a transfer that comes to nothing", "handed_over_or_not", "the command is applied by the leader that goes on"),
+    ("requests that outlive their leader", "asked_before_an_election", "a read waits during the next election"),
+    ("a transfer that comes to nothing", "handed_over_or_not", "a command waits during a transfer to a crashed server"),
     ("everything, once time passes in step", "eventually", "everyone has applied both commands"),
 ];
 

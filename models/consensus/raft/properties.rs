@@ -277,11 +277,12 @@ pub fn figure_8<H: Data>(system: System<Server, H>) -> System<Server, H> {
         })
 }
 
-/// Asserts that some run has a leader after a server that had voted crashes and recovers.
+/// Asserts that in some run a candidate crashes, and recovers with its vote for itself.
 pub fn recoveries<H: Data>(system: System<Server, H>) -> System<Server, H> {
-    system.sometimes("a leader after the recovery of one that had voted").everything(|view: View<'_, Server, H>| {
-        let recovered = |(_, state): (Id, &Known)| state.durable.incarnation > 1 && state.durable.ballot.vote.is_some();
-        view.processes.states().any(recovered) && view.processes.states().any(|(_, state)| state.is_leader())
+    system.sometimes("a server recovers with its vote").processes(|p| {
+        // A server that had campaigned since its recovery would not be a follower without a leader.
+        let is_fresh = |state: &Known| matches!(state.role, Role::Follower) && state.leader.is_none();
+        p.states().any(|(id, it)| it.durable.incarnation > 1 && it.durable.ballot.vote == Some(id) && is_fresh(it))
     })
 }
 
@@ -291,7 +292,7 @@ pub fn answers(system: System<Server, Answers>) -> System<Server, Answers> {
         .sometimes("a proposal is answered")
         .history(|answers: &Answers| !answers.at.is_empty())
         .sometimes("everyone has applied a command")
-        .processes(|p| p.states().all(|(_, state)| !state.machine.0.is_empty()))
+        .processes(|p| p.iter().all(|(_, process)| process.state().is_some_and(|state| !state.machine.0.is_empty())))
 }
 
 /// Returns `true` if a command was applied twice.
@@ -307,10 +308,9 @@ pub fn applies(system: System<Server, Answers>) -> System<Server, Answers> {
 /// Asserts that in some run a follower forwards a proposal and receives its response.
 pub fn forwarding(system: System<Server, Answers>) -> System<Server, Answers> {
     system.sometimes("a follower's proposal is answered").everything(|view: View<'_, Server, Answers>| {
-        let waits_no_longer =
-            |(_, state): (Id, &Known)| !state.is_leader() && state.leader.is_some() && state.proposals.is_empty();
-        !view.history.at.is_empty()
-            && view.processes.get(Id::from(1)).state().is_some_and(|state| waits_no_longer((Id::from(1), state)))
+        // A refused proposal gets no sequence number.
+        let is_answered = |state: &Known| !state.is_leader() && state.proposals.first() > 1;
+        !view.history.at.is_empty() && view.processes.get(Id::from(1)).state().is_some_and(is_answered)
     })
 }
 

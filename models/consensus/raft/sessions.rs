@@ -75,7 +75,7 @@ fn sessions_with_a_crash() -> System<Server, Outcomes> {
     system.sometimes("the second server answers for the first, which has crashed").everything(
         |view: View<'_, Server, Outcomes>| {
             let first = view.processes.get(Id::from(1)).state();
-            let crashed = first.is_some_and(|state| state.durable.incarnation == 2);
+            let crashed = first.is_some_and(|state| state.durable.incarnation == 2 && state.proposals.is_empty());
             let told = applied(view.history).map(Indication::number).eq([AGAIN]);
             crashed && told && view.processes.states().any(|(_, state)| twice(state))
         },
@@ -94,7 +94,11 @@ fn sessions_in_a_snapshot(servers: Vec<Server>) -> System<Server, Outcomes> {
         .crash_recovery(1);
     applied_once(system).sometimes("a snapshot says what the answer was").everything(
         |view: View<'_, Server, Outcomes>| {
-            let recovered = |state: &Known| state.durable.incarnation == 2 && state.durable.snapshot.is_some();
+            // The snapshot ends with the command, and the second term begins right after it: the retry comes later.
+            let recovered = |state: &Known| {
+                let (log, command) = (&state.durable.log, SESSION + 1);
+                (log.base().index, log.base().term, log.term_at(command + 1)) == (command, 1, Some(2))
+            };
             applied(view.history).count() == 2 && view.processes.states().any(|(_, state)| recovered(state))
         },
     )
@@ -143,5 +147,7 @@ fn twice(state: &Known) -> bool {
     let is_once = |payload: &Payload<u8>| {
         matches!(payload, Payload::Command(Proposal { operation: Operation::ApplyOnce { .. }, .. }))
     };
-    state.durable.log.entries(1..=state.commit).filter(|entry| is_once(&entry.payload)).count() == 2
+    // Without a session, both entries are refused and the machine stays empty.
+    !state.machine.0.is_empty()
+        && state.durable.log.entries(1..=state.commit).filter(|entry| is_once(&entry.payload)).count() == 2
 }

@@ -44,7 +44,7 @@ fn has_snapshot(state: &Known) -> bool {
 
 fn snapshots_with_a_crash() -> System<Server, Answers> {
     let system = snapshots(compacting(2), [1]).crash_recovery(1);
-    let recovered = |state: &Known| state.durable.incarnation == 2 && has_snapshot(state);
+    let recovered = |state: &Known| state.durable.incarnation == 2 && state.leader.is_none() && has_snapshot(state);
     system
         .sometimes("the leader recovers with its snapshot")
         .processes(move |p| p.states().any(|(id, state)| !is_follower(id) && recovered(state)))

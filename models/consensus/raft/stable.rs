@@ -5,7 +5,7 @@ use super::asked::answered_eventually;
 use super::live::{in_step, in_turn};
 use super::reads::read;
 use super::{Answers, Known, Server, answered, proposing, servers};
-use synod::consensus::raft::Request;
+use synod::consensus::raft::{Request, Role};
 use synod::stateright::actor::Id;
 use synod::system::{Faults, Script, System, history};
 
@@ -31,7 +31,10 @@ fn one_is_cut_off(servers: Vec<Server>) -> System<Server, Answers> {
         .eventually_always("one leads for good, and a majority follows")
         .processes(|p| p.states().filter(|(_, state)| state.leader == Some(Id::from(0))).count() >= 2)
         .sometimes("one that hears of no leader asks for votes")
-        .processes(|p| p.states().any(|(id, state)| id == Id::from(2) && state.leader.is_none() && state.term() == 1))
+        .processes(|p| {
+            let is_asking = |state: &Known| matches!(state.role, Role::PreCandidate { .. });
+            p.get(Id::from(2)).state().is_some_and(is_asking) && p.states().any(|(_, state)| state.is_leader())
+        })
 }
 
 /// Both servers are asked for two reads, the second perhaps for a command in place of one. It misses one message, or
@@ -51,12 +54,12 @@ fn one_message_is_lost(servers: Vec<Server>) -> System<Server, Answers> {
 fn asked_before_an_election(servers: Vec<Server>) -> System<Server, Answers> {
     let requests = [read(2), Request::Propose { number: 1, command: 1 }];
     let system = answered(servers).script(1, Script::choosing([requests]));
-    let begins_to_lead = |state: &Known| state.is_leader() && state.term() > 1;
+    let campaigns = |state: &Known| matches!(state.role, Role::Candidate { .. }) && state.term() > 1;
     answered_eventually(in_step(system.crash_stop(Faults::at_most(1).among([0]))))
-        .sometimes("whoever leads next has waited for a command")
-        .processes(move |p| p.states().any(|(_, state)| begins_to_lead(state) && !state.proposals.is_empty()))
-        .sometimes("whoever leads next has waited for a read")
-        .processes(move |p| p.states().any(|(_, state)| begins_to_lead(state) && !state.reads.is_empty()))
+        .sometimes("a command waits during the next election")
+        .processes(move |p| p.states().any(|(_, state)| campaigns(state) && !state.proposals.is_empty()))
+        .sometimes("a read waits during the next election")
+        .processes(move |p| p.states().any(|(_, state)| campaigns(state) && !state.reads.is_empty()))
 }
 
 /// The leader is to hand over to one that may stop, and is asked for a command.
@@ -69,9 +72,9 @@ fn handed_over_or_not(servers: Vec<Server>) -> System<Server, Answers> {
         .processes(|p| p.stored().any(|(id, durable)| id == Id::from(1) && durable.ballot.vote == Some(id)))
         .sometimes("the other leads")
         .processes(|p| p.get(Id::from(1)).state().is_some_and(|state| state.is_leader()))
-        .sometimes("the command is applied by the leader that goes on")
+        .sometimes("a command waits during a transfer to a crashed server")
         .processes(|p| {
-            let applies = |state: &Known| state.is_leader() && !state.machine.0.is_empty();
-            p.states().count() == 2 && p.get(Id::from(0)).state().is_some_and(applies)
+            let waits = |state: &Known| state.handover.is_some() && !state.proposals.is_empty();
+            !p.get(Id::from(1)).is_up() && p.get(Id::from(0)).state().is_some_and(waits)
         })
 }
