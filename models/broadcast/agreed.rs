@@ -124,7 +124,12 @@ fn leader_stops<A: Agreeing + Broadcasting>(system: System<A, Deliveries>) -> Sy
     let system = in_step(guarantees(invariants(system))).crash_stop(Faults::at_most(1).among([0]));
     happens::everything_arrives(broadcasting(system, 1, [1]), 1)
         .sometimes("the others deliver after the leader has stopped")
-        .history(|d| d.crashed.contains(Id::from(0)) && d.by(Id::from(0)).is_empty() && !d.by(Id::from(2)).is_empty())
+        .everything(|view| {
+            let (d, first) = (view.history, Id::from(0));
+            let saved = view.processes.get(first).storage.as_ref();
+            let has_led = saved.is_some_and(|saved| saved.ballot.vote == Some(first) && saved.log.last().index > 0);
+            has_led && d.crashed.contains(first) && d.by(first).is_empty() && !d.by(Id::from(2)).is_empty()
+        })
 }
 
 /// A process that is Raft in all but what its application sees.

@@ -1,6 +1,7 @@
 //! Reachability properties that keep the systems of links from holding vacuously.
 
-use super::{Linking, Traffic};
+use super::{Linking, Payload, Traffic};
+use synod::stateright::actor::Id;
 use synod::system::{System, View};
 
 /// Requires a run in which all `messages` scripted messages are sent, and delivered to receivers that have not crashed
@@ -30,18 +31,26 @@ fn lost<A: Linking>(view: View<'_, A, Traffic>) -> bool {
     view.spent.losses > 0 && view.messages.count() == 0
 }
 
-/// Requires a run in which a message is duplicated and all `messages` messages are delivered.
+/// Requires a run in which a message is duplicated, every copy arrives, and all `messages` messages are delivered.
 pub fn duplications<A: Linking>(system: System<A, Traffic>, messages: u8) -> System<A, Traffic> {
-    system
-        .sometimes("everything is delivered, and something arrived twice")
-        .everything(move |view: View<'_, A, Traffic>| view.spent.duplications > 0 && arrived(view.history, messages))
+    system.sometimes("everything is delivered, and something arrived twice").everything(
+        move |view: View<'_, A, Traffic>| {
+            let every_copy_arrived = view.spent.losses == 0 && view.messages.count() == 0;
+            view.spent.duplications > 0 && every_copy_arrived && arrived(view.history, messages)
+        },
+    )
 }
 
 /// Requires a run in which a process crashes permanently and every message that must be delivered still is.
 pub fn stops<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("what is owed is delivered though a process has stopped").everything(
         |view: View<'_, A, Traffic>| {
-            view.spent.stops > 0 && !view.history.owed.is_empty() && view.history.is_reliable()
+            // What is owed to a crashed process was sent after the crash, and so were its sender's larger payloads.
+            let t = view.history;
+            let follows_the_crash = |(from, _, payload): &(Id, Id, Payload)| {
+                t.owed.keys().any(|(sender, to, earlier)| t.down.contains(*to) && sender == from && earlier < payload)
+            };
+            view.spent.stops > 0 && t.is_reliable() && t.delivered.keys().any(follows_the_crash)
         },
     )
 }
@@ -49,14 +58,16 @@ pub fn stops<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
 /// Requires a run in which a process crashes and recovers, and every message that must be delivered then is.
 pub fn recoveries<A: Linking>(system: System<A, Traffic>) -> System<A, Traffic> {
     system.sometimes("what is owed is delivered after a recovery").history(|t: &Traffic| {
-        let recovered = t.recoveries.iter().any(|times| *times > 0);
-        recovered && t.down.is_empty() && !t.owed.is_empty() && t.is_reliable()
+        // What is owed to or by a recovered process was sent after its crash.
+        let has_recovered = |process: &Id| t.recoveries[usize::from(*process)] > 0;
+        let follows_the_crash = t.owed.keys().any(|(from, to, _)| has_recovered(from) || has_recovered(to));
+        follows_the_crash && t.down.is_empty() && t.is_reliable()
     })
 }
 
 /// Requires a run in which the network partitions and heals, and all `messages` messages are delivered.
 pub fn cuts<A: Linking>(system: System<A, Traffic>, messages: u8) -> System<A, Traffic> {
-    system.sometimes("everything is delivered after a heal").everything(move |view: View<'_, A, Traffic>| {
+    system.sometimes("a heal, and everything is delivered").everything(move |view: View<'_, A, Traffic>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && arrived(view.history, messages)
     })
 }

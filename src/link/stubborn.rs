@@ -45,13 +45,13 @@ pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from
 /// use synod::stateright::actor::Id;
 /// use synod::system::{Network, Observation, Script, System};
 ///
-/// // Whether the temperature was heard an odd number of times.
+/// // The history is 0 until the temperature is heard, and then alternates between 1 and 2.
 /// let system = System::new(vec![StubbornLinks::new(); 2])
 ///     .network(Network::unordered().fair_loss().copies(1))
 ///     .script(0, Script::at_any_time([Send { to: Id::from(1), message: "21 °C" }]))
-///     .observing(false, |odd, seen| *odd ^= matches!(seen, Observation::Indication { .. }))
-///     .always_possibly("it is heard once more").history(|odd| *odd)
-///     .sometimes("it is heard twice").history(|odd| !odd);
+///     .observing(0_u8, |heard, seen| if let Observation::Indication { .. } = seen { *heard = *heard % 2 + 1 })
+///     .always_possibly("it is heard once more").history(|heard| *heard == 1)
+///     .sometimes("it is heard twice").history(|heard| *heard == 2);
 /// check(&system).verified();
 /// ```
 #[derive(Clone, Debug)]

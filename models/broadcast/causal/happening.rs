@@ -40,14 +40,14 @@ pub fn releases(system: System<Over<Eager<Carried>>, Deliveries>) -> System<Over
     )
 }
 
-/// Requires runs in which a duplicate reaches a process that is holding the message back, and a process that has
+/// Requires runs in which a duplicate is in flight to a process that is holding the message back, and to one that has
 /// delivered it.
 pub fn comes_again(
     system: System<Over<BestEffort<Carried>>, Deliveries>,
 ) -> System<Over<BestEffort<Carried>>, Deliveries> {
     type Seen<'a> = View<'a, Over<BestEffort<Carried>>, Deliveries>;
     system
-        .sometimes("a message comes again while it waits")
+        .sometimes("a copy of a waiting message is in flight")
         .everything(|view: Seen<'_>| {
             view.messages.iter().any(|envelope| {
                 let receiver = view.processes.get(envelope.to).state();
@@ -57,7 +57,7 @@ pub fn comes_again(
                 receiver.is_some_and(|state| state.layer.buffer.iter().any(has_it))
             })
         })
-        .sometimes("a message comes again after it was delivered")
+        .sometimes("a copy of a delivered message is in flight")
         .everything(|view: Seen<'_>| {
             view.messages.iter().any(|envelope| {
                 let message: (_, Payload) = (envelope.from, envelope.message.0.payload);

@@ -304,7 +304,7 @@ pub fn one_waits(actors: Vec<TwoPhase>) -> System<TwoPhase, Outcomes> {
             })
         })
         .sometimes("the later transaction commits")
-        .history(move |outcomes| outcomes.decided.contains_key(&(later, Id::from(1))))
+        .history(move |outcomes| outcomes.has(Id::from(1), later, Decision::Commit))
 }
 
 fn scalable_commit() -> System<Scalable, Outcomes> {
@@ -344,8 +344,8 @@ fn asked(actors: Vec<TwoPhase>) -> System<TwoPhase, bool> {
         .durable(|state, saved| state.log == saved.cloned().unwrap_or_default())
         .finally("an application is asked for its vote")
         .history(|asked| *asked)
-        .sometimes("it is not asked yet")
-        .history(|asked| !asked)
+        .sometimes("the application is asked")
+        .history(|asked| *asked)
 }
 
 /// The coordinator's application votes on its own transaction, although it is not a participant.

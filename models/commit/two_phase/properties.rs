@@ -212,12 +212,12 @@ pub fn duplications(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outc
     })
 }
 
-/// Requires a run with a partition while a participant is in doubt, and a run that commits after a partition heals.
+/// Requires a run with a partition while a participant is in doubt, and one with a commit and a healed partition.
 pub fn cuts(system: System<TwoPhase, Outcomes>) -> System<TwoPhase, Outcomes> {
     system
         .sometimes("a cut while a participant is in doubt")
         .everything(|view: View<'_, TwoPhase, Outcomes>| view.spent.cut.is_some() && some_in_doubt(view.processes))
-        .sometimes("everyone commits after a heal")
+        .sometimes("a heal, and everyone commits")
         .everything(|view: View<'_, TwoPhase, Outcomes>| {
             view.spent.cuts > 0 && view.spent.cut.is_none() && view.history.is_everywhere(Decision::Commit)
         })

@@ -39,10 +39,10 @@ pub fn overtaking(system: System<Links, Traffic>) -> System<Links, Traffic> {
 
 /// Requires a run in which a process retransmits forever to a crashed process.
 pub fn in_vain(system: System<Links, Traffic>) -> System<Links, Traffic> {
-    system.sometimes("a process sends for ever to one that has stopped").processes(|p| {
-        p.states().any(|(_, state)| {
-            state.outgoing.iter().any(|(to, sent)| !p.get(*to).is_up() && !sent.unacknowledged.is_empty())
-        })
+    system.sometimes("a process sends for ever to one that has stopped").everything(|view: View<'_, Links, Traffic>| {
+        let is_silent = |id| !view.processes.get(id).is_up() && view.messages.iter().all(|sent| sent.from != id);
+        let mut outgoing = view.processes.states().flat_map(|(_, state)| &state.outgoing);
+        outgoing.any(|(to, sent)| is_silent(*to) && !sent.unacknowledged.is_empty())
     })
 }
 
@@ -57,24 +57,26 @@ pub fn receiver_recovers(system: System<Links, Traffic>) -> System<Links, Traffi
             let has_both = |Incoming { received, .. }: &Incoming| received.first_gap() == 2;
             let mut states = view.processes.states();
             let is_past_both = states.any(|(_, state)| state.incoming.values().any(has_both));
-            is_past_both && view.history.delivered.len() == 1
+            is_past_both && view.history.delivered.len() == 1 && !view.history.earlier.is_empty()
         })
 }
 
 /// Requires runs in which the sender, process 0, recovers: a message of its first incarnation arrives before any of its
-/// second, such a message arrives too late, and an acknowledgment arrives too late.
+/// second, such a message is overtaken, and an acknowledgment of one is still in flight.
 pub fn sender_recovers(system: System<Links, Traffic>) -> System<Links, Traffic> {
     system
         .sometimes("messages of both incarnations are delivered")
         .history(|t: &Traffic| t.recoveries == [1, 0] && t.delivered.len() == 3 && t.owed.len() < 3)
-        .sometimes("a message of an incarnation that is over comes too late")
+        .sometimes("a message of an earlier incarnation is overtaken")
         .everything(|view: View<'_, Links, Traffic>| {
             let hears = |(_, state): (_, &State<Payload>)| state.incoming.values().any(|link| link.incarnation == 1);
-            let t = view.history;
-            let mut cut_off = t.sent.keys().filter(|message| !t.owed.contains_key(message));
-            view.processes.states().any(hears) && cut_off.any(|message| !t.delivered.contains_key(message))
+            let is_undelivered = view.messages.iter().any(|sent| {
+                let Frame::Data { incarnation: 0, message, .. } = sent.message else { return false };
+                !view.history.delivered.contains_key(&(sent.from, sent.to, message))
+            });
+            view.processes.states().any(hears) && is_undelivered
         })
-        .sometimes("an acknowledgement for an incarnation that is over comes too late")
+        .sometimes("an acknowledgement for an earlier incarnation is in flight")
         .everything(|view: View<'_, Links, Traffic>| {
             let late = Frame::Acknowledgement { incarnation: 0, sequence: 0 };
             let waits_for_the_same = |(_, state): (_, &State<Payload>)| {

@@ -179,7 +179,11 @@ fn reconnects() -> Processes {
     in_step(system(2, reordering().fair_loss()).crash_recovery(1).fair_recovery())
         .script(0, Script::at_any_time([connect(), send(0), connect(), send(1)]))
         .sometimes("a message arrives on a connection that follows a lost one")
-        .history(|seen| seen.count(Outcome::Crashed) > 0 && !seen.all(|end, _, _| end.received != [1]))
+        .history(|seen| {
+            // A crash ends every connection of its process, so one whose ends are both open is a later one.
+            let follows = !seen.all(|end, peer, _| end.received != [1] || end.outcome.or(peer.outcome).is_some());
+            seen.count(Outcome::Crashed) > 0 && follows
+        })
 }
 
 /// Processes 0 and 2 connect to process 1, which connects to process 0. Each client sends one message.
