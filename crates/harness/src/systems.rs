@@ -2,7 +2,7 @@
 //!
 //! Slow systems are left to `synod check --slow`.
 
-use crate::runs;
+use crate::{runs, witnesses};
 use std::cmp::Reverse;
 use std::num::NonZero;
 use std::sync::OnceLock;
@@ -23,6 +23,7 @@ pub fn check(algorithm: &Algorithm) {
             case.expects,
             case.unique
         );
+        witnesses::contain_their_events(algorithm, case, report);
     }
     runs::are_shown(algorithm, &reports);
 }
