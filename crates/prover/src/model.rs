@@ -6,9 +6,9 @@ use tla_syntax::Expr;
 use tla_syntax::token::Op;
 
 use crate::error::{Error, Result};
-use crate::logic::{Definition, Term, and};
+use crate::logic::{Definition, Sort, Term, and, fresh_name};
 use crate::plan::Plan;
-use crate::source::{Meaning, Site, Source};
+use crate::source::{Declaration, Meaning, Site, Source};
 use crate::translate::{Requirement, Scope, Step, Translator};
 use crate::value::{Set, Value, define, lay_out};
 
@@ -61,10 +61,14 @@ fn symbol(name: &str) -> String {
 impl Model {
     pub fn new(source: Source, plan: &Plan) -> Result<Self> {
         for name in &plan.model_values {
-            if !source.get(name).is_some_and(|declaration| matches!(declaration.meaning, Meaning::Constant)) {
+            let is_constant = |d: &'static Declaration| matches!(d.meaning, Meaning::Constant) || excluded(d).is_some();
+            if !source.get(name).is_some_and(|declaration| declaration.name == *name && is_constant(declaration)) {
                 return plan.fail(format!("the model value `{name}` is not a constant"));
             }
         }
+        // These are read by the names in them, which an instance may have replaced.
+        let lists = [CONSTANT_TYPES, VARIABLE_TYPES, HISTORY_INIT, HISTORY_NEXT];
+        lists.iter().filter_map(|name| source.get(name)).try_for_each(Declaration::check_not_instantiated)?;
         let mut translator = Translator::new(source, &plan.model_values);
         translator.hook = plan.hook.clone();
         plan.trusted.iter().try_for_each(|fact| translator.trust(fact))?;
@@ -72,6 +76,7 @@ impl Model {
         let mut model = Self { translator, constants, variables, history, assumed, finite, requirements };
         // No variable has a value yet, so neither a type nor an assumption can depend on one.
         model.constants = model.types(CONSTANT_TYPES, false)?;
+        model.choose_outsiders();
         if model.defines(ASSUMPTIONS) {
             let assumptions = model.formula(model.site(ASSUMPTIONS)?, &[])?;
             model.assume(assumptions);
@@ -88,6 +93,24 @@ impl Model {
         self.requirements
             .extend(requirements.map(|requirement| Requirement { facts: self.assumed.clone(), ..requirement }));
         self.assumed.push(assumption);
+    }
+
+    /// Gives each definition `CHOOSE x : x \notin S` one value, of which only that is known. No set contains
+    /// everything, so there is one. If `S` is not a constant set of scalars, using the definition is an error.
+    fn choose_outsiders(&mut self) {
+        for within in self.translator.source.declarations.clone() {
+            let Some(expression) = excluded(within) else { continue };
+            let any = Value::Scalar(Term::symbol(&fresh_name("outsider"), &[], Sort::Int));
+            let value = self.translator.state.remove(&within.name).unwrap_or(any);
+            let is_member = |this: &mut Translator| this.set(expression, &Scope::of(within))?.contains(&value);
+            match self.without_facts(Site { within, expression }, is_member) {
+                Ok(is_member) => {
+                    self.assume(is_member.negated());
+                    self.translator.state.insert(within.name.clone(), value);
+                }
+                Err(_) => drop(self.take_requirements()),
+            }
+        }
     }
 
     /// Gives the variables their values. Until then, only constant expressions can be translated.
@@ -259,6 +282,15 @@ impl Model {
         }
         Ok((definitions, and(claims)))
     }
+}
+
+/// Returns the `S` of a definition `Name == CHOOSE x : x \notin S`.
+fn excluded(declaration: &'static Declaration) -> Option<&'static Expr> {
+    let Meaning::Operator(def) = &declaration.meaning else { return None };
+    let Expr::Choose { bound, body } = &def.body else { return None };
+    let Expr::Binary(Op::NotIn, element, set) = &**body else { return None };
+    let is_plain = def.params.is_empty() && bound.domain.is_none() && !bound.destructure;
+    (is_plain && matches!(&**element, Expr::Ident(name) if bound.names == [name.as_str()])).then_some(set)
 }
 
 pub fn scope(site: Site, arguments: &[Value]) -> Result<Scope> {

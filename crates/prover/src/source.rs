@@ -1,8 +1,11 @@
-//! Reads a TLA+ module and the modules that it extends.
+//! Reads a TLA+ module and the modules that it extends or instantiates.
 
-use std::collections::HashMap;
+mod instance;
+
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use instance::Instance;
 use synod_tla::Parsed;
 use tla_syntax::token::{Op, Tok, Token};
 use tla_syntax::{Def, Expr, Unit};
@@ -10,6 +13,10 @@ use tla_syntax::{Def, Expr, Unit};
 use crate::error::{Error, Result, fail};
 
 const STANDARD_MODULES: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", "TLC"];
+
+/// The library of the proof system TLAPS. Only proofs use it, so it need not be present.
+const PROOF_MODULES: [&str; 6] =
+    ["TLAPS", "NaturalsInduction", "WellFoundedInduction", "FiniteSetTheorems", "FunctionTheorems", "SequenceTheorems"];
 
 pub enum Meaning {
     Constant,
@@ -19,6 +26,7 @@ pub enum Meaning {
 
 /// A top-level name.
 pub struct Declaration {
+    /// With the prefix of its module.
     pub name: String,
     pub meaning: Meaning,
     /// The position among all declarations. An operator can use only earlier ones.
@@ -26,21 +34,45 @@ pub struct Declaration {
     file: &'static File,
     /// The index of the token that declares the name.
     token: usize,
+    /// Whether this is the `name <- expression` of an instance. `file` is then the module that instantiates.
+    is_substitution: bool,
 }
 
 pub struct File {
     pub path: PathBuf,
     name: String,
+    /// Each instance has its own copy of a module, whose names start with this, such as `Voting!`.
+    prefix: String,
     extends: Vec<String>,
     text: String,
     tokens: Vec<Token>,
 }
 
+/// What a name refers to. An instance gives further names to declarations.
+#[derive(Clone, Copy)]
+struct Entry {
+    declaration: &'static Declaration,
+    /// The module that introduces the name.
+    file: &'static File,
+    is_local: bool,
+    /// Whether the name is a constant or variable of an instantiated module.
+    is_parameter: bool,
+}
+
+/// Changes the text of a module.
+type Edit<'a> = &'a mut dyn FnMut(&Path, String) -> String;
+
 #[derive(Default)]
 pub struct Source {
     pub files: Vec<&'static File>,
     pub declarations: Vec<&'static Declaration>,
-    by_name: HashMap<String, &'static Declaration>,
+    /// Whether a module uses the standard module Integers.
+    pub has_integers: bool,
+    by_name: BTreeMap<String, Entry>,
+    /// Why the instances with these prefixes cannot be read. That is an error only where one is used.
+    unreadable: Vec<(String, Error)>,
+    /// The names of modules inside other modules.
+    inner: Vec<String>,
 }
 
 /// An expression in a top-level operator.
@@ -53,80 +85,124 @@ pub struct Site {
 impl Source {
     /// Reads a module. `edit` replaces a text that must occur exactly once in all the modules.
     pub fn read(path: &Path, edit: Option<(&str, &str)>) -> Result<Self> {
-        let (mut source, mut edits) = (Self::default(), 0);
-        source.add(path, &mut Vec::new(), &mut |text| match edit {
+        let (mut source, mut edits) = (Self::default(), BTreeMap::new());
+        source.add(path, None, &mut Vec::new(), &mut |path, text| match edit {
             Some((old, new)) => {
-                edits += text.matches(old).count();
+                edits.insert(path.to_path_buf(), text.matches(old).count());
                 text.replace(old, new)
             }
             None => text,
         })?;
+        let edits: usize = edits.values().sum();
         match edit {
             Some((old, _)) if edits != 1 => fail(format!("`{old}` must occur once in the modules, not {edits} times")),
             _ => Ok(source),
         }
     }
 
-    fn add(&mut self, path: &Path, seen: &mut Vec<String>, edit: &mut dyn FnMut(String) -> String) -> Result<()> {
+    fn add(&mut self, path: &Path, instance: Option<&Instance>, seen: &mut Vec<String>, edit: Edit) -> Result<()> {
         let in_file = |message: String| Error::new(message).at(|| path.display().to_string());
-        let text = edit(std::fs::read_to_string(path).map_err(|error| in_file(error.to_string()))?);
+        let text = edit(path, std::fs::read_to_string(path).map_err(|error| in_file(error.to_string()))?);
         let syntax = |error: tla_syntax::Error| {
             Error::new(format!("syntax error: {}", error.message)).at(|| format!("{}:{}", path.display(), error.line))
         };
         let Parsed { module, text, tokens, .. } = synod_tla::parse(&text).map_err(syntax)?;
         let (name, extends) = (module.name.clone(), module.extends.clone());
-        let file: &File = Box::leak(Box::new(File { path: path.into(), name, extends, text, tokens }));
+        let prefix = instance.map_or_else(String::new, |instance| instance.prefix.clone());
+        let file: &File = Box::leak(Box::new(File { path: path.into(), name, prefix, extends, text, tokens }));
         seen.push(module.name.clone());
-        for name in module.extends.iter().filter(|name| !STANDARD_MODULES.contains(&name.as_str())) {
-            if !seen.contains(name) {
-                let missing = Error::new(format!("{name}.tla is neither in this directory nor in its parent"));
-                self.add(&find(path, name).ok_or_else(|| missing.at(|| file.place(file.find(name))))?, seen, edit)?;
+        for name in &module.extends {
+            if !seen.contains(name)
+                && let Some(path) = self.locate(file, name)?
+            {
+                self.add(&path, instance, seen, edit)?;
             }
         }
         self.files.push(file);
         for unit in module.units {
+            let mut parameter = |name: &str, meaning| match instance {
+                Some(instance) => self.substitute(instance, file, name),
+                None => self.declare(file, name, meaning),
+            };
             match unit {
-                Unit::Constants(all) => {
-                    all.into_iter().try_for_each(|c| self.declare(file, c.name, Meaning::Constant))?
+                Unit::Constants(all) => all.iter().try_for_each(|c| parameter(&c.name, Meaning::Constant))?,
+                Unit::Variables(all) => all.iter().try_for_each(|v| parameter(v, Meaning::Variable))?,
+                Unit::Def(def) => {
+                    check_operator(&def).map_err(|error| error.at(|| file.place(file.find(&def.name))))?;
+                    self.declare(file, &def.name.clone(), Meaning::Operator(def))?
                 }
-                Unit::Variables(all) => all.into_iter().try_for_each(|v| self.declare(file, v, Meaning::Variable))?,
-                Unit::Def(def) => self.declare(file, def.name.clone(), Meaning::Operator(def))?,
-                Unit::Instance { name: None, module, .. } if !STANDARD_MODULES.contains(&module.as_str()) => {
-                    let unsupported = Error::new("INSTANCE without a name is not supported");
-                    return Err(unsupported.at(|| file.place(file.find(&module))));
-                }
-                // Assumptions are not used, and using anything else is an error.
+                Unit::Instance { name, module, subs } => self.instantiate(file, instance, name, &module, subs, edit)?,
+                Unit::Inner(inner) => self.inner.push(inner.name),
+                // Assumptions, theorems and proofs are not used, and using anything else is an error.
                 _ => {}
             }
         }
         Ok(())
     }
 
-    fn declare(&mut self, file: &'static File, name: String, meaning: Meaning) -> Result<()> {
-        let token = file.find(&name);
-        let problem = if self.by_name.contains_key(&name) { Err("is defined twice") } else { check_name(&name) };
-        problem.map_err(|problem| Error::new(format!("`{name}` {problem}")).at(|| file.place(token)))?;
-        let order = self.declarations.len();
-        let declaration: &Declaration = Box::leak(Box::new(Declaration { name, meaning, order, file, token }));
+    /// Returns the path of a module that `user` names, or `None` if it need not be read.
+    fn locate(&mut self, user: &File, module: &str) -> Result<Option<PathBuf>> {
+        self.has_integers |= module == "Integers";
+        let problem = match find(&user.path, module) {
+            _ if self.inner.iter().any(|inner| inner == module) => "is inside another module, which is not supported",
+            _ if STANDARD_MODULES.contains(&module) => return Ok(None),
+            None if !PROOF_MODULES.contains(&module) => "is neither in this directory nor in its parent",
+            path => return Ok(path),
+        };
+        Err(Error::new(format!("{module}.tla {problem}")).at(|| user.place(user.find(module))))
+    }
+
+    fn declare(&mut self, file: &'static File, name: &str, meaning: Meaning) -> Result<()> {
+        let is_local = matches!(&meaning, Meaning::Operator(def) if def.local);
+        let (full, order, token) = (format!("{}{name}", file.prefix), self.declarations.len(), file.find(name));
+        let declaration = self.push(Declaration { name: full, meaning, order, file, token, is_substitution: false });
+        self.name(name, Entry { declaration, file, is_local, is_parameter: false })
+    }
+
+    fn push(&mut self, declaration: Declaration) -> &'static Declaration {
+        let declaration = Box::leak(Box::new(declaration));
         self.declarations.push(declaration);
-        self.by_name.insert(declaration.name.clone(), declaration);
-        Ok(())
+        declaration
     }
 
+    fn name(&mut self, name: &str, entry: Entry) -> Result<()> {
+        let file = entry.file;
+        match self.by_name.insert(format!("{}{name}", file.prefix), entry) {
+            Some(_) => Err(Error::new(format!("`{name}` is defined twice")).at(|| file.place(file.find(name)))),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns what a name means in the plan.
     pub fn get(&self, name: &str) -> Option<&'static Declaration> {
-        self.by_name.get(name).copied()
+        self.by_name.get(name).map(|entry| entry.declaration)
     }
 
-    /// Returns whether the module of `user` can refer to a declaration.
-    pub fn is_visible(&self, declaration: &Declaration, user: &Declaration) -> bool {
-        let is_local = matches!(&declaration.meaning, Meaning::Operator(def) if def.local);
-        std::ptr::eq(declaration.file, user.file) || !is_local && self.extends(user.file, declaration.file)
+    /// Returns what a name means in the definition of `user`, or `None` if no module declares it.
+    pub fn resolve(&self, name: &str, user: &Declaration) -> Result<Option<&'static Declaration>> {
+        self.resolve_in(name, user.file)
+    }
+
+    fn resolve_in(&self, name: &str, file: &File) -> Result<Option<&'static Declaration>> {
+        let full = format!("{}{name}", file.prefix);
+        if let Some((_, error)) = self.unreadable.iter().find(|(prefix, _)| full.starts_with(prefix)) {
+            return Err(error.clone());
+        }
+        let Some(entry) = self.by_name.get(&full) else { return Ok(None) };
+        let is_exported = entry.file.prefix != file.prefix && !entry.is_parameter || self.extends(file, entry.file);
+        if std::ptr::eq(entry.file, file) || is_exported && !entry.is_local {
+            return Ok(Some(entry.declaration));
+        }
+        // Trusted facts and opaque operators are found by name, so a name must have one meaning in all modules.
+        let place = entry.declaration.place();
+        fail(format!("`{name}` is also defined at {place}, which is not visible here; rename it"))
     }
 
     fn extends(&self, file: &File, other: &File) -> bool {
         // A module follows those that it extends.
         let earlier = self.files.iter().take_while(|earlier| !std::ptr::eq(**earlier, file));
-        let mut direct = earlier.filter(|earlier| file.extends.contains(&earlier.name));
+        let mut direct =
+            earlier.filter(|earlier| earlier.prefix == file.prefix && file.extends.contains(&earlier.name));
         direct.any(|direct| std::ptr::eq(*direct, other) || self.extends(direct, other))
     }
 
@@ -135,9 +211,11 @@ impl Source {
         let (mut mentioned, mut used) = (Vec::new(), Vec::new());
         for &declaration in self.declarations.iter().rev() {
             let is_user = users.iter().any(|user| user.order == declaration.order);
-            let is_used = mentioned.contains(&Tok::Ident(declaration.name.clone()));
+            let is_used = mentioned.contains(&declaration.order);
             if matches!(declaration.meaning, Meaning::Operator(_)) && (is_user || is_used) {
-                mentioned.extend(declaration.words().into_iter().map(|token| token.tok));
+                let names = declaration.names();
+                let found = names.iter().filter_map(|name| self.resolve(name, declaration).ok().flatten());
+                mentioned.extend(found.map(|found| found.order));
                 used.extend((!is_user).then_some(declaration));
             }
         }
@@ -155,22 +233,30 @@ impl Source {
     }
 
     pub fn root(&self) -> &'static Path {
-        &self.files.last().expect("a module was read").path
+        &self.files.iter().rfind(|file| file.prefix.is_empty()).expect("a module was read").path
     }
 
     pub fn strings(&self) -> impl Iterator<Item = &'static str> {
-        let tokens = self.files.iter().flat_map(|file| &file.tokens);
+        let (own, instantiated): (Vec<&File>, Vec<&File>) = self.files.iter().partition(|file| file.prefix.is_empty());
+        let tokens = own.into_iter().chain(instantiated).flat_map(|file| &file.tokens);
         tokens.filter_map(|token| if let Tok::Str(string) = &token.tok { Some(string.as_str()) } else { None })
     }
 }
 
-/// The translator gives some infix operators their standard meaning, so a module must not give them another.
-pub fn check_name(name: &str) -> std::result::Result<(), &'static str> {
-    let is_identifier = name.chars().all(|c| c.is_alphanumeric() || c == '_');
-    if is_identifier {
-        Ok(())
-    } else {
-        Err("is a user-defined infix, prefix or postfix operator, which is not supported")
+/// Refuses to define a symbol that the translator would not look up.
+pub fn check_operator(def: &Def) -> Result<()> {
+    let name = &def.name;
+    let is_infix = |op| {
+        use Op::*;
+        matches!(
+            op,
+            User(_) | Lt | Gt | Le | Ge | DotDot | Plus | Minus | Times | Div | Mod | Pow | Concat | OneTo | AtAt
+        )
+    };
+    match tla_syntax::lex(name).unwrap_or_default().first().map(|token| &token.tok) {
+        _ if name.chars().all(|c| c.is_alphanumeric() || c == '_') => Ok(()),
+        Some(Tok::Op(op)) if def.params.len() == 2 && is_infix(*op) => Ok(()),
+        _ => fail(format!("`{name}` is a prefix, postfix or built-in operator; defining it is not supported")),
     }
 }
 
@@ -192,7 +278,10 @@ impl File {
             Tok::Op(operator) => operator.symbol() == name,
             _ => false,
         };
+        let is_infix =
+            |tokens: &[Token]| matches!(tokens[1].tok, Tok::Op(_)) && spells(&tokens[1]) && tokens[3].tok == Tok::DefEq;
         let defining = self.tokens.iter().position(|token| token.col == 1 && spells(token));
+        let defining = self.tokens.windows(4).position(is_infix).or(defining);
         defining.or_else(|| self.tokens.iter().position(spells)).unwrap_or(0)
     }
 
@@ -208,6 +297,9 @@ impl Declaration {
 
     /// Returns the lines of the definition. The syntax tree would print other parentheses, which may matter.
     pub fn text(&self) -> String {
+        if let (true, Meaning::Operator(def)) = (self.is_substitution, &self.meaning) {
+            return format!("{} <- {}", def.name, def.body);
+        }
         let tokens = &self.file.tokens[self.token..];
         // A line of the definition may start in the first column too, so its names and literals are counted.
         let words = (0..tokens.len()).filter(|index| is_word(&tokens[*index]));
@@ -220,10 +312,36 @@ impl Declaration {
         )
     }
 
+    fn tokens(&self) -> Vec<Token> {
+        let Meaning::Operator(def) = &self.meaning else { return Vec::new() };
+        tla_syntax::lex(&def.to_string()).unwrap_or_default()
+    }
+
     /// Returns the names and literals of an operator's definition.
     fn words(&self) -> Vec<Token> {
-        let Meaning::Operator(def) = &self.meaning else { return Vec::new() };
-        tla_syntax::lex(&def.to_string()).unwrap_or_default().into_iter().filter(is_word).collect()
+        self.tokens().into_iter().filter(is_word).collect()
+    }
+
+    /// Returns the names, such as `Voting!Inv`, and the symbols in an operator's definition.
+    fn names(&self) -> Vec<String> {
+        let (mut names, mut prefix) = (Vec::<String>::new(), String::new());
+        for token in self.tokens() {
+            let qualifier = std::mem::take(&mut prefix);
+            match token.tok {
+                Tok::Ident(name) => names.push(qualifier + &name),
+                Tok::Op(operator) => names.push(qualifier + operator.symbol()),
+                Tok::Bang => prefix = format!("{}!", names.last().map_or("", String::as_str)),
+                _ => {}
+            }
+        }
+        names
+    }
+
+    pub fn check_not_instantiated(&self) -> Result<()> {
+        if self.file.prefix.is_empty() {
+            return Ok(());
+        }
+        Err(Error::new("this definition must be in the proof module or one that it extends").at(|| self.place()))
     }
 
     pub fn path(&self) -> &Path {

@@ -200,7 +200,7 @@ fn what_is_not_understood_is_an_error_with_its_line() {
         ("holders = 1", "cannot compare a set with a number"),
         ("free = 1", "cannot compare a Boolean with a number"),
         ("7", "expected a Boolean"),
-        ("-1 < 0", "the prefix operator `-` is not supported"),
+        ("(ENABLED (c = 7))", "the prefix operator `ENABLED` is not supported"),
         (r"(\E x : x = c)", "`x` is not supported"),
         ("(7 % 2 * 2 = 3)", "syntax error: `%` followed by `*` needs parentheses"),
         ("free' # free", "`free` is read before it is assigned"),

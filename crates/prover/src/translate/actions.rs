@@ -58,9 +58,11 @@ impl Translator {
             Expr::Let { defs, body, .. } => vec![(always, body, self.with_definitions(defs, scope)?)],
             _ => {
                 let (name, arguments) = as_call(action).expect("nothing else may assign");
-                let (def, outer) = self.operator(name, scope).expect("only a defined operator may assign");
-                let arguments = self.values(arguments, scope)?;
-                if self.hook.as_deref() == Some(name) && self.step.hook.replace(arguments.clone()).is_some() {
+                let (def, outer) = self.operator(&name, scope).expect("only a defined operator may assign");
+                let arguments =
+                    arguments.into_iter().map(|argument| self.value(argument, scope)).collect::<Result<Vec<_>>>()?;
+                let is_hook = self.hook.as_ref() == Some(&name) && self.is_as_in_plan(&name, scope);
+                if is_hook && self.step.hook.replace(arguments.clone()).is_some() {
                     return site.fail(format!("a step calls the hook `{name}` twice"));
                 }
                 vec![(always, &def.body, outer.with_arguments(def, &arguments)?)]
@@ -86,14 +88,15 @@ impl Translator {
                 instances.is_empty() && (may(body) || defs.iter().any(|def| may(&def.body)))
             }
             _ => as_call(action)
-                .and_then(|(name, _)| self.operator(name, scope))
+                .and_then(|(name, _)| self.operator(&name, scope))
                 .is_some_and(|(def, outer)| self.may_assign(&def.body, &outer)),
         }
     }
 
     fn variable(&self, expression: &'static Expr, scope: &Scope) -> Option<&'static str> {
         let Expr::Ident(name) = expression else { return None };
-        matches!(self.global(name, scope)?.meaning, Meaning::Variable).then_some(name)
+        let declaration = self.global(name, scope)?;
+        matches!(declaration.meaning, Meaning::Variable).then_some(&declaration.name)
     }
 
     fn unassigned(&self, target: &'static Expr, scope: &Scope) -> Option<&'static str> {
@@ -132,7 +135,7 @@ impl Translator {
         if let Expr::Tuple(items) = expression {
             return items.iter().try_for_each(|item| self.keep(item, scope));
         }
-        if let Some((def, outer)) = as_call(expression).and_then(|(name, _)| self.operator(name, scope))
+        if let Some((def, outer)) = as_call(expression).and_then(|(name, _)| self.operator(&name, scope))
             && def.params.is_empty()
         {
             return self.keep(&def.body, &outer);
@@ -156,10 +159,12 @@ impl Step {
     }
 }
 
-fn as_call(expression: &'static Expr) -> Option<(&'static str, &'static [Expr])> {
+fn as_call(expression: &'static Expr) -> Option<(String, Vec<&'static Expr>)> {
     match expression {
-        Expr::Ident(name) => Some((name, &[])),
-        Expr::Apply(operator, arguments) => Some((as_call(operator)?.0, arguments)),
+        Expr::Ident(name) => Some((name.clone(), Vec::new())),
+        Expr::Apply(operator, arguments) => Some((as_call(operator)?.0, arguments.iter().collect())),
+        Expr::Qualified { instance, name, args } => Some((format!("{instance}!{name}"), args.iter().collect())),
+        Expr::Binary(operator, left, right) => Some((operator.symbol().into(), vec![left, right])),
         _ => None,
     }
 }

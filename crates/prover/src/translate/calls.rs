@@ -7,7 +7,8 @@ use super::scope::Local;
 use super::{Scope, Translator};
 use crate::error::{Result, fail};
 use crate::logic::{Sort, Term};
-use crate::source::{Declaration, Meaning, Site, check_name};
+use crate::source::{Declaration, Meaning, Site, check_operator};
+use crate::value::integer::{is_natural, is_number};
 use crate::value::{Set, Value};
 
 /// `Name(x, y) == premise => Operator(x, y) \in results`, or `= result`. The premise is optional.
@@ -24,6 +25,7 @@ impl Translator {
     /// Replaces an operator by what the fact `name` says about it. The premise is required at each call.
     pub fn trust(&mut self, name: &str) -> Result<()> {
         let site = self.source.body(name)?;
+        site.within.check_not_instantiated()?;
         let (premise, conclusion) = match site.expression {
             Expr::Binary(Op::Implies, premise, conclusion) => (Some(&**premise), &**conclusion),
             conclusion => (None, conclusion),
@@ -45,8 +47,14 @@ impl Translator {
 
     /// Returns the top-level declaration that a name refers to.
     pub(super) fn global(&self, name: &str, scope: &Scope) -> Option<&'static Declaration> {
-        let found = self.source.get(name).filter(|found| self.source.is_visible(found, scope.within))?;
+        let found = self.source.resolve(name, scope.within).ok()??;
         (scope.get(name).is_none() && found.order < scope.within.order).then_some(found)
+    }
+
+    /// Returns whether a name has the meaning that it has in the plan. In an instantiated module it may have another.
+    pub(super) fn is_as_in_plan(&self, name: &str, scope: &Scope) -> bool {
+        let here = self.source.resolve(name, scope.within).ok().flatten();
+        here.map(|found| found.order) == self.source.get(name).map(|found| found.order)
     }
 
     /// Returns the definition of a local or top-level operator, and the scope in which it is defined.
@@ -60,37 +68,39 @@ impl Translator {
 
     pub(super) fn call(&mut self, name: &str, arguments: &'static [Expr], site: Site, scope: &Scope) -> Result<Value> {
         let arguments = self.values(arguments, scope)?;
+        self.call_with(name, &arguments, site, scope)
+    }
+
+    pub(super) fn call_with(&mut self, name: &str, arguments: &[Value], site: Site, scope: &Scope) -> Result<Value> {
+        let declared = if scope.get(name).is_none() { self.source.resolve(name, scope.within)? } else { None };
         let global = self.global(name, scope);
-        if scope.get(name).is_none() {
-            // Trusted facts and opaque operators are found by name, so a name must have one meaning in all modules.
-            if let Some(other) = self.source.get(name).filter(|other| !self.source.is_visible(other, scope.within)) {
-                let place = other.place();
-                return fail(format!("`{name}` is also defined at {place}, which is not visible here; rename it"));
-            }
+        if scope.get(name).is_none() && self.is_as_in_plan(name, scope) {
             if let Some(&fact) = self.trusted.get(name) {
-                return self.use_fact(fact, &arguments, site);
+                return self.use_fact(fact, arguments, site);
             }
             if global.is_some() && self.opaque.iter().any(|opaque| opaque == name) {
                 let arguments = arguments.iter().map(|a| a.scalar(Sort::Int)).collect::<Result<Vec<_>>>()?;
                 return Ok(Value::Scalar(Term::symbol(&format!("operator.{name}"), &arguments, Sort::Int)));
             }
         }
+        let key = global.map_or(name, |declaration| &declaration.name);
         if let Some((def, outer)) = self.operator(name, scope) {
-            return self.value(&def.body, &outer.with_arguments(def, &arguments)?);
+            return match self.state.get(key).filter(|_| global.is_some() && arguments.is_empty()) {
+                Some(outsider) => Ok(outsider.clone()),
+                None => self.value(&def.body, &outer.with_arguments(def, arguments)?),
+            };
         }
         let (known, problem) = match (scope.get(name), global.map(|declaration| &declaration.meaning)) {
-            (None, None) if self.source.get(name).is_none() => return self.standard(name, &arguments, site),
+            (None, None) if declared.is_none() => return self.standard(name, arguments, site),
             (None | Some(Local::Later), None) => (None, "is recursive or used before its definition"),
             _ if !arguments.is_empty() => {
                 (None, "is an operator that is a parameter or constant, which is not supported")
             }
             (Some(Local::Bound(value) | Local::Evaluated(value)), _) => (Some(value), ""),
             (Some(_), _) => (None, "is an argument or a LET definition, and priming those is not supported"),
-            (_, Some(Meaning::Variable)) if self.primed => (self.step.next.get(name), "is read before it is assigned"),
-            (_, Some(Meaning::Variable)) => {
-                (self.state.get(name), "is a variable, but only constants are allowed here")
-            }
-            (_, Some(_)) => (self.state.get(name), "is used before ConstantTypes gives it a type"),
+            (_, Some(Meaning::Variable)) if self.primed => (self.step.next.get(key), "is read before it is assigned"),
+            (_, Some(Meaning::Variable)) => (self.state.get(key), "is a variable, but only constants are allowed here"),
+            (_, Some(_)) => (self.state.get(key), "is used before ConstantTypes gives it a type"),
         };
         known.cloned().map_or_else(|| fail(format!("`{name}` {problem}")), Ok)
     }
@@ -98,13 +108,18 @@ impl Translator {
     fn use_fact(&mut self, fact: Fact, arguments: &[Value], site: Site) -> Result<Value> {
         // The fact is about the operator itself, which it may mention.
         let trusted = std::mem::take(&mut self.trusted);
+        let result = self.result_by(fact, arguments, site);
+        self.trusted = trusted;
+        result
+    }
+
+    fn result_by(&mut self, fact: Fact, arguments: &[Value], site: Site) -> Result<Value> {
         let scope = Scope::of(fact.within).with_arguments(fact.def, arguments)?;
         if let Some(premise) = fact.premise {
             let premise = self.formula(premise, &scope)?;
             self.require(site, premise);
         }
         let right = self.value(fact.right, &scope)?;
-        self.trusted = trusted;
         if fact.relation == Op::Eq { Ok(right) } else { self.some_element(&right.set()?) }
     }
 
@@ -113,7 +128,7 @@ impl Translator {
     pub(super) fn with_definitions(&mut self, defs: &'static [Def], scope: &Scope) -> Result<Scope> {
         let scope = defs.iter().fold(scope.clone(), |scope, def| scope.with(&def.name, Local::Later));
         defs.iter().try_fold(scope, |scope, def| {
-            check_name(&def.name).or_else(|problem| fail(format!("`{}` {problem}", def.name)))?;
+            check_operator(def)?;
             let local = match def.params[..] {
                 [] => Local::Evaluated(self.value(&def.body, &scope)?),
                 _ => Local::Operator(def, scope.clone()),
@@ -124,9 +139,10 @@ impl Translator {
 
     /// Applies an operator of a standard module.
     fn standard(&mut self, name: &str, arguments: &[Value], site: Site) -> Result<Value> {
-        let (zero, one) = (Term::number(0), Term::number(1));
+        let one = Term::number(1);
         Ok(match (name, arguments) {
-            ("Nat", []) => Value::Set(Set::of_integers(|x| Ok(zero.at_most(x)))?),
+            ("Nat", []) => Value::Set(Set::of_integers(|x| Ok(is_natural(x)))?),
+            ("Int", []) => Value::Set(Set::of_integers(|x| Ok(is_number(x)))?),
             ("BOOLEAN", []) => Value::Set(Set::of_elements([true, false].map(|b| Value::Scalar(Term::truth(b))))),
             ("Cardinality", [set]) => Value::Scalar(cardinality(&set.set()?)?),
             ("Seq", [elements]) => Value::Set(Set::functions(None, elements.set()?)),

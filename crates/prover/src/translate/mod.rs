@@ -1,7 +1,7 @@
 //! Evaluates TLA+ on symbols.
 //!
-//! Where TLA+ leaves a result unspecified (an argument outside the domain, CHOOSE of nothing, arithmetic outside the
-//! natural numbers), the translator records a requirement that must be proved. What it does not support is an error.
+//! Where TLA+ leaves a result unspecified (an argument outside the domain, CHOOSE of nothing, arithmetic on what is
+//! not a number), the translator records a requirement that must be proved. What it does not support is an error.
 
 mod actions;
 mod binders;
@@ -159,6 +159,7 @@ impl Translator {
                 Expr::Ident(name) => self.call(name, arguments, site, scope)?,
                 _ => return fail("only a named operator can be applied"),
             },
+            Expr::Qualified { instance, name, args } => self.call(&format!("{instance}!{name}"), args, site, scope)?,
             Expr::Prime(inner) => self.in_next_state(inner, scope)?,
             Expr::Let { defs, instances, body } if instances.is_empty() => {
                 let scope = self.with_definitions(defs, scope)?;
@@ -172,7 +173,7 @@ impl Translator {
                 }
                 result
             }
-            Expr::Unary(operator, operand) => self.unary(*operator, operand, scope)?,
+            Expr::Unary(operator, operand) => self.unary(*operator, operand, site, scope)?,
             Expr::Binary(operator, left, right) => self.binary(*operator, left, right, site, scope)?,
             Expr::Quant { kind, bounds, body } if !kind.is_temporal() => self.quantifier(*kind, bounds, body, scope)?,
             Expr::Choose { bound, body } => self.choose(bound, body, site, scope)?,

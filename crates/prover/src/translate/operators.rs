@@ -7,11 +7,17 @@ use super::{Scope, Translator};
 use crate::error::{Result, fail};
 use crate::logic::{Sort, Term, and, or};
 use crate::source::Site;
+use crate::value::integer::{decode, encode, is_natural, is_number};
 use crate::value::{Function, Part, Set, Value};
 
 impl Translator {
-    pub(super) fn unary(&mut self, operator: Op, operand: &'static Expr, scope: &Scope) -> Result<Value> {
+    pub(super) fn unary(&mut self, operator: Op, operand: &'static Expr, site: Site, scope: &Scope) -> Result<Value> {
         Ok(match operator {
+            Op::Minus => {
+                let operand = self.integer(operand, scope)?;
+                self.require(site, is_number(operand));
+                Value::Scalar(encode(Term::number(0).minus(decode(operand))))
+            }
             Op::Not => Value::Scalar(self.formula(operand, scope)?.negated()),
             Op::Unchanged => Value::Scalar(self.unchanged(operand, scope)?),
             Op::Subset => Value::Set(Set::subsets(self.set(operand, scope)?)),
@@ -53,6 +59,9 @@ impl Translator {
             _ => {}
         }
         let (a, b) = (self.value(left, scope)?, self.value(right, scope)?);
+        if scope.get(operator.symbol()).is_some() || self.source.resolve(operator.symbol(), scope.within)?.is_some() {
+            return self.call_with(operator.symbol(), &[a, b], site, scope);
+        }
         Ok(match operator {
             Op::Equiv => Value::Scalar(a.scalar(Sort::Bool)?.equals(b.scalar(Sort::Bool)?)),
             Op::Eq => Value::Scalar(a.equals(&b)?),
@@ -81,7 +90,7 @@ impl Translator {
                 })?)
             }
             Op::Lt | Op::Gt | Op::Le | Op::Ge | Op::DotDot | Op::Plus | Op::Minus | Op::Times | Op::Div | Op::Mod => {
-                self.arithmetic(operator, a.scalar(Sort::Int)?, b.scalar(Sort::Int)?, site)
+                self.arithmetic(operator, a.scalar(Sort::Int)?, b.scalar(Sort::Int)?, site)?
             }
             _ => return fail(format!("the operator `{}` is not supported", operator.symbol())),
         })
@@ -100,23 +109,34 @@ impl Translator {
         }))
     }
 
-    /// Negative integers stand for strings and model values, so operands and results must be natural numbers.
-    fn arithmetic(&mut self, operator: Op, a: Term, b: Term, site: Site) -> Value {
-        let least_a = if operator == Op::Minus { b } else { Term::number(0) };
-        let least_b = Term::number(matches!(operator, Op::Div | Op::Mod).into());
-        self.require(site, and([least_a.at_most(a), least_b.at_most(b)]));
-        Value::Scalar(match operator {
-            Op::DotDot => return Value::Set(Set::Interval(a, b)),
+    /// Without the module Integers, operands and results must be natural numbers. Those need no encoding, which would
+    /// hide terms such as `log[i - 1]` from z3's patterns.
+    fn arithmetic(&mut self, operator: Op, a: Term, b: Term, site: Site) -> Result<Value> {
+        let is_signed = self.source.has_integers;
+        let is_operand = if is_signed { is_number } else { is_natural };
+        let operands = match operator {
+            Op::Div | Op::Mod => [is_operand(a), Term::number(1).at_most(b)],
+            Op::Minus if !is_signed => [b.at_most(a), is_natural(b)],
+            _ => [is_operand(a), is_operand(b)],
+        };
+        self.require(site, and(operands));
+        let compute = |result: fn(Term, Term) -> Term| {
+            if is_signed { encode(result(decode(a), decode(b))) } else { result(a, b) }
+        };
+        Ok(Value::Scalar(match operator {
+            Op::DotDot if is_signed => return Set::signed_interval(a, b).map(Value::Set),
+            Op::DotDot => return Ok(Value::Set(Set::Interval(a, b))),
             Op::Le => a.at_most(b),
             Op::Ge => b.at_most(a),
             Op::Lt => b.at_most(a).negated(),
             Op::Gt => a.at_most(b).negated(),
-            Op::Plus => a.plus(b),
-            Op::Minus => a.minus(b),
-            Op::Times => a.arithmetic("*", b),
-            Op::Div => a.arithmetic("div", b),
-            Op::Mod => a.arithmetic("mod", b),
+            Op::Plus => compute(Term::plus),
+            Op::Minus => compute(Term::minus),
+            Op::Times => compute(|a, b| a.arithmetic("*", b)),
+            // For a positive divisor, SMT-LIB and TLA+ both round down.
+            Op::Div => compute(|a, b| a.arithmetic("div", b)),
+            Op::Mod => compute(|a, b| a.arithmetic("mod", b)),
             _ => unreachable!("{operator:?} is not arithmetic"),
-        })
+        }))
     }
 }

@@ -1,9 +1,10 @@
 //! TLA+ values made of terms.
 //!
-//! A natural number is that integer. Strings and model values are distinct negative integers. The kind of a value
+//! Numbers, strings and model values are distinct integers, as `integer` describes. The kind of a value
 //! (scalar, record, set, function) is known during translation, and mixing kinds is an error.
 
 mod function;
+pub mod integer;
 mod layout;
 mod set;
 

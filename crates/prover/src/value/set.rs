@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use super::integer::{decode, encode, is_natural, is_number};
 use super::{Value, lay_out};
 use crate::error::Result;
 use crate::logic::{Sort, Substitution, Term, Variable, and, exists, forall, fresh_name, or};
@@ -27,7 +28,7 @@ pub struct Part {
 #[derive(Clone)]
 pub enum Set {
     Union(Vec<Rc<Part>>),
-    /// Both bounds are natural numbers.
+    /// Both bounds are natural numbers, except that an empty interval from 0 may end at any number.
     Interval(Term, Term),
     Records(Rc<BTreeMap<String, Set>>),
     Subsets {
@@ -86,6 +87,19 @@ impl Set {
     pub fn of_integers(condition: impl FnOnce(Term) -> Result<Term>) -> Result<Self> {
         let x = Variable::fresh();
         Ok(Self::of_parts([Part { variables: vec![x], guard: condition(x.term())?, element: Value::Scalar(x.term()) }]))
+    }
+
+    /// Returns `first .. last` for bounds that may be negative numbers.
+    pub fn signed_interval(first: Term, last: Term) -> Result<Self> {
+        match (decode(first).as_number(), decode(last).as_number()) {
+            (Some(0), _) => Ok(Self::Interval(first, last)),
+            // The upper bound may be read as the length of a sequence.
+            (Some(1..), _) => Ok(Self::Interval(first, is_natural(last).select(last, Term::number(0)))),
+            (Some(first), Some(last)) if last.saturating_sub(first) < LISTED => {
+                Ok(Self::of_elements((first..=last).map(|n| Value::Scalar(encode(Term::number(n))))))
+            }
+            _ => Self::of_integers(|x| Ok(and([first.at_most(x), x.at_most(last), is_number(x)]))),
+        }
     }
 
     pub fn subsets(base: Set) -> Self {
