@@ -99,6 +99,20 @@ fn proof_text_is_not_assumed() {
 }
 
 #[test]
+fn a_definition_after_a_proof_is_not_mistaken_for_a_standard_one() {
+    for unit in ["Len(s) == 0", "Int == {}", "a + b == 0", "INSTANCE Lengths"] {
+        let module = claim(&format!("THEOREM TRUE OBVIOUS\n  {unit}"), "Nat", "TRUE");
+        check(&[("M", &module)], REFUSED, "M.tla:3: syntax error: after a proof, this must start in the first column");
+    }
+}
+
+#[test]
+fn empty_sets_of_records_and_functions_can_be_compared() {
+    let pairs = [("[a : {1}, b : {}] = {}", "[a : {1}, b : {}] # {}"), ("[{x} -> {}] = {}", "[{x} -> {}] # {}")];
+    distinguishes("", "Nat", &[], &pairs);
+}
+
+#[test]
 fn a_value_outside_a_set_can_be_chosen() {
     let header = "CONSTANT S\nConstantTypes == IsFiniteSet(S)\nNone == CHOOSE v : v \\notin S\n\
                   Nil == CHOOSE v : v \\notin S \\cup {1}";

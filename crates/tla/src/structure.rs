@@ -5,6 +5,9 @@ use crate::refusal;
 use tla_syntax::Result;
 use tla_syntax::token::{Kw, Op, Tok, Token};
 
+const STANDARD_NAMES: [&str; 11] =
+    ["Nat", "Int", "Seq", "Len", "Head", "Tail", "Append", "SubSeq", "SelectSeq", "Cardinality", "IsFiniteSet"];
+
 /// What encloses a part of an expression.
 #[derive(Clone, Copy, PartialEq)]
 enum Enclosure {
@@ -42,6 +45,7 @@ pub fn check(tokens: &[Token]) -> Result<()> {
         let may_start_unit = token.col == 1 && matches!(token.tok, Tok::Ident(_) | Tok::Kw(_));
         is_in_proof = starts_proof(tokens, index) || is_in_proof && !may_start_unit;
         if is_in_proof {
+            check_skipped(&tokens[..=index])?;
             scanner.levels.truncate(1);
             scanner.separate();
         } else {
@@ -66,6 +70,27 @@ fn starts_proof(tokens: &[Token], index: usize) -> bool {
     let starts_line = index > 0 && tokens[index - 1].line < tokens[index].line;
     let is_step = matches!(&tokens[index..], [a, _, b, ..] if a.tok == Tok::Op(Op::Lt) && b.tok == Tok::Op(Op::Gt));
     starts_line && is_step || matches!(tokens[index].tok, Tok::Kw(Kw::Theorem | Kw::Proof))
+}
+
+/// `tla-syntax` skips what is indented after a proof. A name that is lost so is undefined, unless a standard module has
+/// it too. This checks the last of the tokens.
+fn check_skipped(tokens: &[Token]) -> Result<()> {
+    let is_standard = |token: &Token| matches!(&token.tok, Tok::Ident(name) if STANDARD_NAMES.contains(&name.as_str()));
+    let may_be_lost = match tokens {
+        [.., before, last] if last.tok == Tok::Kw(Kw::Instance) => before.tok != Tok::DefEq,
+        [head @ .., last] if last.tok == Tok::DefEq => match head {
+            [.., close] if close.tok == Tok::RParen => {
+                head.windows(2).rfind(|pair| pair[1].tok == Tok::LParen).is_some_and(|pair| is_standard(&pair[0]))
+            }
+            [.., a, op, _] if matches!((&a.tok, &op.tok), (Tok::Ident(_), Tok::Op(_))) => true,
+            _ => head.last().is_some_and(is_standard),
+        },
+        _ => false,
+    };
+    match tokens.last() {
+        Some(last) if may_be_lost => Err(refusal(last, "after a proof, this must start in the first column")),
+        _ => Ok(()),
+    }
 }
 
 impl Scanner<'_> {

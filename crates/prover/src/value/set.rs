@@ -230,7 +230,9 @@ impl Set {
     /// Returns `true` if both are sets of integers with literally the same condition of membership.
     fn is_identical_to(&self, other: &Self) -> Result<bool> {
         let x = Value::Scalar(Variable::fresh().term());
-        Ok(self.has_only_integers()? && other.has_only_integers()? && self.contains(&x)? == other.contains(&x)?)
+        // An empty set of records or functions has only integers, but cannot be asked about one.
+        let is_scalar = |set: &Self| Ok(matches!(set, Self::Union(_) | Self::Interval(..)) && set.has_only_integers()?);
+        Ok(is_scalar(self)? && is_scalar(other)? && self.contains(&x)? == other.contains(&x)?)
     }
 
     pub fn equals(&self, other: &Self) -> Result<Term> {
