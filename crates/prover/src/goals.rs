@@ -86,8 +86,12 @@ impl<'a> Goals<'a> {
     /// Returns a formula whose models are constants that satisfy the assumptions, with an initial state. There is none
     /// if either ranges over subsets or functions, because the numbering in a model may leave some of them out.
     pub fn satisfiable(&self) -> Option<Term> {
-        let initial = self.no_initial_state.iter().map(|goal| and(goal.hypotheses.iter().copied()));
-        let formula = and(self.model.finite.iter().copied().chain([or(initial)]));
+        // The constant lemmas follow from the assumptions, and z3 finds no model of their arithmetic.
+        let lemmas = self.model.assumed.len()..self.constant.len();
+        let without_lemmas =
+            |goal: &Goal| and([&goal.hypotheses[..lemmas.start], &goal.hypotheses[lemmas.end..]].concat());
+        let formula =
+            and(self.model.finite.iter().copied().chain([or(self.no_initial_state.iter().map(without_lemmas))]));
         let mut symbols = formula.symbols();
         // A constant's members are whatever its numbering makes them.
         for constant in &self.model.constants {
@@ -96,7 +100,9 @@ impl<'a> Goals<'a> {
                 term
             });
         }
-        symbols.iter().all(|name| !is_numbering(name)).then_some(formula)
+        let is_exact =
+            |name: &Rc<str>| !name.starts_with("operator.") && (!is_numbering(name) || formula.picks_from(name));
+        symbols.iter().all(is_exact).then_some(formula)
     }
 
     fn add(&mut self, name: String, hypotheses: Vec<Term>, changes: &Rc<Vec<Definition>>, mut claims: Formula) {

@@ -100,6 +100,19 @@ fn a_proof_reports_whether_its_assumptions_can_hold() {
 }
 
 #[test]
+fn evidence_for_the_assumptions_is_found_despite_lemmas_and_picked_subsets() {
+    let picked = (r"TRUE /\ holders = {}", r"TRUE /\ \E S \in SUBSET Client : S = {} /\ holders = S");
+    let lemma = "Square(n) == n * n\nGrows == \\A n \\in Nat : Square(n + 1) > Square(n)\nConstantTypes ==";
+    let plan = with_plan("opaque = ['Square']\nconstant_lemmas = ['Grows']");
+    let (code, output) = prove(&[picked, ("ConstantTypes ==", lemma), (THEOREMS, &plan)], &[]);
+    assert!(code == 0 && output.contains("z3 has found constants"), "{output}");
+    // Only a wrong interpretation of the hidden definition satisfies this Init.
+    let hidden = ("Init    ==", r"Zero == 0 Init == Zero = 1 /\");
+    let (_, output) = prove(&[hidden, (THEOREMS, &with_plan("opaque = ['Zero']"))], &[]);
+    assert!(output.contains("no evidence that the assumptions can hold"), "{output}");
+}
+
+#[test]
 fn assumptions_are_printed_with_the_operators_that_they_use() {
     let module = "Has(c) == c \\in Client\nSome == \\E c \\in Client : Has(c)\nAssumptions ==\n/\\ Some\n/\\ 1 < 2\n";
     let (_, output) = prove(&[("VariableTypes ==", &format!("{module}VariableTypes =="))], &[]);
