@@ -47,7 +47,7 @@ impl Source {
         let read = if has_parameters {
             fail("an instance with parameters is not supported")
         } else {
-            // A named instance is usually the problem that a specification solves, which a seeded error must not change.
+            // A named instance is usually the problem to be solved, which a seeded error must not change.
             self.read_instance(&instance, &mut |_, text| text)
         };
         self.unreadable.extend(read.err().map(|error| (instance.prefix, error.at(|| user.place(token)))));
