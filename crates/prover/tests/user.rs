@@ -258,6 +258,18 @@ fn tlc_notices_a_false_trusted_fact() {
     assert_fails(1, &edits, &["--guards=tlc"], "cannot confirm that the translation allows a step of Acquire");
 }
 
+#[test]
+fn tlc_confirms_steps_with_negative_numbers() {
+    let plan = with_plan("[instances.two]\nlargest = 2\nconstants.Client = '{-1, -2}'");
+    let edits = [
+        ("CONSTANT Client", "EXTENDS Integers CONSTANT Client"),
+        ("VariableTypes ==", "Assumptions == \\A c \\in Client : c \\in -2 .. -1\nVariableTypes =="),
+        (THEOREMS, &plan),
+    ];
+    let (code, output) = prove(&edits, &["--guards=tlc"]);
+    assert!(code == 0 && output.contains("TLC agrees"), "{output}");
+}
+
 #[cfg(unix)]
 #[test]
 fn only_a_clean_unsat_counts() {

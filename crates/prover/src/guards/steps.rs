@@ -86,6 +86,7 @@ fn with_scalars(value: Expr, shape: &Value) -> Result<Expr> {
     let at = |index: Term| Ok::<_, Error>(shape.function()?.at(index));
     Ok(match (value, shape) {
         (scalar @ (Expr::Num(_) | Expr::Str(_) | Expr::Bool(_) | Expr::Ident(_)), _) => scalar,
+        (negative @ Expr::Unary(Op::Minus, _), _) => negative,
         (compound, Value::Scalar(_)) => Expr::Str(compound.to_string()),
         (Expr::Record(fields), Value::Record(shapes)) if fields.iter().all(|(name, _)| shapes.contains_key(name)) => {
             let each = fields.into_iter().map(|(name, field)| Ok((name.clone(), with_scalars(field, &shapes[&name])?)));
