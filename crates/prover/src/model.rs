@@ -139,10 +139,14 @@ impl Model {
             Meaning::Operator(_) => false,
         });
         let mut types = Vec::new();
-        for site in if self.defines(list) { self.site(list)?.operands(Op::And) } else { Vec::new() } {
+        for site in if self.defines(list) { self.conjuncts(self.site(list)?)? } else { Vec::new() } {
             let (name, of) = match site.expression {
                 Expr::Binary(Op::In, name, of) => {
                     (name.to_string(), self.without_facts(site, |this| this.set(of, &Scope::of(site.within)))?)
+                }
+                Expr::Binary(Op::Subseteq, name, base) => {
+                    let base = self.without_facts(site, |this| this.set(base, &Scope::of(site.within)))?;
+                    (name.to_string(), Set::subsets(base))
                 }
                 // Its elements are only compared, so integers can stand for them, whatever they are.
                 Expr::Apply(operator, set) if operator.to_string() == "IsFiniteSet" && !of_variables => (
@@ -172,6 +176,25 @@ impl Model {
             }
             None => Ok(types),
         }
+    }
+
+    /// Returns the conjuncts of a formula, with names such as `TypeOK` replaced by their definitions.
+    fn conjuncts(&self, formula: Site) -> Result<Vec<Site>> {
+        let mut conjuncts = Vec::new();
+        for site in formula.operands(Op::And) {
+            if let Expr::Ident(name) = site.expression
+                && let Some(within) = self.translator.source.resolve(name, site.within)?
+                && let Meaning::Operator(def) = &within.meaning
+                && def.params.is_empty()
+                && within.order < site.within.order
+            {
+                within.check_not_instantiated()?;
+                conjuncts.extend(self.conjuncts(Site { within, expression: &def.body })?);
+            } else {
+                conjuncts.push(site);
+            }
+        }
+        Ok(conjuncts)
     }
 
     fn without_facts<T>(&mut self, site: Site, translate: impl FnOnce(&mut Translator) -> Result<T>) -> Result<T> {

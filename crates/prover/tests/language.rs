@@ -113,6 +113,24 @@ fn empty_sets_of_records_and_functions_can_be_compared() {
 }
 
 #[test]
+fn an_existing_type_invariant_can_give_the_types() {
+    let module = |next: &str, safe: &str| {
+        format!(
+            "EXTENDS Naturals\nVARIABLES m, seen\nAck == [kind |-> \"ack\", n |-> 0]\n\
+             Message == {{Ack}} \\cup [kind : {{\"req\"}}, n : Nat]\nTypeOK == m \\in Message /\\ seen \\subseteq Nat\n\
+             Init == m = Ack /\\ seen = {{}}\nNext == m' = {next} /\\ seen' = seen \\cup {{m.n}}\n\
+             VariableTypes == TypeOK\nInductive == TypeOK\nSafe == {safe}"
+        )
+    };
+    let request = r#"[kind |-> "req", n |-> m.n + 1]"#;
+    check(&[("M", &module(request, r#"m.n > 0 => m.kind = "req""#))], PROVED, "proved");
+    for falsehood in ["m.n = 0", r#"m.kind = "ack""#, "seen = {}"] {
+        check(&[("M", &module(request, falsehood))], NOT_PROVED, "Inductive implies Safe");
+    }
+    check(&[("M", &module("[m EXCEPT !.n = 1]", "TRUE"))], NOT_PROVED, "Next keeps VariableTypes");
+}
+
+#[test]
 fn a_value_outside_a_set_can_be_chosen() {
     let header = "CONSTANT S\nConstantTypes == IsFiniteSet(S)\nNone == CHOOSE v : v \\notin S\n\
                   Nil == CHOOSE v : v \\notin S \\cup {1}";

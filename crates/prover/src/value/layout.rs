@@ -1,6 +1,8 @@
 //! Represents an arbitrary value of a type by symbols: a set by predicates, a function by functions with one more
 //! argument, a sequence by a length and a function, and a record field by field.
 
+use std::rc::Rc;
+
 use super::{Function, Part, Set, Value};
 use crate::error::{Result, fail};
 use crate::logic::{Definition, Sort, Term, Variable};
@@ -77,9 +79,23 @@ fn visit(of: &Set, name: &str, parameters: &[Variable], new: &Value, out: &mut V
                     return Ok(Value::Scalar(symbol(name, parameters, sort, &|| new.scalar(sort))?));
                 }
             }
-            fail("a type must be a set of scalars, a singleton, SUBSET S, Seq(T), [S -> T] or [field : T]")
+            match enclosing_records(&parts) {
+                Some(records) => visit(&records, name, parameters, new, out),
+                None => fail("a type must be a set of scalars, a singleton, SUBSET S, Seq(T), [S -> T] or [field : T]"),
+            }
         }
     }
+}
+
+/// Returns a set `[field : T]` that contains the parts, if they are all records with the same fields.
+fn enclosing_records(parts: &[Part]) -> Option<Set> {
+    let records = parts.iter().map(|part| part.element.record().ok()).collect::<Option<Vec<_>>>()?;
+    let first = records.first().filter(|first| records.iter().all(|record| record.keys().eq(first.keys())))?;
+    let values = |field: &String| {
+        let each = parts.iter().zip(&records);
+        Set::of_parts(each.map(|(part, record)| Part { element: record[field].clone(), ..part.clone() }))
+    };
+    Some(Set::Records(Rc::new(first.keys().map(|field| (field.clone(), values(field))).collect())))
 }
 
 /// Returns whether the members of a type are sequences, or functions that lead to sequences.
