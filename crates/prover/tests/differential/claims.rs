@@ -1,0 +1,151 @@
+//! Turns what TLC computes for a case into true and false claims, and asks the prover for each.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use crate::generate::{Case, State};
+use crate::tools;
+
+/// Most of the time goes into claims that are not proved, and they use the whole effort.
+const EFFORT: u32 = 10_000;
+
+/// A longer value is a large set, which takes long to translate.
+const LONGEST_VALUE: usize = 300;
+
+const PREAMBLE: &str = r"CONSTANTS n1, n2, Node, Max
+VARIABLES p, q, r, phase
+Same(x0) == x0
+Trusted(x0) == CHOOSE y0 \in x0 : TRUE
+Fact(x0) == x0 # {} => Trusted(x0) \in x0";
+
+/// What TLC has computed for a case.
+#[derive(Default)]
+pub struct Outcome {
+    /// The value of an expression, or a formula for each next state of an action.
+    values: BTreeSet<String>,
+    is_undefined: bool,
+}
+
+pub struct Claim<'a> {
+    pub case: &'a Case,
+    name: String,
+    formula: String,
+    /// A claim about an undefined expression does not hold.
+    pub holds: bool,
+    /// Whether it is proved, or why the prover refuses the text.
+    pub verdict: Result<bool, String>,
+}
+
+impl fmt::Display for Claim<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        let Case { state, definitions, .. } = self.case;
+        writeln!(f, "  {}\n    where{}\n    in the state {}", self.formula, definitions.prover, state.formula())
+    }
+}
+
+/// Evaluates consecutive cases in one run of TLC. Each has an initial state of its own, and no step.
+pub fn evaluate(cases: &[Case]) -> Vec<Outcome> {
+    // It names its case, because TLC evaluates constant definitions before the first state.
+    let undefined = r#"Undefined(x0, y0) == IF PrintT("undefined " \o ToString(x0)) THEN y0 ELSE y0"#;
+    let mut module = format!("{PREAMBLE}\n{undefined}\n");
+    let (mut init, mut next) = (String::new(), String::new());
+    for Case { number, state, is_action, definitions, .. } in cases {
+        module += &format!("{}\n", definitions.tlc);
+        init += &format!("  \\/ phase = {number} /\\ {}\n", state.formula());
+        let print = match is_action {
+            true => format!(
+                r#"Case{number} /\ PrintT("p = " \o ToString(p') \o " & q = " \o ToString(q') \o " & r = " \o ToString(r'))"#
+            ),
+            false => format!("PrintT(ToString(Case{number}))"),
+        };
+        next += &format!("  \\/ phase = {number} /\\ PrintT(\"case {number}\") /\\ {print} /\\ FALSE\n");
+    }
+    let constants = "CONSTANTS n1 = n1 n2 = n2 Node = {n1, n2} Max = 2";
+    let mut outcomes: Vec<_> = cases.iter().map(|_| Outcome::default()).collect();
+    let (mut current, index) = (0, |number: &str| number.parse::<usize>().unwrap() - cases[0].number);
+    for line in tools::tlc(&format!("{module}Init ==\n{init}Next ==\n{next}"), constants) {
+        match line.split_once(' ') {
+            Some(("case", number)) => current = index(number),
+            Some(("undefined", number)) => outcomes[index(number)].is_undefined = true,
+            _ => drop(outcomes[current].values.insert(line.replace('&', r"/\"))),
+        }
+    }
+    outcomes
+}
+
+/// An expression has TLC's value, and the opposite. An action leads to one of TLC's states, and never to one of them.
+pub fn claims<'a>(case: &'a Case, outcome: &Outcome) -> Vec<Claim<'a>> {
+    let (name, values) = (format!("Case{}", case.number), Vec::from_iter(outcome.values.iter().cloned()));
+    let mut formulas = Vec::new();
+    if values.concat().len() > LONGEST_VALUE {
+        return Vec::new();
+    } else if case.is_action {
+        let any: String = values.iter().map(|state| format!(r" \/ ({state})")).collect();
+        formulas.push((format!("phase = 0{any}"), true));
+        formulas.extend(values.iter().map(|state| (format!(r"phase = 0 \/ ~({state})"), false)));
+    } else {
+        formulas.extend([(format!("{name} = {}", values[0]), true), (format!("{name} # {}", values[0]), false)]);
+    }
+    let each = formulas.into_iter().enumerate().map(|(index, (formula, holds))| Claim {
+        case,
+        name: format!("Claim{}_{index}", case.number),
+        formula,
+        holds: holds && !outcome.is_undefined,
+        verdict: Ok(false),
+    });
+    each.collect()
+}
+
+/// Sets the verdicts of claims about one action, or about any number of expressions in one state.
+pub fn decide(claims: &mut [Claim]) {
+    loop {
+        let mut open: Vec<_> = claims.iter_mut().filter(|claim| claim.verdict.is_ok()).collect();
+        let Some(case) = open.first().map(|claim| claim.case) else { return };
+        let names: Vec<_> = open.iter().map(|claim| claim.name.clone()).collect();
+        let mut definitions = String::new();
+        for claims in open.chunk_by(|a, b| a.case.number == b.case.number) {
+            definitions += &format!("\n{}", claims[0].case.definitions.prover);
+            claims.iter().for_each(|claim| definitions += &format!(" {} == {}", claim.name, claim.formula));
+        }
+        let (module, theorems) = match case.is_action {
+            true => (module(&case.state, &definitions, &format!("Case{}", case.number), &names), vec!["Start".into()]),
+            false => (module(&case.state, &definitions, "FALSE", &[]), names.clone()),
+        };
+        let plan = format!("theorems = {theorems:?}\nmodel_values = ['n1', 'n2']\ntrusted = ['Fact']");
+        match tools::prove(&module, &plan, EFFORT) {
+            Ok(output) => {
+                // A goal that names no claim, such as that the action is defined, is needed for all of them.
+                let failed: Vec<_> = (output.lines().filter_map(|line| line.split_once("not proved: ")))
+                    .map(|(_, goal)| goal.split(' ').find(|word| word.starts_with("Claim")))
+                    .collect();
+                for claim in open {
+                    claim.verdict = Ok(!failed.contains(&None) && !failed.contains(&Some(&claim.name)));
+                }
+                return;
+            }
+            Err((line, reason)) => {
+                if open.iter().any(|claim| line.contains(&format!(" {} ==", claim.name))) {
+                    open.retain(|claim| line.contains(&format!(" {} ==", claim.name)));
+                }
+                open.into_iter().for_each(|claim| claim.verdict = Err(reason.clone()));
+            }
+        }
+    }
+}
+
+/// The variables stay symbols, and only the invariant gives their values, so the translator cannot just compute.
+fn module(state: &State, definitions: &str, action: &str, invariants: &[String]) -> String {
+    let (types, state) = (state.types(), state.formula());
+    let invariants: String = invariants.iter().map(|name| format!(r" /\ {name}")).collect();
+    let start = if invariants.is_empty() { "TRUE" } else { "phase = 0" };
+    format!(
+        r"{PREAMBLE}{definitions}
+ConstantTypes == IsFiniteSet(Node) /\ Max \in Nat
+Assumptions == Node = {{n1, n2}} /\ Max = 2
+VariableTypes == {types} /\ phase \in Nat
+Init == phase = 0 /\ {state}
+Next == phase = 0 /\ phase' = 1 /\ {action}
+Start == {start} => ({state})
+Inductive == Start{invariants}"
+    )
+}

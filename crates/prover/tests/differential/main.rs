@@ -1,0 +1,84 @@
+//! Tests the translator against TLC on generated expressions and actions: nothing that TLC refutes may be proved.
+//!
+//! `SYNOD_SEED` selects another batch, and `SYNOD_ROUNDS` its size. A round starts one case with each rule. No verdict
+//! depends on time, because z3's limit counts work.
+
+mod claims;
+#[expect(dead_code, reason = "only `install` needs it")]
+#[path = "../../src/error.rs"]
+mod error;
+mod generate;
+#[expect(dead_code, reason = "the prover installs z3 itself")]
+#[path = "../../src/install.rs"]
+mod install;
+mod rules;
+mod tools;
+mod types;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use claims::Claim;
+use generate::{Case, State};
+use rules::RULES;
+use types::Random;
+
+const QUICK_ROUNDS: u64 = 3;
+
+/// The number of expressions that share a state, and a run of the prover.
+const GROUP: usize = 12;
+
+/// Larger modules make TLC slow.
+const CASES_PER_TLC_RUN: usize = 600;
+
+fn setting(name: &str) -> Option<u64> {
+    std::env::var(name).ok().map(|text| text.parse().unwrap_or_else(|_| panic!("{name} must be a natural number")))
+}
+
+fn cases(seed: u64, rounds: u64) -> Vec<Case> {
+    let mut random = Random(seed);
+    let mut state = State::new(&mut random);
+    let each = (0..rounds).flat_map(|_| 0..RULES.len()).enumerate().map(|(number, rule)| {
+        if number % GROUP == 0 || RULES[rule].0 == "Step T" {
+            state = State::new(&mut random);
+        }
+        Case::new(&mut random, number, &state, rule)
+    });
+    each.collect()
+}
+
+#[test]
+fn what_is_proved_holds_in_tlc() {
+    let (seed, rounds) = (setting("SYNOD_SEED"), setting("SYNOD_ROUNDS"));
+    let cases = cases(seed.unwrap_or(0), rounds.unwrap_or(QUICK_ROUNDS));
+    let outcomes = cases.chunks(CASES_PER_TLC_RUN).flat_map(claims::evaluate);
+    let mut all: Vec<_> =
+        cases.iter().zip(outcomes).flat_map(|(case, outcome)| claims::claims(case, &outcome)).collect();
+    let together = |a: &Case, b: &Case| a.number == b.number || !a.is_action && !b.is_action && a.state.0 == b.state.0;
+    all.chunk_by_mut(|a, b| together(a.case, b.case)).for_each(claims::decide);
+
+    let mut refusals = BTreeMap::<_, Vec<_>>::new();
+    for claim in &all {
+        claim.verdict.as_ref().err().into_iter().for_each(|reason| refusals.entry(reason).or_default().push(claim));
+    }
+    for (reason, claims) in refusals {
+        let shortest = claims.iter().map(ToString::to_string).min_by_key(String::len).unwrap();
+        println!("{} claims are refused: {reason}; for example\n{shortest}", claims.len());
+    }
+    let is_proved = |claim: &&Claim| claim.verdict == Ok(true);
+    let (true_claims, false_claims): (Vec<_>, Vec<_>) = all.iter().partition(|claim| claim.holds);
+    let wrong: Vec<_> = false_claims.iter().copied().filter(is_proved).map(ToString::to_string).collect();
+    println!("{} of {} false claims about {} cases are proved", wrong.len(), false_claims.len(), cases.len());
+    assert!(wrong.is_empty(), "proved, but false or undefined in TLC:\n{}", wrong.concat());
+
+    for (kind, is_action) in [("expressions", false), ("actions", true)] {
+        let claims: Vec<_> = true_claims.iter().copied().filter(|claim| claim.case.is_action == is_action).collect();
+        let proved = claims.iter().copied().filter(is_proved).count();
+        println!("{proved} of {} true claims about {kind} are proved", claims.len());
+        assert!(2 * proved >= claims.len(), "too few true claims about {kind} are proved for the test to mean much");
+    }
+    if seed.is_none() && rounds.is_none() {
+        let used: BTreeSet<_> = true_claims.into_iter().filter(is_proved).flat_map(|claim| &claim.case.rules).collect();
+        let unused: Vec<_> = (0..RULES.len()).filter(|rule| !used.contains(rule)).map(|rule| RULES[rule].1).collect();
+        assert!(unused.is_empty(), "no proved claim uses {unused:#?}");
+    }
+}
