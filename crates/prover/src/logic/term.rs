@@ -137,7 +137,7 @@ impl Term {
     }
 
     /// Returns this term's operator applied to other arguments.
-    pub(super) fn with_arguments(self, arguments: Vec<Term>) -> Self {
+    pub fn with_arguments(self, arguments: Vec<Term>) -> Self {
         match self.head {
             Head::And => and(arguments),
             Head::Or => or(arguments),

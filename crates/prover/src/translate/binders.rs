@@ -114,6 +114,10 @@ impl Translator {
         }
         let fact = self.here(or(is_member));
         self.step.facts.push(fact);
+        if self.chooses_uniquely {
+            let is_unique = self.here(set.all(|other| other.equals(&element))?);
+            self.step.facts.push(is_unique);
+        }
         Ok(element)
     }
 }

@@ -54,6 +54,8 @@ pub struct Translator {
     pub primed: bool,
     /// Whether large conditions may get a name, which adds to `step.facts`.
     pub names_conditions: bool,
+    /// Whether a step is possible only if each of its choices has a single candidate.
+    pub chooses_uniquely: bool,
     /// For each operator that a trusted fact replaces, that fact.
     trusted: HashMap<String, calls::Fact>,
     /// The variables of the binders around the current expression.
@@ -84,6 +86,11 @@ impl Translator {
             self.atoms.len() - 1
         });
         Term::number(-1 - index as i64)
+    }
+
+    /// Returns the strings, in quotes, and the model values.
+    pub fn atoms(&self) -> impl Iterator<Item = (Term, &str)> {
+        (0..).zip(&self.atoms).map(|(index, spelling)| (Term::number(-1 - index), spelling.as_str()))
     }
 
     fn string(&mut self, string: &str) -> Term {
