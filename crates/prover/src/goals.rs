@@ -22,6 +22,8 @@ pub struct Goal {
     /// The primed symbols.
     pub changes: Rc<Vec<Definition>>,
     pub claims: Vec<(Site, Term)>,
+    /// The action, if the claims say that it keeps conjuncts of the invariant.
+    pub kept_by: Option<Site>,
 }
 
 /// A formula, conjunct by conjunct.
@@ -29,7 +31,7 @@ type Formula = Vec<(Site, Term)>;
 
 pub struct Goals<'a> {
     plan: &'a Plan,
-    model: Model,
+    pub model: Model,
     /// What holds of the constants.
     constant: Vec<Term>,
     well_typed: Vec<Term>,
@@ -108,8 +110,20 @@ impl<'a> Goals<'a> {
     fn add(&mut self, name: String, hypotheses: Vec<Term>, changes: &Rc<Vec<Definition>>, mut claims: Formula) {
         claims.retain(|(_, claim)| !claim.is(true));
         if !claims.is_empty() {
-            self.to_prove.push(Goal { name, hypotheses, changes: changes.clone(), claims });
+            self.to_prove.push(Goal { name, hypotheses, changes: changes.clone(), claims, kept_by: None });
         }
+    }
+
+    fn keeps(&mut self, name: String, action: Site, facts: Vec<Term>, changes: &Rc<Vec<Definition>>, claims: Formula) {
+        let first = self.to_prove.len();
+        self.add(name, facts, changes, claims);
+        self.to_prove[first..].iter_mut().for_each(|goal| goal.kept_by = Some(action));
+    }
+
+    /// Returns the conjuncts of the claim that each variable has its type.
+    fn types(&self, claims: Vec<Term>) -> Formula {
+        let each = self.model.variables.iter().zip(claims);
+        each.flat_map(|(typed, claim)| claim.conjuncts().into_iter().map(|conjunct| (typed.site, conjunct))).collect()
     }
 
     /// Adds one goal for all requirements that may use the same facts.
@@ -226,6 +240,7 @@ impl<'a> Goals<'a> {
                 hypotheses,
                 changes: Rc::default(),
                 claims: vec![(site, claim)],
+                kept_by: None,
             });
         }
         Ok(())
@@ -244,7 +259,7 @@ impl<'a> Goals<'a> {
         for step in steps {
             let (changes, well_typed) = self.model.changes(site, &step.next)?;
             let (changes, hypotheses) = (Rc::new(changes), [&self.constant[..], &step.facts].concat());
-            let types = vec![(self.model.site(VARIABLE_TYPES)?, well_typed)];
+            let types = self.types(well_typed);
             self.add(format!("Init implies {VARIABLE_TYPES}"), hypotheses.clone(), &changes, types);
             for (name, formula) in self.invariants.clone() {
                 self.add(format!("Init implies {name}"), hypotheses.clone(), &changes, primed(&formula, &changes));
@@ -272,14 +287,10 @@ impl<'a> Goals<'a> {
     fn step(&mut self, action: &str, site: Site, step: &Step) -> Result<()> {
         let (changes, well_typed) = self.model.changes(site, &step.next)?;
         let (changes, mut after) = (Rc::new(changes), HashMap::new());
-        let mut types: Formula = Vec::new();
-        for claim in well_typed.conjuncts() {
-            if self.well_typed.iter().all(|before| !before.conjuncts().contains(&claim)) {
-                types.push((self.model.site(VARIABLE_TYPES)?, claim));
-            }
-        }
+        let mut types = self.types(well_typed);
+        types.retain(|(_, claim)| self.well_typed.iter().all(|before| !before.conjuncts().contains(claim)));
         let hypotheses = [&self.hypotheses(VARIABLE_TYPES, &after)?[..], &step.facts].concat();
-        self.add(format!("{action} keeps {VARIABLE_TYPES}"), hypotheses, &changes, types);
+        self.keeps(format!("{action} keeps {VARIABLE_TYPES}"), site, hypotheses, &changes, types);
 
         let lemmas = self.step_lemmas(action, step, &changes)?;
         for (name, formula) in self.invariants.clone() {
@@ -290,7 +301,7 @@ impl<'a> Goals<'a> {
             let (before, mut claims) = (conjunction(&formula).conjuncts(), primed(&formula, &changes));
             after.insert(format!("{name}'"), conjunction(&claims));
             claims.retain(|(_, claim)| !before.contains(claim));
-            self.add(format!("{action} keeps {name}"), hypotheses, &changes, claims);
+            self.keeps(format!("{action} keeps {name}"), site, hypotheses, &changes, claims);
         }
         self.step_theorems.clone().into_iter().try_for_each(|(name, site)| self.step_theorem(action, step, &name, site))
     }
@@ -337,5 +348,5 @@ fn primed(formula: &Formula, changes: &[Definition]) -> Formula {
 }
 
 fn contradiction(name: String, site: Site, hypotheses: Vec<Term>) -> Goal {
-    Goal { name, hypotheses, changes: Rc::default(), claims: vec![(site, Term::truth(false))] }
+    Goal { name, hypotheses, changes: Rc::default(), claims: vec![(site, Term::truth(false))], kept_by: None }
 }

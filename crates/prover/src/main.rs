@@ -3,6 +3,7 @@
 //! `source` reads the modules, `translate` turns expressions into `value`s made of first-order `logic`, `model` and
 //! `goals` state what induction requires, and `solver` asks z3. These are trusted; `guards` tests them against TLC.
 
+mod counterexample;
 mod error;
 mod goals;
 mod guards;
@@ -11,6 +12,7 @@ mod logic;
 mod model;
 mod plan;
 mod report;
+mod sets;
 mod solver;
 mod source;
 mod translate;
@@ -24,7 +26,7 @@ use std::process::ExitCode;
 use clap::{Parser, ValueEnum};
 
 use crate::error::{Result, fail};
-use crate::goals::{Goal, Goals};
+use crate::goals::Goals;
 use crate::plan::Plan;
 use crate::report::Report;
 use crate::solver::{Solver, Z3};
@@ -147,11 +149,11 @@ fn prove(plan: &Plan, arguments: &Arguments, solver: &Solver, report: &mut Repor
     let mut goals = Goals::new(source, plan, |_| true)?;
     if let Some(text) = &arguments.only {
         goals.to_prove.retain(|goal| goal.name.contains(text));
-        decide(&goals.to_prove, 0, solver, report)?;
+        decide(&mut goals, 0, solver, report)?;
         report.failure(format!("--only tried {} goals, which is not a proof", goals.to_prove.len()));
         return Ok(());
     }
-    decide(&goals.to_prove, 0, solver, report)?;
+    decide(&mut goals, 0, solver, report)?;
     if report.failures == 0 {
         guards::not_vacuous(&goals, solver, report)?;
     }
@@ -161,7 +163,7 @@ fn prove(plan: &Plan, arguments: &Arguments, solver: &Solver, report: &mut Repor
     report.line("proved", format!("{} ({} goals)", plan.theorems.join(", "), goals.to_prove.len()));
 
     if arguments.guards.contains(&Guard::Seeds) {
-        [1, 2].into_iter().try_for_each(|seed| decide(&goals.to_prove, seed, solver, report))?;
+        [1, 2].into_iter().try_for_each(|seed| decide(&mut goals, seed, solver, report))?;
         if report.failures == 0 {
             report.line("guard", "proved with 3 solver seeds");
         }
@@ -176,14 +178,21 @@ fn prove(plan: &Plan, arguments: &Arguments, solver: &Solver, report: &mut Repor
     Ok(())
 }
 
-fn decide(goals: &[Goal], seed: u32, solver: &Solver, report: &mut Report) -> Result<()> {
+fn decide(goals: &mut Goals, seed: u32, solver: &Solver, report: &mut Report) -> Result<()> {
     let mut reported = BTreeSet::new();
-    for (index, goal) in solver.unproved(goals, seed)?.iter().enumerate() {
+    for (index, goal) in solver.unproved(&goals.to_prove, seed)?.iter().enumerate() {
         solver.save(&format!("{} {index}", goal.name), |solver| solver.first_query(goal, seed))?;
         let with_seed = if seed == 0 { String::new() } else { format!(" with seed {seed}") };
-        let line = format!("not proved{with_seed}: {} ({})", goal.name, goal.claims[0].0.place());
-        if reported.insert(line.clone()) {
+        let site = goal.claims[0].0;
+        let line = format!("not proved{with_seed}: {} ({})", goal.name, site.place());
+        // With another seed, the goal is known to hold.
+        let action = goal.kept_by.filter(|_| seed == 0);
+        if reported.insert((line.clone(), action.map(|_| site.expression.to_string()))) {
             report.failure(line);
+            if let Some(action) = action {
+                report.line("conjunct", site.expression);
+                report.counterexample(counterexample::find(&mut goals.model, action, site, solver)?);
+            }
         }
     }
     Ok(())

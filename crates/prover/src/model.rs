@@ -25,6 +25,8 @@ const LARGEST_MEMBER: i64 = 15;
 /// A constant or variable with its type.
 pub struct Typed {
     pub name: String,
+    /// The formula that gives the type.
+    pub site: Site,
     pub of: Set,
     /// Its representation by symbols.
     pub value: Value,
@@ -168,7 +170,7 @@ impl Model {
                 self.translator.state.insert(name.clone(), value.clone());
                 self.assume(of.contains(&value)?);
             }
-            types.push(Typed { name, of, value });
+            types.push(Typed { name, site, of, value });
         }
         match untyped.first() {
             Some(first) => {
@@ -294,8 +296,8 @@ impl Model {
         Ok(self.translator.step.clone())
     }
 
-    /// Returns the definitions of the symbols that a step changes, and the claim that the new values have their types.
-    pub fn changes(&self, action: Site, next: &HashMap<String, Value>) -> Result<(Vec<Definition>, Term)> {
+    /// Returns the definitions of the symbols that a step changes, and for each variable that it keeps its type.
+    pub fn changes(&self, action: Site, next: &HashMap<String, Value>) -> Result<(Vec<Definition>, Vec<Term>)> {
         let (mut definitions, mut claims) = (Vec::new(), Vec::new());
         for typed in &self.variables {
             let in_variable = |error: Error| Error::new(format!("in the new value of `{}`: {error}", typed.name));
@@ -303,7 +305,7 @@ impl Model {
             definitions.extend(typed.define(&next[&typed.name]).map_err(place)?);
             claims.push(typed.of.contains(&next[&typed.name]).map_err(place)?);
         }
-        Ok((definitions, and(claims)))
+        Ok((definitions, claims))
     }
 }
 

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::io::Write;
 
+use crate::counterexample::Counterexample;
 use crate::error::Result;
 use crate::model::{ASSUMPTIONS, CONSTANT_TYPES};
 use crate::plan::Plan;
@@ -26,6 +27,17 @@ impl Report {
     pub fn failure(&mut self, text: impl Display) {
         self.failures += 1;
         self.line("FAILED", text);
+    }
+
+    pub fn counterexample(&self, found: Option<Counterexample>) {
+        let Some(Counterexample { constants, before, after }) = found else {
+            return self.line("step", "no small counterexample was found; the goal may be true, but too hard for z3");
+        };
+        for (label, equations) in [("constants", constants), ("before", before), ("after", after)] {
+            if !equations.is_empty() {
+                self.line(label, format!("/\\ {}", equations.join("\n/\\ ")));
+            }
+        }
     }
 
     /// Prints everything that a proof takes for granted.

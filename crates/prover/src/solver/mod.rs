@@ -117,6 +117,14 @@ impl Solver {
         Ok(self.z3.answers(&[self.satisfiability(&[formula], &[])])? == [Answer::Satisfiable])
     }
 
+    /// Returns the values of integer terms in a model of the formula, or z3's answer if it finds none.
+    pub fn values(&self, formula: Term, terms: &[Term]) -> Result<std::result::Result<Vec<i64>, Answer>> {
+        let names: Vec<_> = (0..terms.len()).map(|index| format!("value${index}")).collect();
+        let equations = names.iter().zip(terms).map(|(name, term)| Term::symbol(name, &[], Sort::Int).equals(*term));
+        let query = Attempt { effort: 40, ..THOROUGH }.query(self.effort, 0, &[formula, and(equations)], &[], "");
+        self.z3.values(&query, &names)
+    }
+
     /// Returns a query for whether the formulas can hold if the symbols have these definitions.
     pub fn satisfiability(&self, formulas: &[Term], definitions: &[Definition]) -> String {
         Attempt { effort: 20, ..DEFAULTS }.query(self.effort, 0, formulas, definitions, "")

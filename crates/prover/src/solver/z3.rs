@@ -54,7 +54,27 @@ impl Z3 {
         Ok(answers.into_iter().collect::<Result<Vec<_>>>()?.concat())
     }
 
+    /// Answers a query, with the values of these integer constants if it is satisfiable.
+    pub fn values(&self, query: &str, names: &[String]) -> Result<std::result::Result<Vec<i64>, Answer>> {
+        let evaluations: String = names.iter().map(|name| format!("(eval {name} :completion true)\n")).collect();
+        let replies = self.replies(&[format!("{query}{evaluations}")])?;
+        // Without a model, each evaluation is an error.
+        let (first, rest) = replies[0].split_once('\n').unwrap_or((&replies[0], ""));
+        let number = |line: &str| line.replace(['(', ')', ' '], "").parse().ok();
+        Ok(match answer(first)? {
+            Answer::Satisfiable => {
+                let numbers: Option<Vec<_>> = rest.lines().map(number).collect();
+                numbers.filter(|numbers| numbers.len() == names.len()).ok_or(Answer::Unknown)
+            }
+            other => Err(other),
+        })
+    }
+
     fn batch(&self, queries: &[String]) -> Result<Vec<Answer>> {
+        self.replies(queries)?.iter().map(|reply| answer(reply)).collect()
+    }
+
+    fn replies(&self, queries: &[String]) -> Result<Vec<String>> {
         let run = || {
             let mut input = tempfile::tempfile()?;
             queries.iter().try_for_each(|query| writeln!(input, "{query}(echo \"{END}\")\n(reset)"))?;
@@ -63,21 +83,26 @@ impl Z3 {
         };
         let output = run().map_err(|error| self.cannot_run(error))?;
         let said = String::from_utf8_lossy(&output.stdout);
-        let failed = |said: &str| {
-            fail(format!("z3 failed ({}): {}", output.status, said.trim().lines().next().unwrap_or("no answer")))
-        };
-        let replies: Vec<_> = said.split(END).collect();
-        if replies.len() != queries.len() + 1 {
-            return failed(replies[replies.len() - 1]).map(|answer| vec![answer]);
+        let mut replies: Vec<_> = said.split(END).map(|reply| reply.trim().to_string()).collect();
+        let rest = replies.pop().unwrap_or_default();
+        if replies.len() != queries.len() {
+            return fail(format!("z3 failed ({}): {}", output.status, first_line(&rest)));
         }
-        // After an error z3 skips the command and continues, so an answer counts only if it is the whole reply.
-        let answer = |reply: &&str| match reply.trim() {
-            "unsat" => Ok(Answer::Unsatisfiable),
-            "sat" => Ok(Answer::Satisfiable),
-            "unknown" => Ok(Answer::Unknown),
-            _ if reply.contains("resource limit exceeded") => Ok(Answer::Unknown),
-            _ => failed(reply),
-        };
-        replies[..queries.len()].iter().map(answer).collect()
+        Ok(replies)
     }
+}
+
+/// After an error z3 skips the command and continues, so an answer counts only if it is the whole reply.
+fn answer(reply: &str) -> Result<Answer> {
+    match reply {
+        "unsat" => Ok(Answer::Unsatisfiable),
+        "sat" => Ok(Answer::Satisfiable),
+        "unknown" => Ok(Answer::Unknown),
+        _ if reply.contains("resource limit exceeded") => Ok(Answer::Unknown),
+        _ => fail(format!("z3 failed: {}", first_line(reply))),
+    }
+}
+
+fn first_line(reply: &str) -> &str {
+    reply.lines().next().unwrap_or("no answer")
 }

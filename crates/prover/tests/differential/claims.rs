@@ -12,7 +12,9 @@ const EFFORT: u32 = 10_000;
 /// A longer value is a large set, which takes long to translate.
 const LONGEST_VALUE: usize = 300;
 
-const PREAMBLE: &str = r"CONSTANTS n1, n2, Node, Max
+pub const CONSTANTS: &str = "CONSTANTS n1 = n1 n2 = n2 Node = {n1, n2} Max = 2";
+
+pub const PREAMBLE: &str = r"CONSTANTS n1, n2, Node, Max
 VARIABLES p, q, r, phase
 Same(x0) == x0
 Trusted(x0) == CHOOSE y0 \in x0 : TRUE
@@ -29,7 +31,7 @@ pub struct Outcome {
 pub struct Claim<'a> {
     pub case: &'a Case,
     name: String,
-    formula: String,
+    pub formula: String,
     /// A claim about an undefined expression does not hold.
     pub holds: bool,
     /// Whether it is proved, or why the prover refuses the text.
@@ -60,10 +62,9 @@ pub fn evaluate(cases: &[Case]) -> Vec<Outcome> {
         };
         next += &format!("  \\/ phase = {number} /\\ PrintT(\"case {number}\") /\\ {print} /\\ FALSE\n");
     }
-    let constants = "CONSTANTS n1 = n1 n2 = n2 Node = {n1, n2} Max = 2";
     let mut outcomes: Vec<_> = cases.iter().map(|_| Outcome::default()).collect();
     let (mut current, index) = (0, |number: &str| number.parse::<usize>().unwrap() - cases[0].number);
-    for line in tools::tlc(&format!("{module}Init ==\n{init}Next ==\n{next}"), constants) {
+    for line in tools::tlc(&format!("{module}Init ==\n{init}Next ==\n{next}"), CONSTANTS) {
         match line.split_once(' ') {
             Some(("case", number)) => current = index(number),
             Some(("undefined", number)) => outcomes[index(number)].is_undefined = true,
@@ -96,11 +97,11 @@ pub fn claims<'a>(case: &'a Case, outcome: &Outcome) -> Vec<Claim<'a>> {
     each.collect()
 }
 
-/// Sets the verdicts of claims about one action, or about any number of expressions in one state.
-pub fn decide(claims: &mut [Claim]) {
+/// Sets the verdicts of claims about one action, or about any number of expressions in one state. Returns the output.
+pub fn decide(claims: &mut [Claim]) -> String {
     loop {
         let mut open: Vec<_> = claims.iter_mut().filter(|claim| claim.verdict.is_ok()).collect();
-        let Some(case) = open.first().map(|claim| claim.case) else { return };
+        let Some(case) = open.first().map(|claim| claim.case) else { return String::new() };
         let names: Vec<_> = open.iter().map(|claim| claim.name.clone()).collect();
         let mut definitions = String::new();
         for claims in open.chunk_by(|a, b| a.case.number == b.case.number) {
@@ -121,7 +122,7 @@ pub fn decide(claims: &mut [Claim]) {
                 for claim in open {
                     claim.verdict = Ok(!failed.contains(&None) && !failed.contains(&Some(&claim.name)));
                 }
-                return;
+                return output;
             }
             Err((line, reason)) => {
                 if open.iter().any(|claim| line.contains(&format!(" {} ==", claim.name))) {

@@ -1,4 +1,5 @@
-//! Tests the translator against TLC on generated expressions and actions: nothing that TLC refutes may be proved.
+//! Tests the translator against TLC on generated expressions and actions: nothing that TLC refutes may be proved,
+//! and TLC must confirm each counterexample to induction that the prover shows.
 //!
 //! `SYNOD_SEED` selects another batch, and `SYNOD_ROUNDS` its size. A round starts one case with each rule. No verdict
 //! depends on time, because z3's limit counts work.
@@ -11,6 +12,7 @@ mod generate;
 #[expect(dead_code, reason = "the prover installs z3 itself")]
 #[path = "../../src/install.rs"]
 mod install;
+mod pairs;
 mod rules;
 mod tools;
 mod types;
@@ -54,7 +56,12 @@ fn what_is_proved_holds_in_tlc() {
     let mut all: Vec<_> =
         cases.iter().zip(outcomes).flat_map(|(case, outcome)| claims::claims(case, &outcome)).collect();
     let together = |a: &Case, b: &Case| a.number == b.number || !a.is_action && !b.is_action && a.state.0 == b.state.0;
-    all.chunk_by_mut(|a, b| together(a.case, b.case)).for_each(claims::decide);
+    let mut pairs = Vec::new();
+    for claims in all.chunk_by_mut(|a, b| together(a.case, b.case)) {
+        let output = claims::decide(claims);
+        // The first claim about an action lists the next states that TLC has found.
+        pairs.extend(pairs::read(&output).map(|pair| pair.checks(&claims[0].case.state.formula(), &claims[0].formula)));
+    }
 
     let mut refusals = BTreeMap::<_, Vec<_>>::new();
     for claim in &all {
@@ -76,6 +83,11 @@ fn what_is_proved_holds_in_tlc() {
         println!("{proved} of {} true claims about {kind} are proved", claims.len());
         assert!(2 * proved >= claims.len(), "too few true claims about {kind} are proved for the test to mean much");
     }
+    let refutable = false_claims.iter().filter(|claim| claim.case.is_action).count();
+    println!("{} counterexamples are shown for {refutable} false claims about actions", pairs.len());
+    assert!(2 * pairs.len() >= refutable, "too few counterexamples are shown");
+    pairs.chunks(CASES_PER_TLC_RUN).for_each(|pairs| pairs::confirm(&pairs.concat()));
+
     if seed.is_none() && rounds.is_none() {
         let used: BTreeSet<_> = true_claims.into_iter().filter(is_proved).flat_map(|claim| &claim.case.rules).collect();
         let unused: Vec<_> = (0..RULES.len()).filter(|rule| !used.contains(rule)).map(|rule| RULES[rule].1).collect();
