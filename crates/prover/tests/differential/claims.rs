@@ -14,11 +14,21 @@ const LONGEST_VALUE: usize = 300;
 
 pub const CONSTANTS: &str = "CONSTANTS n1 = n1 n2 = n2 Node = {n1, n2} Max = 2";
 
-pub const PREAMBLE: &str = r"CONSTANTS n1, n2, Node, Max
+pub fn preamble(is_signed: bool) -> String {
+    let (module, numbers) = if is_signed { ("Integers", "Int") } else { ("Naturals", "Nat") };
+    format!(
+        r"EXTENDS {module}, Sequences, FiniteSets, TLC
+CONSTANTS n1, n2, Node, Max
 VARIABLES p, q, r, phase
+INSTANCE Inner WITH v <- Max + 1
+Number == {numbers}
 Same(x0) == x0
+x0 ++ y0 == x0 + 2 * y0
+x0 \prec y0 == x0 \subseteq y0 /\ x0 # y0
 Trusted(x0) == CHOOSE y0 \in x0 : TRUE
-Fact(x0) == x0 # {} => Trusted(x0) \in x0";
+Fact(x0) == x0 # {{}} => Trusted(x0) \in x0"
+    )
+}
 
 /// What TLC has computed for a case.
 #[derive(Default)]
@@ -38,6 +48,13 @@ pub struct Claim<'a> {
     pub verdict: Result<bool, String>,
 }
 
+impl Claim<'_> {
+    /// Otherwise it is a theorem.
+    pub fn is_invariant(&self) -> bool {
+        self.case.is_action && !self.formula.starts_with("[]")
+    }
+}
+
 impl fmt::Display for Claim<'_> {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         let Case { state, definitions, .. } = self.case;
@@ -49,15 +66,14 @@ impl fmt::Display for Claim<'_> {
 pub fn evaluate(cases: &[Case]) -> Vec<Outcome> {
     // It names its case, because TLC evaluates constant definitions before the first state.
     let undefined = r#"Undefined(x0, y0) == IF PrintT("undefined " \o ToString(x0)) THEN y0 ELSE y0"#;
-    let mut module = format!("{PREAMBLE}\n{undefined}\n");
+    let after = r#"After == "p = " \o ToString(p') \o " & q = " \o ToString(q') \o " & r = " \o ToString(r')"#;
+    let mut module = format!("{}\n{undefined}\n{after}\n", preamble(true));
     let (mut init, mut next) = (String::new(), String::new());
     for Case { number, state, is_action, definitions, .. } in cases {
         module += &format!("{}\n", definitions.tlc);
         init += &format!("  \\/ phase = {number} /\\ {}\n", state.formula());
         let print = match is_action {
-            true => format!(
-                r#"Case{number} /\ PrintT("p = " \o ToString(p') \o " & q = " \o ToString(q') \o " & r = " \o ToString(r'))"#
-            ),
+            true => format!(r"Case{number} /\ PrintT(After)"),
             false => format!("PrintT(ToString(Case{number}))"),
         };
         next += &format!("  \\/ phase = {number} /\\ PrintT(\"case {number}\") /\\ {print} /\\ FALSE\n");
@@ -74,7 +90,8 @@ pub fn evaluate(cases: &[Case]) -> Vec<Outcome> {
     outcomes
 }
 
-/// An expression has TLC's value, and the opposite. An action leads to one of TLC's states, and never to one of them.
+/// Claims that an expression has TLC's value, and that it has not. Claims that an action leads only to TLC's next
+/// states, and for each of those that it does not lead there.
 pub fn claims<'a>(case: &'a Case, outcome: &Outcome) -> Vec<Claim<'a>> {
     let (name, values) = (format!("Case{}", case.number), Vec::from_iter(outcome.values.iter().cloned()));
     let mut formulas = Vec::new();
@@ -84,6 +101,8 @@ pub fn claims<'a>(case: &'a Case, outcome: &Outcome) -> Vec<Claim<'a>> {
         let any: String = values.iter().map(|state| format!(r" \/ ({state})")).collect();
         formulas.push((format!("phase = 0{any}"), true));
         formulas.extend(values.iter().map(|state| (format!(r"phase = 0 \/ ~({state})"), false)));
+        formulas
+            .extend(formulas.clone().into_iter().map(|(formula, holds)| (format!("[][({formula})']_phase"), holds)));
     } else {
         formulas.extend([(format!("{name} = {}", values[0]), true), (format!("{name} # {}", values[0]), false)]);
     }
@@ -102,16 +121,17 @@ pub fn decide(claims: &mut [Claim]) -> String {
     loop {
         let mut open: Vec<_> = claims.iter_mut().filter(|claim| claim.verdict.is_ok()).collect();
         let Some(case) = open.first().map(|claim| claim.case) else { return String::new() };
-        let names: Vec<_> = open.iter().map(|claim| claim.name.clone()).collect();
+        let names = |are_invariants| {
+            Vec::from_iter(open.iter().filter(|c| c.is_invariant() == are_invariants).map(|claim| claim.name.clone()))
+        };
+        let (invariants, theorems) = (names(true), names(false));
         let mut definitions = String::new();
         for claims in open.chunk_by(|a, b| a.case.number == b.case.number) {
             definitions += &format!("\n{}", claims[0].case.definitions.prover);
             claims.iter().for_each(|claim| definitions += &format!(" {} == {}", claim.name, claim.formula));
         }
-        let (module, theorems) = match case.is_action {
-            true => (module(&case.state, &definitions, &format!("Case{}", case.number), &names), vec!["Start".into()]),
-            false => (module(&case.state, &definitions, "FALSE", &[]), names.clone()),
-        };
+        let action = if case.is_action { format!("Case{}", case.number) } else { "FALSE".into() };
+        let module = module(&case.state, &definitions, &action, &invariants);
         let plan = format!("theorems = {theorems:?}\nmodel_values = ['n1', 'n2']\ntrusted = ['Fact']");
         match tools::prove(&module, &plan, EFFORT) {
             Ok(output) => {
@@ -136,11 +156,11 @@ pub fn decide(claims: &mut [Claim]) -> String {
 
 /// The variables stay symbols, and only the invariant gives their values, so the translator cannot just compute.
 fn module(state: &State, definitions: &str, action: &str, invariants: &[String]) -> String {
-    let (types, state) = (state.types(), state.formula());
+    let (preamble, types, state) = (preamble(state.is_signed), state.types(), state.formula());
     let invariants: String = invariants.iter().map(|name| format!(r" /\ {name}")).collect();
     let start = if invariants.is_empty() { "TRUE" } else { "phase = 0" };
     format!(
-        r"{PREAMBLE}{definitions}
+        r"{preamble}{definitions}
 ConstantTypes == IsFiniteSet(Node) /\ Max \in Nat
 Assumptions == Node = {{n1, n2}} /\ Max = 2
 VariableTypes == {types} /\ phase \in Nat

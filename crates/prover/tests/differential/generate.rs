@@ -30,27 +30,33 @@ impl Text {
 
 pub const VARIABLES: [&str; 3] = ["p", "q", "r"];
 
-/// The type and the value of each variable.
-#[derive(Clone)]
-pub struct State(pub [(String, String); 3]);
+#[derive(Clone, PartialEq)]
+pub struct State {
+    /// The type and the value of each variable.
+    variables: [(String, String); 3],
+    pub is_signed: bool,
+}
 
 impl State {
     pub fn new(random: &mut Random) -> Self {
-        Self([0, 1, 2].map(|depth| {
+        let variables = [0, 1, 2].map(|depth| {
             let of = std::iter::repeat_with(|| random.some_type(depth)).find(|of| declared(of).is_some()).unwrap();
             let value = random.literal(&of);
             (of, value)
-        }))
+        });
+        Self { variables, is_signed: random.is_signed }
     }
 
     pub fn formula(&self) -> String {
-        let each = VARIABLES.iter().zip(&self.0).map(|(name, (_, value))| format!("{name} = {value}"));
+        let each = VARIABLES.iter().zip(&self.variables).map(|(name, (_, value))| format!("{name} = {value}"));
         each.collect::<Vec<_>>().join(r" /\ ")
     }
 
     pub fn types(&self) -> String {
-        let each =
-            VARIABLES.iter().zip(&self.0).map(|(name, (of, _))| format!(r"{name} \in {}", declared(of).unwrap()));
+        let each = VARIABLES
+            .iter()
+            .zip(&self.variables)
+            .map(|(name, (of, _))| format!(r"{name} \in {}", declared(of).unwrap()));
         each.collect::<Vec<_>>().join(r" /\ ")
     }
 }
@@ -98,7 +104,7 @@ impl Case {
         let global =
             |text: &str, of: &str| Name { text: text.into(), of: of.into(), is_global: true, can_be_primed: true };
         let mut scope = Scope { names: vec![global("Max", "Int"), global("Node", "Set Node")], ..Scope::default() };
-        let variables = VARIABLES.iter().zip(&state.0);
+        let variables = VARIABLES.iter().zip(&state.variables);
         scope.names.extend(variables.map(|(name, (of, _))| Name { can_be_primed: false, ..global(name, of) }));
         let depth = random.pick(&[0, 1, 1, 2]);
         let mut generator = Generator { random, case, operators: 0 };
@@ -106,9 +112,14 @@ impl Case {
             true => generator.action(rule, scope, depth.min(1)),
             false => generator.rule(rule, Bindings::new(), &scope, depth),
         };
-        generator.define(&format!("Case{number}"), &body);
+        generator.define(&format!("Case{number} =="), &body);
         generator.case
     }
+}
+
+pub fn usable_rules(is_signed: bool) -> impl Iterator<Item = usize> {
+    (0..RULES.len())
+        .filter(move |rule| is_signed || !RULES[*rule].1.starts_with('-') && !RULES[*rule].1.ends_with("Int"))
 }
 
 fn has_prime(rule: usize) -> bool {
@@ -121,7 +132,7 @@ fn needs_action(rule: usize) -> bool {
 
 impl Generator<'_> {
     fn define(&mut self, head: &str, body: &Text) {
-        self.case.definitions.push(&format!(" {head} == "));
+        self.case.definitions.push(&format!(" {head} "));
         self.case.definitions.append(body);
     }
 
@@ -130,7 +141,7 @@ impl Generator<'_> {
         let (mut text, start) = (Text::of("TRUE"), self.random.below(3));
         for turn in 0..3 {
             let index = (start + turn) % 3;
-            let of = self.case.state.0[index].0.clone();
+            let of = self.case.state.variables[index].0.clone();
             scope.target = VARIABLES[index];
             text.push(r" /\ ");
             text.append(&match turn {
@@ -151,7 +162,7 @@ impl Generator<'_> {
         if depth == 0 {
             return self.leaf(of, scope);
         }
-        let usable = (0..RULES.len()).filter(|rule| scope.allows_primes || !has_prime(*rule));
+        let usable = usable_rules(self.random.is_signed).filter(|rule| scope.allows_primes || !has_prime(*rule));
         let mut rules: Vec<_> = usable.filter_map(|rule| Some((rule, matched(RULES[rule].0, of)?))).collect();
         // The rules for any type would otherwise outnumber those for this one.
         if self.random.below(2) == 0 && rules.iter().any(|(rule, _)| RULES[*rule].0 != "T") {
@@ -228,14 +239,15 @@ impl Generator<'_> {
     fn hole(&mut self, hole: &'static str, bindings: &mut Bindings, outer: &Scope, depth: usize) -> Text {
         let mut items = hole.split(", ");
         let of = self.random.instance(items.next().unwrap(), bindings);
-        let (mut outer, mut is_operator) = (outer.clone(), false);
+        let (mut outer, mut top_level) = (outer.clone(), None);
         for item in items {
             if item == "primed" {
                 outer.names.retain(|name| name.can_be_primed);
                 outer.allows_primes = false;
-            } else if item == "operator" {
+            } else if item == "operator" || item == "instance" {
                 outer.names.retain(|name| name.is_global);
-                (outer.next_name, is_operator) = (0, true);
+                (outer.next_name, top_level) = (0, Some(item));
+                outer.allows_primes &= item == "operator";
             } else {
                 let text = outer.name(&item[..1]);
                 let of = self.random.instance(&item[3..], bindings);
@@ -244,12 +256,11 @@ impl Generator<'_> {
             }
         }
         let body = self.expression(&of, &Scope { next_name: outer.next_name + 1, ..outer }, depth);
-        if !is_operator {
-            return body;
-        }
+        let Some(kind) = top_level else { return body };
         self.operators += 1;
         let name = format!("Op{}_{}", self.case.number, self.operators);
-        self.define(&format!("{name}(x0, y0)"), &body);
+        let head = if kind == "operator" { "(x0, y0) ==" } else { " == INSTANCE Inner WITH v <-" };
+        self.define(&format!("{name}{head}"), &body);
         Text::of(&name)
     }
 }

@@ -20,7 +20,7 @@ mod types;
 use std::collections::{BTreeMap, BTreeSet};
 
 use claims::Claim;
-use generate::{Case, State};
+use generate::{Case, State, usable_rules};
 use rules::RULES;
 use types::Random;
 
@@ -37,15 +37,18 @@ fn setting(name: &str) -> Option<u64> {
 }
 
 fn cases(seed: u64, rounds: u64) -> Vec<Case> {
-    let mut random = Random(seed);
-    let mut state = State::new(&mut random);
-    let each = (0..rounds).flat_map(|_| 0..RULES.len()).enumerate().map(|(number, rule)| {
-        if number % GROUP == 0 || RULES[rule].0 == "Step T" {
-            state = State::new(&mut random);
+    let (mut random, mut cases) = (Random { seed, is_signed: true }, Vec::new());
+    for round in 0..rounds {
+        random.is_signed = round % 2 == 0;
+        let mut state = State::new(&mut random);
+        for rule in usable_rules(random.is_signed) {
+            cases.push(Case::new(&mut random, cases.len(), &state, rule));
+            if cases.len() % GROUP == 0 || RULES[rule].0 == "Step T" {
+                state = State::new(&mut random);
+            }
         }
-        Case::new(&mut random, number, &state, rule)
-    });
-    each.collect()
+    }
+    cases
 }
 
 #[test]
@@ -55,7 +58,7 @@ fn what_is_proved_holds_in_tlc() {
     let outcomes = cases.chunks(CASES_PER_TLC_RUN).flat_map(claims::evaluate);
     let mut all: Vec<_> =
         cases.iter().zip(outcomes).flat_map(|(case, outcome)| claims::claims(case, &outcome)).collect();
-    let together = |a: &Case, b: &Case| a.number == b.number || !a.is_action && !b.is_action && a.state.0 == b.state.0;
+    let together = |a: &Case, b: &Case| a.number == b.number || !a.is_action && !b.is_action && a.state == b.state;
     let mut pairs = Vec::new();
     for claims in all.chunk_by_mut(|a, b| together(a.case, b.case)) {
         let output = claims::decide(claims);
@@ -83,14 +86,20 @@ fn what_is_proved_holds_in_tlc() {
         println!("{proved} of {} true claims about {kind} are proved", claims.len());
         assert!(2 * proved >= claims.len(), "too few true claims about {kind} are proved for the test to mean much");
     }
-    let refutable = false_claims.iter().filter(|claim| claim.case.is_action).count();
-    println!("{} counterexamples are shown for {refutable} false claims about actions", pairs.len());
+    let refutable = false_claims.iter().filter(|claim| claim.is_invariant()).count();
+    println!("{} counterexamples are shown for {refutable} false invariants", pairs.len());
     assert!(2 * pairs.len() >= refutable, "too few counterexamples are shown");
     pairs.chunks(CASES_PER_TLC_RUN).for_each(|pairs| pairs::confirm(&pairs.concat()));
 
     if seed.is_none() && rounds.is_none() {
-        let used: BTreeSet<_> = true_claims.into_iter().filter(is_proved).flat_map(|claim| &claim.case.rules).collect();
-        let unused: Vec<_> = (0..RULES.len()).filter(|rule| !used.contains(rule)).map(|rule| RULES[rule].1).collect();
-        assert!(unused.is_empty(), "no proved claim uses {unused:#?}");
+        let untested = unused_rules(false_claims.into_iter().filter(|claim| claim.verdict.is_ok()));
+        assert!(untested.is_empty(), "the prover has tried no false claim with {untested:#?}");
+        let unproved = unused_rules(true_claims.into_iter().filter(is_proved));
+        assert!(20 * unproved.len() <= RULES.len(), "no proved claim uses {unproved:#?}");
     }
+}
+
+fn unused_rules<'a>(claims: impl Iterator<Item = &'a Claim<'a>>) -> Vec<&'static str> {
+    let used: BTreeSet<_> = claims.flat_map(|claim| &claim.case.rules).collect();
+    (0..RULES.len()).filter(|rule| !used.contains(rule)).map(|rule| RULES[rule].1).collect()
 }

@@ -1,6 +1,6 @@
 //! Has TLC confirm the pairs of states that the prover shows.
 
-use crate::claims::{CONSTANTS, PREAMBLE};
+use crate::claims::{CONSTANTS, preamble};
 use crate::tools;
 
 /// Each field is a formula.
@@ -37,7 +37,7 @@ pub fn confirm(checks: &[(String, String)]) {
         format!("  \\/ {state} /\\ PrintT(IF {formula} THEN \"confirmed\" ELSE \"{index}\") /\\ FALSE\n")
     });
     let said = tools::tlc(
-        &format!("{PREAMBLE}\nInit ==\n{}Next == UNCHANGED <<p, q, r, phase>>", each.collect::<String>()),
+        &format!("{}\nInit ==\n{}Next == UNCHANGED <<p, q, r, phase>>", preamble(true), each.collect::<String>()),
         CONSTANTS,
     );
     let wrong: Vec<_> = said.iter().filter_map(|line| Some(&checks[line.parse::<usize>().ok()?])).collect();

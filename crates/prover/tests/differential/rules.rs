@@ -9,8 +9,8 @@
 //!
 //! - `x: T` is a bound variable, and `x= T` an argument, a LET definition or `@`;
 //! - `primed` says that the expression will be primed;
-//! - `operator` makes it the body of a new top-level operator, whose name takes its place. With `infix`, that is an
-//!   infix operator.
+//! - `operator` makes it the body of a new top-level operator, whose name takes its place;
+//! - `instance` substitutes it for the variable of the module `Inner`, and the instance's name takes its place.
 
 /// The type of the result, the template, and when the result is defined. There, `$1` repeats the first expression.
 pub type Rule = (&'static str, &'static str, &'static str);
@@ -33,6 +33,8 @@ pub const RULES: &[Rule] = &[
     ("Bool", r"$(T) \notin $(Set T)", ""),
     ("Bool", r"$(Set T) \subseteq $(Set T)", ""),
     ("Bool", r"$(K) \in Nat", ""),
+    ("Bool", r"$(K) \in Int", ""),
+    ("Bool", r"$(Set T) \prec $(Set T)", ""),
     ("Bool", r"$(Seq T) \in Seq($(Set T))", ""),
     ("Bool", r"$(Set T) \in SUBSET $(Set T)", ""),
     ("Bool", r"$(Fun K T) \in [$(Set K) -> $(Set T)]", ""),
@@ -44,6 +46,9 @@ pub const RULES: &[Rule] = &[
     ("Bool", r"\A $x \in $(Set K) : \E $y \in $(Set K, x: K) : $x = $y", ""),
     ("Bool", r"\E $x \in $(Set Int) : $x + 1 = $(Int)", ""),
     ("Bool", r"UNCHANGED $(T, primed)", ""),
+    ("Int", r"-$(Int)", ""),
+    ("Int", r"$(Int) ++ $(Int)", ""),
+    ("Int", r"Substituted", ""),
     ("Int", r"$(Int) + $(Int)", ""),
     ("Int", r"$(Int) - $(Int)", ""),
     ("Int", r"$(Int) * $(Int)", ""),
@@ -91,6 +96,8 @@ pub const RULES: &[Rule] = &[
     ("Rec K K", r#"[$x \in {"a", "b"} |-> $(K, x: Str)]"#, ""),
     ("Pair T U", r"<<$(T), $(U)>>", ""),
     ("Pair T U", r"[$(Pair T U) EXCEPT ![1] = $(T, @= T)]", ""),
+    // Only `@` can be shadowed in a module that TLC accepts.
+    ("Set Seq T", r"{[<<$(T)>> EXCEPT ![1] = [<<$x>> EXCEPT ![1] = @][1]] : $x \in $(Set T)}", ""),
     ("T", r"$(Fun K T)[$(K)]", r"$2 \in DOMAIN $1"),
     ("T", r"$(Seq T)[$(Int)]", r"$2 \in DOMAIN $1"),
     ("T", r"Head($(Seq T))", "Len($1) > 0"),
@@ -106,6 +113,8 @@ pub const RULES: &[Rule] = &[
     ("T", r"LET $x == $(U) IN $(T, x= U)", ""),
     ("T", r"LET $y($x) == $(T, x= U) IN $y($(U))", ""),
     ("T", r"$(T, operator, x= U, y= K)($(U), $(K))", ""),
+    ("T", r"$(T, instance)!Substituted", ""),
+    ("T", r"$(T, primed, instance)!Primed", ""),
     ("T", r"$(T, primed)'", ""),
     ("Step T", r"$v' = $(T)", ""),
     ("Step T", r"$v' \in $(Set T)", ""),

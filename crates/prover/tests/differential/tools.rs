@@ -2,12 +2,13 @@
 
 use std::process::Command;
 
+use tempfile::TempDir;
+
 use crate::install;
 
 /// Returns the strings that TLC prints while it checks a module with `Init` and `Next`.
 pub fn tlc(body: &str, constants: &str) -> Vec<String> {
-    let directory = tempfile::tempdir().unwrap();
-    std::fs::write(directory.path().join("M.tla"), module(body)).unwrap();
+    let (directory, _) = modules(body);
     std::fs::write(directory.path().join("M.cfg"), format!("INIT Init NEXT Next {constants}")).unwrap();
     let output = Command::new("java")
         .args(["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xss16m"])
@@ -29,8 +30,7 @@ pub fn tlc(body: &str, constants: &str) -> Vec<String> {
 
 /// Returns the prover's output, or the line of `body` that it refuses, with the reason.
 pub fn prove(body: &str, plan: &str, effort: u32) -> Result<String, (String, String)> {
-    let (directory, module) = (tempfile::tempdir().unwrap(), module(body));
-    std::fs::write(directory.path().join("M.tla"), &module).unwrap();
+    let (directory, module) = modules(body);
     std::fs::write(directory.path().join("M.toml"), plan).unwrap();
     let output = Command::new(env!("CARGO_BIN_EXE_synod-prover"))
         .args(["M.tla", "--jobs", "1", "--effort", &effort.to_string()])
@@ -47,6 +47,11 @@ pub fn prove(body: &str, plan: &str, effort: u32) -> Result<String, (String, Str
     Err((module.lines().nth(line.parse::<usize>().unwrap() - 1).unwrap().into(), reason.trim().into()))
 }
 
-fn module(body: &str) -> String {
-    format!("---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC\n{body}\n====\n")
+/// Writes the module `M`, and the one that it instantiates. Returns the directory and the text of `M`.
+fn modules(body: &str) -> (TempDir, String) {
+    let (directory, module) = (tempfile::tempdir().unwrap(), format!("---- MODULE M ----\n{body}\n====\n"));
+    let inner = "---- MODULE Inner ----\nVARIABLE v\nSubstituted == v\nPrimed == v'\n====\n";
+    std::fs::write(directory.path().join("M.tla"), &module).unwrap();
+    std::fs::write(directory.path().join("Inner.tla"), inner).unwrap();
+    (directory, module)
 }

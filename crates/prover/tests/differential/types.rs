@@ -2,8 +2,12 @@
 
 use std::collections::BTreeMap;
 
-/// SplitMix64, so that a seed means the same batch everywhere.
-pub struct Random(pub u64);
+pub struct Random {
+    /// The state of SplitMix64, so that a seed means the same batch everywhere.
+    pub seed: u64,
+    /// Whether to use the module Integers. Without it, the prover translates arithmetic differently.
+    pub is_signed: bool,
+}
 
 /// The types for which `T`, `U` and `K` stand.
 pub type Bindings = BTreeMap<&'static str, String>;
@@ -50,7 +54,7 @@ pub fn matched(pattern: &'static str, mut of: &str) -> Option<Bindings> {
 pub fn declared(of: &str) -> Option<String> {
     Some(match parts(of) {
         ("Bool", ..) => "BOOLEAN".into(),
-        ("Int", ..) => "Nat".into(),
+        ("Int", ..) => "Number".into(),
         ("Str", ..) => r#"{"a", "b", "c"}"#.into(),
         ("Node", ..) => "Node".into(),
         ("Set", a, _) => match parts(a) {
@@ -67,8 +71,8 @@ pub fn declared(of: &str) -> Option<String> {
 
 impl Random {
     pub fn below(&mut self, limit: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let z = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        self.seed = self.seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let z = (self.seed ^ (self.seed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         ((z ^ (z >> 31)) % limit as u64) as usize
     }
@@ -108,6 +112,7 @@ impl Random {
             ("Set", a, _) => format!("{{{}}}", list(a)),
             ("Seq", a, _) => format!("<<{}>>", list(a)),
             ("Bool", ..) => self.pick(&["TRUE", "FALSE"]).into(),
+            ("Int", ..) if self.is_signed && self.below(4) == 0 => self.pick(&["(-1)", "(-2)", "(-3)"]).into(),
             ("Int", ..) => self.pick(&["0", "1", "1", "2", "2", "3"]).into(),
             ("Str", ..) => self.pick(&[r#""a""#, r#""b""#, r#""c""#]).into(),
             ("Node", ..) => self.pick(&["n1", "n2"]).into(),
