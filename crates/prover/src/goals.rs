@@ -10,9 +10,10 @@ use crate::error::Result;
 use crate::logic::{Definition, Term, Variable, and, or};
 use crate::model::{INDUCTIVE, Model, Typed, VARIABLE_TYPES, scope};
 use crate::plan::Plan;
+use crate::sets::needs_all_subsets;
 use crate::source::{Meaning, Site, Source};
 use crate::translate::{Requirement, Step};
-use crate::value::{Value, is_numbering};
+use crate::value::Value;
 
 /// Each claim must follow from the hypotheses.
 #[derive(Clone)]
@@ -87,24 +88,15 @@ impl<'a> Goals<'a> {
 
     /// Returns a formula whose models are constants that satisfy the assumptions, with an initial state. There is none
     /// if either ranges over subsets or functions, because the numbering in a model may leave some of them out.
-    pub fn satisfiable(&self) -> Option<Term> {
+    pub fn satisfiable(&self) -> Result<Option<Term>> {
         // The constant lemmas follow from the assumptions, and z3 finds no model of their arithmetic.
         let lemmas = self.model.assumed.len()..self.constant.len();
         let without_lemmas =
             |goal: &Goal| and([&goal.hypotheses[..lemmas.start], &goal.hypotheses[lemmas.end..]].concat());
         let formula =
             and(self.model.finite.iter().copied().chain([or(self.no_initial_state.iter().map(without_lemmas))]));
-        let mut symbols = formula.symbols();
-        // A constant's members are whatever its numbering makes them.
-        for constant in &self.model.constants {
-            constant.value.mapped(&mut |term| {
-                symbols = &symbols - &term.symbols();
-                term
-            });
-        }
-        let is_exact =
-            |name: &Rc<str>| !name.starts_with("operator.") && (!is_numbering(name) || formula.picks_from(name));
-        symbols.iter().all(is_exact).then_some(formula)
+        let is_opaque = formula.symbols().iter().any(|name| name.starts_with("operator."));
+        Ok((!is_opaque && !needs_all_subsets(&self.model, formula)?).then_some(formula))
     }
 
     fn add(&mut self, name: String, hypotheses: Vec<Term>, changes: &Rc<Vec<Definition>>, mut claims: Formula) {

@@ -18,7 +18,7 @@ use crate::source::Source;
 /// The assumptions must allow an initial state, no action may be disabled unless the plan says so, and no formula that
 /// the plan lists as violated may be proved.
 pub fn not_vacuous(goals: &Goals, solver: &Solver, report: &mut Report) -> Result<()> {
-    if let Some(formula) = goals.satisfiable()
+    if let Some(formula) = goals.satisfiable()?
         && solver.has_model(formula)?
     {
         report.line("guard", "z3 has found constants that satisfy the assumptions, and an initial state");

@@ -77,28 +77,16 @@ pub fn fresh_name(stem: &str) -> String {
 }
 
 impl Term {
-    /// Returns the applications of uninterpreted symbols in the term, each with the symbol's name.
-    fn applications(self) -> Vec<(Rc<str>, Term)> {
-        let (mut pending, mut visited, mut found) = (vec![self], HashSet::new(), Vec::new());
+    /// Returns the names of the uninterpreted symbols in the term.
+    pub fn symbols(self) -> HashSet<Rc<str>> {
+        let (mut pending, mut visited, mut names) = (vec![self], HashSet::new(), HashSet::new());
         while let Some(term) = pending.pop() {
             if let Head::Symbol(name, _) = &term.head {
-                found.push((name.clone(), term));
+                names.insert(name.clone());
             }
             pending.extend(term.arguments.iter().filter(|argument| visited.insert(**argument)));
         }
-        found
-    }
-
-    /// Returns the names of the uninterpreted symbols in the term.
-    pub fn symbols(self) -> HashSet<Rc<str>> {
-        self.applications().into_iter().map(|(name, _)| name).collect()
-    }
-
-    /// Returns whether a symbol's first argument is always a free variable. If the symbol is a numbering, the term then
-    /// picks single members, as `x \in [S -> T]` in Init does, and says nothing about all of them.
-    pub fn picks_from(self, symbol: &str) -> bool {
-        let is_free = |first: &Term| matches!(first.head, Head::Variable(Variable::Free(_)));
-        self.applications().iter().all(|(name, term)| **name != *symbol || term.arguments.first().is_some_and(is_free))
+        names
     }
 }
 
