@@ -55,6 +55,13 @@ pub struct Transaction {
 impl fmt::Debug for Transaction {
     /// Writes coordinator and number alone, because states are read by people.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if f.sign_minus() {
+            return f
+                .debug_struct("Transaction")
+                .field("coordinator", &self.coordinator)
+                .field("number", &self.number)
+                .finish();
+        }
         write!(f, "{:?}.{}", self.coordinator, self.number)
     }
 }

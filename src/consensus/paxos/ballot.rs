@@ -31,6 +31,9 @@ impl Ballot {
 impl fmt::Debug for Ballot {
     /// Formats only the round and the owner, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if f.sign_minus() {
+            return f.debug_struct("Ballot").field("round", &self.round).field("owner", &self.owner).finish();
+        }
         write!(f, "{}.{:?}", self.round, self.owner)
     }
 }

@@ -20,6 +20,9 @@ pub struct Position {
 impl fmt::Debug for Position {
     /// Formats as `term.index`, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if f.sign_minus() {
+            return f.debug_struct("Position").field("term", &self.term).field("index", &self.index).finish();
+        }
         write!(f, "{}.{}", self.term, self.index)
     }
 }
@@ -36,6 +39,9 @@ pub struct Entry<T> {
 impl<T: fmt::Debug> fmt::Debug for Entry<T> {
     /// Formats as `term:payload`, on one line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if f.sign_minus() {
+            return f.debug_struct("Entry").field("term", &self.term).field("payload", &self.payload).finish();
+        }
         write!(f, "{}:{:?}", self.term, self.payload)
     }
 }

@@ -22,6 +22,13 @@ pub struct Turn {
 impl std::fmt::Debug for Turn {
     /// Formats as `incarnation.serial`, to keep states readable.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if f.sign_minus() {
+            return f
+                .debug_struct("Turn")
+                .field("incarnation", &self.incarnation)
+                .field("serial", &self.serial)
+                .finish();
+        }
         write!(f, "{}.{}", self.incarnation, self.serial)
     }
 }

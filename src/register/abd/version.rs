@@ -31,6 +31,9 @@ impl Timestamp {
 impl fmt::Debug for Timestamp {
     /// Prints only the number and the writer, to keep states readable.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if f.sign_minus() {
+            return f.debug_struct("Timestamp").field("number", &self.number).field("writer", &self.writer).finish();
+        }
         write!(f, "{}.{:?}", self.number, self.writer)
     }
 }

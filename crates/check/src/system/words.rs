@@ -132,9 +132,27 @@ pub enum Mark {
     Global(String),
 }
 
+thread_local!(static IN_FULL: std::cell::Cell<bool> = const { std::cell::Cell::new(false) });
+
+/// While this exists, [`readable`] formats with `{:-?}`. The standard library passes that flag on and ignores it. A
+/// type with an abbreviated `Debug` output, such as a log entry, responds by printing its fields.
+pub(crate) struct InFull(bool);
+
+impl InFull {
+    pub fn begin() -> Self {
+        InFull(IN_FULL.replace(true))
+    }
+}
+
+impl Drop for InFull {
+    fn drop(&mut self) {
+        IN_FULL.set(self.0);
+    }
+}
+
 /// Returns the one-line `Debug` text of a value, with process IDs written as `p0`, `p1`, and so on.
 pub fn readable(value: &dyn Debug) -> String {
-    let text = format!("{value:?}");
+    let text = if IN_FULL.get() { format!("{value:-?}") } else { format!("{value:?}") };
     let mut readable = String::with_capacity(text.len());
     let mut rest = text.as_str();
     while let Some(place) = rest.find(['I', '"', '\'']) {

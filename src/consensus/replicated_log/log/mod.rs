@@ -219,6 +219,10 @@ impl<T: Hash> Hash for Log<T> {
 impl<T: fmt::Debug> fmt::Debug for Log<T> {
     /// Formats the entries as a list, preceded by the base if the log is compacted.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if f.sign_minus() {
+            let entries = Vec::from_iter(self.iter());
+            return f.debug_struct("Log").field("base", &self.base()).field("entries", &entries).finish();
+        }
         if self.base() != Position::default() {
             write!(f, "{:?}… ", self.base())?;
         }
