@@ -1,6 +1,7 @@
 //! `synod trace`: prints a shortest run that violates a property, or that reaches a state.
 
 mod cover;
+mod files;
 
 use crate::args;
 use crate::exit::{Exit, Refusal};
@@ -10,11 +11,11 @@ use crate::nearest::unknown;
 use crate::output::Output;
 use crate::search::Search;
 use crate::select::{self, Chosen};
-use crate::svg_file::SvgFile;
 use crate::text;
+pub use files::Files;
 use serde::Serialize;
 use synod::check::{Limit, Options, PropertyReport, Report, Verdict};
-use synod::system::{AnySystem, Kind, NO_PANIC, Trace, TraceStep, svg};
+use synod::system::{AnySystem, Kind, NO_PANIC, Trace, TraceStep};
 use synod_testkit::{Algorithm, Explorable};
 
 /// A run, as `--json` prints it.
@@ -57,13 +58,6 @@ struct Subject<'a> {
     was_asked_for: bool,
 }
 
-impl Subject<'_> {
-    fn itf(&self, trace: &Trace) -> Result<String, Refusal> {
-        let why = "it cannot be replayed; handlers and `Debug` output must be deterministic";
-        self.searched.itf(trace).ok_or_else(|| Refusal(format!("cannot export the run of {}: {why}", self.title)))
-    }
-}
-
 /// Prints the requested run.
 pub fn run(
     args: &args::Trace,
@@ -76,23 +70,14 @@ pub fn run(
     if let Some(directory) = &args.cover {
         return cover::write(&subject, directory, &search, args.json, out);
     }
-    if args.itf.is_some() && args.itf == args.svg {
-        return Err(Refusal("--itf and --svg name the same file; choose two files".to_string()));
-    }
-    let diagram = args.svg.as_deref().map(SvgFile::open).transpose()?;
-    let export = args.itf.as_deref().map(SvgFile::open).transpose()?;
+    let files = Files::open(args.svg.as_deref(), args.itf.as_deref())?;
     let report = search.run(&subject.title, subject.states, |options| {
         subject.searched.try_check(&Options { trace: subject.property.clone(), ..options.clone() })
     })?;
     let found = found(&report, &subject);
     if let Some((property, trace)) = found {
         print(&subject, property, trace, args.json, out);
-        if let Some(file) = diagram {
-            file.write(&svg(trace))?;
-        }
-        if let Some(file) = export {
-            file.write(&subject.itf(trace)?)?;
-        }
+        files.write(&subject.title, subject.searched, trace)?;
     } else {
         out.remark(format_args!("{}: {}", subject.title, why_not(&report, &subject)));
     }

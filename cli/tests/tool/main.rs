@@ -2,6 +2,7 @@
 
 mod endings;
 mod explorer;
+mod exports;
 mod judge;
 mod pages;
 mod refusals;

@@ -1,6 +1,7 @@
 //! `synod trace --cover`: writes runs that together take every kind of step, as ITF files.
 
 use super::Subject;
+use super::files::not_replayable;
 use crate::exit::{Exit, Refusal};
 use crate::judge::{cut, violation};
 use crate::output::Output;
@@ -47,9 +48,11 @@ pub(super) fn write(
         return Ok(Exit::Interrupted);
     }
     let mut runs = Vec::new();
-    for (number, (trace, covers)) in (1..).zip(&cover.runs) {
+    let traces = Vec::from_iter(cover.runs.iter().map(|(trace, _)| trace));
+    let exports = subject.searched.itf_all(&traces).ok_or_else(|| not_replayable(&subject.title))?;
+    for (number, ((trace, covers), export)) in (1..).zip(cover.runs.iter().zip(exports)) {
         let path = file(directory, number);
-        SvgFile::open(&path)?.write(&subject.itf(trace)?)?;
+        SvgFile::open(&path)?.write(&export)?;
         runs.push(RunRow { file: path.display().to_string(), steps: trace.steps.len(), covers });
     }
     for stale in (runs.len() + 1..).map(|number| file(directory, number)).take_while(|path| path.exists()) {

@@ -5,7 +5,7 @@ mod values;
 use super::model::{AnyState, AnyStep, AnySystem};
 use crate::event::{Data, Module};
 use crate::random::Random;
-use crate::system::words::{EnvelopeInWords, ProcessInWords, Words};
+use crate::system::words::{EnvelopeInWords, InFull, ProcessInWords, Words};
 use crate::system::{CrashKind, Death, Local, Mark, Step, System, Trace, TraceStep, readable};
 use serde_json::{Map, Value as Json, json};
 use stateright::Model;
@@ -47,28 +47,36 @@ impl AnySystem {
     /// ```
     #[doc(alias = "Quint", alias = "Apalache", alias = "model-based testing")]
     pub fn itf(&self, trace: &Trace) -> Option<String> {
-        let steps = self.steps(trace)?;
-        let mut states = self.init_states();
-        for step in &steps {
-            states.push(self.next_state(states.last()?, step.clone())?);
-        }
+        self.itf_all(&[trace])?.pop()
+    }
+
+    /// Exports several traces as [`itf`](AnySystem::itf) does, so that a field has the same type in all of them.
+    pub fn itf_all(&self, traces: &[&Trace]) -> Option<Vec<String>> {
+        let runs: Vec<Vec<AnyStep>> = traces.iter().map(|trace| self.steps(trace)).collect::<Option<_>>()?;
+        let description = format!("Created by Synod, assuming {}", self.assumptions().join("; "));
+        let _in_full = InFull::begin();
         let mut export = Export { system: self, encoder: Encoder::default() };
         // The first pass only finds out which of the empty collections are maps.
-        export.states(&states, &steps, trace);
-        export.settle_empty_collections();
-        let mut json = json!({
-            "#meta": {
-                "format": "ITF",
-                "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-                "description": format!("Created by Synod, assuming {}", self.assumptions().join("; ")),
-            },
-            "vars": VARIABLES,
-            "states": export.states(&states, &steps, trace),
-        });
-        if let Some(first_step) = trace.loop_start {
-            json["loop"] = first_step.checked_sub(1)?.into();
+        for steps in &runs {
+            export.states(steps)?;
         }
-        Some(format!("{json}\n"))
+        export.settle_empty_collections();
+        let file = |(steps, trace): (&Vec<AnyStep>, &&Trace)| {
+            let mut json = json!({
+                "#meta": {
+                    "format": "ITF",
+                    "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
+                    "description": description,
+                },
+                "vars": VARIABLES,
+                "states": export.states(steps)?,
+            });
+            if let Some(first_step) = trace.loop_start {
+                json["loop"] = first_step.checked_sub(1)?.into();
+            }
+            Some(format!("{json}\n"))
+        };
+        runs.iter().zip(traces).map(file).collect()
     }
 }
 
@@ -78,9 +86,15 @@ struct Export<'a> {
 }
 
 impl Export<'_> {
-    fn states(&mut self, states: &[AnyState], steps: &[AnyStep], trace: &Trace) -> Vec<Json> {
+    fn states(&mut self, steps: &[AnyStep]) -> Option<Vec<Json>> {
+        let mut states = self.system.init_states();
+        for step in steps {
+            states.push(self.system.next_state(states.last()?, step.clone())?);
+        }
+        // The caller's trace has abbreviated values.
+        let trace = self.system.trace(steps);
         let causes = [None].into_iter().chain(steps.iter().zip(&trace.steps).map(Some));
-        (0..).zip(states).zip(causes).map(|((index, state), cause)| self.state(index, state, cause)).collect()
+        Some((0..).zip(&states).zip(causes).map(|((index, state), cause)| self.state(index, state, cause)).collect())
     }
 
     fn state(&mut self, index: usize, state: &AnyState, cause: Option<(&AnyStep, &TraceStep)>) -> Json {
