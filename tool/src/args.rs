@@ -165,7 +165,7 @@ pub struct Explore {
     #[arg(long, requires = "name")]
     pub stateright: bool,
     /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:3000")]
+    #[arg(long, value_name = "HOST:PORT", default_value = crate::explore::ADDRESS)]
     pub addr: String,
 }
 
@@ -213,13 +213,16 @@ pub struct Trace {
 #[command(after_help = "\
 Examples:
   synod simulate NAME                                    all its systems
-  synod simulate NAME/SYSTEM --seed 7 --events 1000000   one system, for longer
+  synod simulate NAME/SYSTEM --seed 7 --events 5000000   one system, for longer
+  synod simulate NAME/SYSTEM --svg run.svg               with a diagram of the violation
   synod simulate NAME --runs 1000 --shard 3/8 --json     the third of eight shards
 
 Runs the model-checked actors on one thread. Each run has its own seed, which determines its time
 scale, its mix of faults and the messages that are held back, within the system's fault model. A run
 that violates a property is shrunk and printed, and its seed reproduces it. Simulation can find
-violations, but it cannot prove their absence.")]
+violations, but it cannot prove their absence.
+
+By default, the selected systems share 2,000,000 events, and each gets 100,000 to 1,000,000.")]
 pub struct Simulate {
     /// Algorithms, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
@@ -227,14 +230,19 @@ pub struct Simulate {
     /// Random seed; the same seed gives the same runs
     #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, default_value = "1")]
     pub seed: u64,
-    /// Events (deliveries, timers, requests, faults) per system
+    /// Events (deliveries, timers, requests, faults) per system [default: 100000 to 1000000]
     #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
-    #[arg(default_value = "100000")]
-    pub events: u64,
-    /// Runs per system, of about 1,000 events at most; replaces --events
+    pub events: Option<u64>,
+    /// Runs per system, of 10,000 events at most; replaces --events
     #[arg(long, value_name = "COUNT", value_parser = amount::positive, allow_hyphen_values = true)]
     #[arg(conflicts_with = "events")]
     pub runs: Option<u64>,
+    /// Write a sequence diagram of the violation to this SVG file
+    #[arg(long, value_name = "FILE")]
+    pub svg: Option<PathBuf>,
+    /// Write the violation to this file, in the Informal Trace Format (ITF)
+    #[arg(long, value_name = "FILE")]
+    pub itf: Option<PathBuf>,
     /// Print one line of JSON per system
     #[arg(long)]
     pub json: bool,

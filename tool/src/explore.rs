@@ -21,8 +21,12 @@ use site::Site;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
+use synod::system::Trace;
 use synod_testkit::Algorithm;
 use tokio::runtime::Builder;
+
+/// The address that the Explorer listens on, unless `--addr` sets another.
+pub const ADDRESS: &str = "127.0.0.1:3000";
 
 /// Serves the Explorer until Ctrl-C. A system that is named is the first page.
 pub fn run(args: &args::Explore, algorithms: &[Algorithm], out: &mut Output<'_>) -> Result<Exit, Refusal> {
@@ -43,6 +47,14 @@ pub fn run(args: &args::Explore, algorithms: &[Algorithm], out: &mut Output<'_>)
         .and_then(|runtime| runtime.block_on(async { site.serve(tokio::net::TcpListener::from_std(listener)?).await }));
     served.map_err(|error| Refusal(format!("the server on {address} failed: {error}")))?;
     Ok(Exit::Fine)
+}
+
+/// Returns a line that says how to open a run in the Explorer, or `None` if the system has no such run.
+pub fn directions(chosen: &Chosen<'_>, trace: &Trace) -> Option<String> {
+    let (name, system) = (chosen.name(), &chosen.case.system);
+    let path = page::address(&name, &walk::places(system, trace)?);
+    let set = system.resized_to().map(|values| format!(" --set {values}")).unwrap_or_default();
+    Some(format!("To explore this run, start `{} explore {name}{set}` and open http://{ADDRESS}{path}", program()))
 }
 
 /// Serves stateright's Explorer. It runs on the type-erased system, so it is compiled only once.

@@ -5,13 +5,22 @@ mod runs;
 
 use crate::args;
 use crate::exit::{Exit, Refusal};
+use crate::explore;
 use crate::interrupt::Interrupt;
 use crate::output::Output;
 use crate::select::{self, Chosen};
 use crate::text::{counted, grouped};
+use crate::trace::Files;
 pub use row::Row;
+use std::mem::take;
 use synod::system::Kind;
 use synod_testkit::{Algorithm, Case, Expectation, Explorable, Fallen, Simulated};
+
+/// Returns the default number of events for each of `systems` systems. A few systems share a budget that takes well
+/// under a minute in an unoptimized build. The budget is not a time, so that a command always gives the same result.
+fn default_events(systems: usize) -> u64 {
+    (2_000_000 / systems as u64).clamp(100_000, 1_000_000)
+}
 
 /// Simulates the chosen systems.
 pub fn run(
@@ -36,6 +45,14 @@ pub fn run(
     if wanted.is_empty() {
         return Err(Refusal("nothing to simulate: the selected algorithms have no systems".to_string()));
     }
+    let mut files = Files::open(args.svg.as_deref(), args.itf.as_deref())?;
+    if !files.is_empty() && wanted.len() > 1 {
+        let (count, first) = (wanted.len(), wanted[0].name());
+        return Err(Refusal(format!(
+            "--svg and --itf need one system, but {count} are selected; name one, such as {first}"
+        )));
+    }
+    let events = args.events.unwrap_or(default_events(wanted.len()));
     // A system that cannot be simulated has no result.
     let last =
         wanted.iter().rposition(|chosen| args.sharding.shard.is_some() && chosen.case.system.simulation().is_ok());
@@ -43,7 +60,7 @@ pub fn run(
         if interrupt.has_come() || !out.is_read() {
             break;
         }
-        worst = worst.max(simulate(args, chosen, Some(place) < last, interrupt, out));
+        worst = worst.max(simulate(args, chosen, events, take(&mut files), Some(place) < last, interrupt, out)?);
     }
     Ok(if interrupt.has_come() { Exit::Interrupted } else { worst })
 }
@@ -52,13 +69,15 @@ pub fn run(
 fn simulate(
     args: &args::Simulate,
     chosen: &Chosen<'_>,
+    events: u64,
+    files: Files,
     more: bool,
     interrupt: &Interrupt,
     out: &mut Output<'_>,
-) -> Exit {
+) -> Result<Exit, Refusal> {
     let (name, system) = (chosen.title(), &chosen.case.system);
     let simulated = match args.runs {
-        None => system.simulate(args.seed, args.events, &interrupt.flag()),
+        None => system.simulate(args.seed, events, &interrupt.flag()),
         Some(runs) => {
             let seeds = args.sharding.part(runs).map(|run| args.seed.wrapping_add(run));
             runs::make(system, seeds, &interrupt.flag())
@@ -68,7 +87,7 @@ fn simulate(
         Ok(simulated) => simulated,
         Err(why) => {
             out.remark(format_args!("{name}: {why}"));
-            return Exit::Usage;
+            return Ok(Exit::Usage);
         }
     };
     let as_expected = simulated.fallen.as_ref().is_none_or(|fallen| chosen.case.foresees(fallen));
@@ -82,9 +101,21 @@ fn simulate(
         out.line(format_args!("{name}: {}", words(&simulated, chosen.case)));
         if let Some(fallen) = simulated.fallen.as_ref().filter(|_| chosen.by_name || !as_expected) {
             out.line(&fallen.shrunk);
+            if let Some(trace) = &fallen.shrunk.trace {
+                let none = || "This run cannot be opened in the Explorer: it cannot be replayed.".to_string();
+                out.line(explore::directions(chosen, trace).unwrap_or_else(none));
+            }
         }
     }
-    exit
+    match simulated.fallen.map(|fallen| fallen.shrunk.trace) {
+        _ if files.is_empty() => {}
+        Some(Some(trace)) => files.write(&name, system, &trace)?,
+        Some(None) => {
+            out.remark(format_args!("{name}: no file was written: the system does not allow the run's steps"))
+        }
+        None => out.remark(format_args!("{name}: no file was written: no violation was found")),
+    }
+    Ok(exit)
 }
 
 fn words(simulated: &Simulated, case: &Case) -> String {
@@ -117,7 +148,16 @@ mod tests {
 
     fn arguments(names: &[&str], events: u64, json: bool) -> args::Simulate {
         let names = names.iter().map(|name| name.to_string()).collect();
-        args::Simulate { names, seed: 1, events, runs: None, json, sharding: Sharding::default() }
+        args::Simulate {
+            names,
+            seed: 1,
+            events: Some(events),
+            runs: None,
+            svg: None,
+            itf: None,
+            json,
+            sharding: Sharding::default(),
+        }
     }
 
     fn simulated(names: &[&str], events: u64, json: bool) -> (Exit, String, String) {
@@ -149,6 +189,37 @@ mod tests {
         algorithms[0].systems.clear();
         let (exit, _, _) = Output::of(|out| run(&args, &algorithms, &Interrupt::default(), out));
         assert!(exit.is_err_and(|why| why.0.starts_with("nothing to simulate: ")));
+    }
+
+    #[test]
+    fn fewer_systems_get_more_events_each() {
+        assert_eq!([1, 2, 4, 20, 500].map(default_events), [1_000_000, 1_000_000, 500_000, 100_000, 100_000]);
+    }
+
+    #[test]
+    fn a_violation_comes_with_its_address_in_the_explorer() {
+        let (_, results, _) = simulated(&["flood/fails"], 1_000, false);
+        let directions = " explore flood/fails` and open http://127.0.0.1:3000/flood/fails/0/0/0\n";
+        assert!(results.ends_with(directions), "{results}");
+    }
+
+    #[test]
+    fn only_a_violation_of_one_system_is_exported() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let [svg, itf] = ["run.svg", "run.json"].map(|name| directory.path().join(name));
+        let export = |name| {
+            let args =
+                args::Simulate { svg: Some(svg.clone()), itf: Some(itf.clone()), ..arguments(&[name], 100, true) };
+            Output::of(|out| run(&args, &samples::algorithms(), &Interrupt::default(), out))
+        };
+        assert!(export("flood").0.is_err_and(|why| why.0.starts_with("--svg and --itf need one system, but ")));
+        assert!(export("flood/holds").2.contains("no file was written: no violation was found"));
+        assert!(!svg.exists() && !itf.exists());
+        assert_eq!(export("flood/fails").0, Ok(Exit::Fine));
+        let [svg, itf] = [&svg, &itf].map(|path| std::fs::read_to_string(path).expect("it was written"));
+        assert!(svg.contains("<svg"), "{svg}");
+        let itf: serde_json::Value = serde_json::from_str(&itf).expect("it is JSON");
+        assert_eq!(itf["states"][2]["history"]["#bigint"], "2");
     }
 
     #[test]

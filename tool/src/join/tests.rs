@@ -14,7 +14,7 @@ fn sharding(share: &str) -> Sharding {
 /// What a command prints of the systems of which these are the names.
 fn simulated(names: &[&str], runs: u64, seed: u64, sharding: Sharding) -> (Exit, String) {
     let names = names.iter().map(ToString::to_string).collect();
-    let args = Simulate { names, seed, events: 1, runs: Some(runs), json: true, sharding };
+    let args = Simulate { names, seed, events: None, runs: Some(runs), svg: None, itf: None, json: true, sharding };
     let (exit, text, remarks) = Output::of(|out| {
         simulate::run(&args, &samples::algorithms(), &Interrupt::default(), out).expect("it can be simulated")
     });
