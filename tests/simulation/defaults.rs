@@ -123,3 +123,18 @@ fn a_scoped_system_is_simulated_and_shrunk_inside_its_scope() {
     assert_eq!(shrunk.trace.map(|trace| trace.steps.len()), Some(1));
     assert!(system.simulation().expect("the system is consistent").search(1, 100).is_ok());
 }
+
+#[test]
+fn a_branching_run_is_reproducible_and_records_a_run_of_the_system() {
+    let simulation = Simulation::new(consensus(three_acceptors())).expect("the system is consistent");
+    // Only abandoned branches make a stepwise run, which has no batches, longer than its steps.
+    let has_branched = |seed: &u64| {
+        let record = simulation.record(*seed, 100);
+        record.batches.is_empty() && record.run.events > record.steps.len() as u64
+    };
+    let seed = (0..500).find(has_branched).expect("some run branches");
+    let record = simulation.record(seed, 1_000);
+    assert_eq!(simulation.run(seed, 1_000), record.run);
+    assert!(record.steps.len() < 100 && record.run.events > 200, "{}", record.run);
+    hold_against_system(&record).unwrap_or_else(|refusal| panic!("{refusal}"));
+}

@@ -31,7 +31,9 @@
 //! stays within [`System::explore_while`]. Its seed draws how often timers fire relative to deliveries, which faults
 //! occur and how often, process priorities or slow links that change in phases, and messages that are held back until
 //! little else can happen. It avoids steps that a process has already taken in the same local state, and ends when it
-//! no longer finds new local states.
+//! no longer finds new local states. One stepwise run in 128 *branches*: instead of ending, it returns to a rare state
+//! that it has passed, and continues with another strategy. Its events and counts include all branches. Its steps, time
+//! and history are those of the last branch, which is a run of the system.
 //!
 //! A **timed run** executes the actors in virtual time, in the same [`Core`](super::Core) and [`Batch`](super::Batch)
 //! as a node. Its network delays, loses, duplicates and reorders messages. Its disks stall, fill up and lose unsynced

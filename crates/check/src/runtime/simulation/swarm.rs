@@ -11,6 +11,9 @@ use std::time::Duration;
 /// One run in this many is timed, if the system allows both kinds. Timed runs are longer and slower.
 const TIMED_ONE_IN: usize = 16;
 
+/// One stepwise run in this many branches. Those runs are so long that they have most of a large system's events.
+const BRANCHING_ONE_IN: usize = 128;
+
 /// The number of events that are simulated to learn the protocol's timeouts.
 const PROBED_EVENTS: u64 = 300;
 
@@ -45,7 +48,7 @@ impl<A: Module, H: Data> Simulation<A, H> {
             return (Plan::Timed(Box::new(draw_conditions(&mut random, timeouts, unit, processes))), length);
         }
         let length = if random.below(32) == 0 { 1024 } else { among(&mut random, &[32, 64, 64, 128, 256]) };
-        (Plan::Stepwise(random), length)
+        (Plan::Stepwise(random), if is_branching(seed) { RUN_EVENTS } else { length })
     }
 
     /// Returns the durations of the timers that a short run sets, or a typical one if it sets none.
@@ -64,6 +67,11 @@ impl<A: Module, H: Data> Simulation<A, H> {
     pub(super) fn usual_conditions(&self) -> Conditions {
         self.system.rules.timing.unit().into_iter().fold(Conditions::default(), Conditions::scaled)
     }
+}
+
+/// Returns whether the run of a seed branches, if it is stepwise.
+pub(super) fn is_branching(seed: u64) -> bool {
+    Random::new(!seed).below(BRANCHING_ONE_IN) == 0
 }
 
 pub(super) fn among<T: Copy>(random: &mut Random, values: &[T]) -> T {

@@ -38,6 +38,8 @@ pub(super) struct Event {
     pub crash: Option<Class>,
     /// Whether the step sends no message.
     pub is_silent: bool,
+    /// Whether the process ignores the step.
+    pub is_ignored: bool,
     /// Identifies the value of a request, timer or choice, at whichever process.
     pub value: Option<u64>,
     /// Identifies the message, timer, request or fault for as long as it is pending.
@@ -82,6 +84,7 @@ impl Event {
             sender: ends.map(|(from, _)| from),
             crash: step.step.death().map(|death| crash(death.kind())),
             is_silent: step.reaction.as_ref().is_none_or(|(reaction, which)| reaction[*which].sent.is_empty()),
+            is_ignored: step.reaction.as_ref().is_some_and(|(reaction, which)| reaction[*which].ignored),
             value: step.step.local().map(|local| local.digest()),
             key,
             transition: fold(fold(key, class as u64), local_state),

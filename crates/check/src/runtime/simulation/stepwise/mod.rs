@@ -3,17 +3,20 @@
 //! The steps come from the rules that the model checker uses, so a run obeys every fault budget and timing assumption,
 //! whatever the scheduler does. This code is compiled once, for all types of systems.
 
+mod branches;
 mod cache;
 mod event;
 mod scheduler;
 mod strategy;
 
-use super::{Conditions, Counts, End, Judging, Run};
+use super::swarm::is_branching;
+use super::{Conditions, Counts, End, Judging, RUN_EVENTS, Run};
 use crate::random::Random;
 use crate::system::{
     AnyData, Behaviour, Cells, Claimed, Duty, Enabled, Kind, MESSAGES_MAX, NO_PANIC, Reads, Rules, Standing, Step,
     caught,
 };
+use branches::{Branches, Checkpoint};
 use cache::{Cache, Set, State, fold};
 use event::{Class, Event};
 use scheduler::Scheduler;
@@ -53,6 +56,8 @@ struct Progress<'a> {
     seen: Set<u64>,
     /// The number of steps that may still be taken without finding a new one.
     until_stalled: usize,
+    /// What a branching run remembers of all its branches.
+    branches: Option<Branches<'a>>,
 }
 
 impl<'a> Runner<'a> {
@@ -63,8 +68,7 @@ impl<'a> Runner<'a> {
 
     /// Makes the run of `seed`, of at most `events` steps. The `sometimes` properties in `reached` are not checked.
     pub fn run(&mut self, seed: u64, mut random: Random, events: u64, reached: &[&str]) -> Run<AnyData> {
-        let drawn = Strategy::draw(&mut random);
-        let strategy = self.rates.into_iter().fold(drawn, Strategy::with_rates);
+        let branches = is_branching(seed).then(|| Branches::new(Random::new(random.next_number())));
         let is_open = |claim: &Claimed| match claim.kind {
             Kind::Always | Kind::Finally => true,
             Kind::Sometimes => !reached.contains(&claim.name),
@@ -73,19 +77,44 @@ impl<'a> Runner<'a> {
         let mut progress = Progress {
             run: Run::new(seed, ()),
             state: self.rules.initial(&mut self.cache),
-            scheduler: Scheduler::new(strategy, random, self.rules.processes),
+            scheduler: self.scheduler(random, branches.is_some()),
             open: (0..self.claims.len()).filter(|index| self.interval > 0 && is_open(&self.claims[*index])).collect(),
             seen: Set::default(),
             until_stalled: STALLED_AFTER,
+            branches,
         };
-        match caught(|| self.drive(&mut progress, events)).flatten() {
+        match caught(|| self.drive_branches(&mut progress, events)).flatten() {
             Ok(end) => progress.run.end = end,
             Err(panic) => (progress.run.end, progress.run.panic) = (End::Violated { property: NO_PANIC }, Some(panic)),
         }
         progress.run.with_history(progress.state.history.value().clone())
     }
 
-    /// Takes steps until the run ends. Fails with the message of a property's panic.
+    fn scheduler(&self, mut random: Random, is_branching: bool) -> Scheduler {
+        let mut strategy = self.rates.into_iter().fold(Strategy::draw(&mut random), Strategy::with_rates);
+        if is_branching {
+            strategy.postpone_idle_steps();
+        }
+        Scheduler::new(strategy, random, self.rules.processes)
+    }
+
+    /// Drives the run's only branch, or each branch of a branching run. Returns the end of the last.
+    fn drive_branches(&mut self, progress: &mut Progress<'a>, limit: u64) -> Result<End, String> {
+        progress.note_visit(&self.steps);
+        loop {
+            let end = self.drive(progress, limit)?;
+            let goes_on = matches!(end, End::Rest | End::Stalled) && progress.run.events < limit.min(RUN_EVENTS);
+            let next = progress.branches.as_mut().filter(|_| goes_on).and_then(Branches::start);
+            let Some((Checkpoint { state, time, delivered, steps }, random)) = next else { return Ok(end) };
+            progress.scheduler = self.scheduler(random, true);
+            (progress.state, progress.run.time, progress.scheduler.delivered) = (state, time, delivered);
+            self.steps = steps;
+            progress.seen.clear();
+            progress.until_stalled = STALLED_AFTER;
+        }
+    }
+
+    /// Takes steps until the branch ends. Fails with the message of a property's panic.
     fn drive(&mut self, progress: &mut Progress<'a>, limit: u64) -> Result<End, String> {
         if !self.is_within_bounds(&progress.state)? {
             return Ok(End::Stalled);
@@ -196,6 +225,7 @@ impl<'a> Runner<'a> {
             progress.run.counts.duplicated += u64::from(is_duplicate);
             self.record(progress, step, &events[index], index);
             progress.note_novelty();
+            progress.note_visit(&self.steps);
             return is_within_bounds;
         }
         Ok(false)
@@ -218,6 +248,20 @@ impl<'a> Runner<'a> {
 }
 
 impl Progress<'_> {
+    /// In a branching run, notes the state that `steps` have led to, which may end the branch.
+    fn note_visit(&mut self, steps: &Option<Vec<ErasedStep>>) {
+        let Progress { branches: Some(branches), state, run, scheduler, .. } = self else { return };
+        let checkpoint = || Checkpoint {
+            state: state.clone(),
+            time: run.time,
+            delivered: scheduler.delivered.clone(),
+            steps: steps.clone(),
+        };
+        if !branches.visit(state, checkpoint) {
+            self.until_stalled = 0;
+        }
+    }
+
     fn note_novelty(&mut self) {
         let parts = self.state.processes.iter().chain([&self.state.history]);
         let known = self.seen.len();

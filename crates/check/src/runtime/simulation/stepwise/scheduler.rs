@@ -36,7 +36,7 @@ pub(super) struct Scheduler {
     /// The number of times that each transition has been taken.
     taken: Map<u64, u64>,
     /// The messages that have been delivered and are still in flight, on a network with unlimited duplication.
-    delivered: Set<u64>,
+    pub delivered: Set<u64>,
     weights: Vec<f64>,
 }
 
@@ -126,6 +126,7 @@ impl Scheduler {
         }
         let repetitions = self.taken.get(&event.transition).map_or(0, |taken| COUNTED_MAX.min(*taken));
         penalty += self.strategy.repetition * repetitions as i32;
+        penalty += self.strategy.ignored * i32::from(event.is_ignored);
         let process = event.process.map_or(0, |id| self.processes[id]);
         let link = event.sender.zip(event.process).map(|(from, to)| self.links[from * self.processes.len() + to]);
         let route = process + link.unwrap_or(0);

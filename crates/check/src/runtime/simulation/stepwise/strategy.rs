@@ -39,6 +39,8 @@ pub(super) struct Strategy {
     pub delays_persist: bool,
     /// The penalty of a request that sends no message, such as one that only a leader can serve.
     pub silence: i32,
+    /// The penalty of a step that its process ignores.
+    pub ignored: i32,
     /// The share of the values of requests, timers and choices that all processes avoid, in sixteenths.
     pub avoided: usize,
     /// The share of events that are held back, in sixteenths.
@@ -91,6 +93,7 @@ impl Strategy {
             phases_change_rates: random.below(2) == 0,
             delays_persist: random.below(2) == 0,
             silence: among(random, &[0, 0, 6, 20]),
+            ignored: 0,
             avoided: among(random, &[0, 0, 4, 8]),
             held: among(random, &[0, 0, 1, 3, 6]),
             spread: among(random, &[0, 0, 4, 12]),
@@ -112,6 +115,12 @@ impl Strategy {
         self.classes[Class::Stop as usize] = penalty(conditions.crash);
         self.classes[Class::Crash as usize] = penalty(conditions.crash);
         self
+    }
+
+    /// Postpones the steps that use up a message or a request to no effect, which would waste a short branch.
+    pub fn postpone_idle_steps(&mut self) {
+        self.ignored += 8;
+        self.silence += 4;
     }
 
     /// Draws the rates of timeouts, requests, crashes and recoveries again.
