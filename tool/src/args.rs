@@ -222,7 +222,8 @@ scale, its mix of faults and the messages that are held back, within the system'
 that violates a property is shrunk and printed, and its seed reproduces it. Simulation can find
 violations, but it cannot prove their absence.
 
-By default, the selected systems share 2,000,000 events, and each gets 100,000 to 1,000,000.")]
+By default, the selected systems share 2,000,000 events, and each gets 100,000 to 1,000,000. A system
+that gets more than 100,000 stops after 30 seconds. With --events or --runs, time plays no part.")]
 pub struct Simulate {
     /// Algorithms, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]

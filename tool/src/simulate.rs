@@ -13,13 +13,33 @@ use crate::text::{counted, grouped};
 use crate::trace::Files;
 pub use row::Row;
 use std::mem::take;
+use std::time::{Duration, Instant};
 use synod::system::Kind;
-use synod_testkit::{Algorithm, Case, Expectation, Explorable, Fallen, Simulated};
+use synod_testkit::{Algorithm, Case, Expectation, Fallen, Simulated};
 
-/// Returns the default number of events for each of `systems` systems. A few systems share a budget that takes well
-/// under a minute in an unoptimized build. The budget is not a time, so that a command always gives the same result.
-fn default_events(systems: usize) -> u64 {
-    (2_000_000 / systems as u64).clamp(100_000, 1_000_000)
+/// The fewest and the most events that a system gets by default, and the number that all selected systems share.
+const EVENTS_MIN: u64 = 100_000;
+const EVENTS_MAX: u64 = 1_000_000;
+const EVENTS_SHARED: u64 = 2_000_000;
+
+/// The time after which a default search of more than [`EVENTS_MIN`] events starts no further run. The events of some
+/// systems cost a hundred times as much as those of others.
+const TIME_MAX: Duration = Duration::from_secs(30);
+
+/// The limits of the search of one system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Budget {
+    events: u64,
+    time: Duration,
+}
+
+impl Budget {
+    /// Returns the budget of each of `systems` systems, given the value of `--events`.
+    fn new(events: Option<u64>, systems: usize) -> Self {
+        let share = (EVENTS_SHARED / systems as u64).clamp(EVENTS_MIN, EVENTS_MAX);
+        let time = if events.is_none() && share > EVENTS_MIN { TIME_MAX } else { Duration::MAX };
+        Budget { events: events.unwrap_or(share), time }
+    }
 }
 
 /// Simulates the chosen systems.
@@ -52,7 +72,7 @@ pub fn run(
             "--svg and --itf need one system, but {count} are selected; name one, such as {first}"
         )));
     }
-    let events = args.events.unwrap_or(default_events(wanted.len()));
+    let budget = Budget::new(args.events, wanted.len());
     // A system that cannot be simulated has no result.
     let last =
         wanted.iter().rposition(|chosen| args.sharding.shard.is_some() && chosen.case.system.simulation().is_ok());
@@ -60,7 +80,7 @@ pub fn run(
         if interrupt.has_come() || !out.is_read() {
             break;
         }
-        worst = worst.max(simulate(args, chosen, events, take(&mut files), Some(place) < last, interrupt, out)?);
+        worst = worst.max(simulate(args, chosen, budget, take(&mut files), Some(place) < last, interrupt, out)?);
     }
     Ok(if interrupt.has_come() { Exit::Interrupted } else { worst })
 }
@@ -69,7 +89,7 @@ pub fn run(
 fn simulate(
     args: &args::Simulate,
     chosen: &Chosen<'_>,
-    events: u64,
+    budget: Budget,
     files: Files,
     more: bool,
     interrupt: &Interrupt,
@@ -77,10 +97,14 @@ fn simulate(
 ) -> Result<Exit, Refusal> {
     let (name, system) = (chosen.title(), &chosen.case.system);
     let simulated = match args.runs {
-        None => system.simulate(args.seed, events, &interrupt.flag()),
+        None => {
+            let started = Instant::now();
+            let seeds = (0..).map(|run| args.seed.wrapping_add(run)).take_while(|_| started.elapsed() < budget.time);
+            runs::make(system, seeds, budget.events, &interrupt.flag())
+        }
         Some(runs) => {
             let seeds = args.sharding.part(runs).map(|run| args.seed.wrapping_add(run));
-            runs::make(system, seeds, &interrupt.flag())
+            runs::make(system, seeds, u64::MAX, &interrupt.flag())
         }
     };
     let simulated = match simulated {
@@ -193,7 +217,15 @@ mod tests {
 
     #[test]
     fn fewer_systems_get_more_events_each() {
-        assert_eq!([1, 2, 4, 20, 500].map(default_events), [1_000_000, 1_000_000, 500_000, 100_000, 100_000]);
+        let events = [1, 2, 4, 20, 500].map(|systems| Budget::new(None, systems).events);
+        assert_eq!(events, [1_000_000, 1_000_000, 500_000, 100_000, 100_000]);
+    }
+
+    #[test]
+    fn only_a_raised_default_has_a_time_limit() {
+        assert_eq!(Budget::new(None, 1).time, TIME_MAX);
+        assert_eq!(Budget::new(None, 500).time, Duration::MAX);
+        assert_eq!(Budget::new(Some(7), 1), Budget { events: 7, time: Duration::MAX });
     }
 
     #[test]
