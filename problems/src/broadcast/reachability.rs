@@ -85,7 +85,7 @@ pub fn overtaking<A: BroadcastActor>(system: System<A, Deliveries>) -> System<A,
 
 /// Requires a run in which the network partitions and heals, and all `messages` messages are delivered.
 pub fn partitions<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
-    system.sometimes("a heal, and everything arrives").everything(move |view: View<'_, A, Deliveries>| {
+    system.sometimes("everything arrives after a heal").everything(move |view: View<'_, A, Deliveries>| {
         view.spent.cuts > 0 && view.spent.cut.is_none() && arrived(view.history, messages)
     })
 }
@@ -93,14 +93,14 @@ pub fn partitions<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8
 /// Requires a run in which a message is lost, and all `messages` messages are still delivered.
 pub fn losses<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
-        .sometimes("a loss, and everything arrives")
+        .sometimes("everything arrives after a loss")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.losses > 0 && arrived(view.history, messages))
 }
 
 /// Requires a run in which a message is duplicated, and all `messages` messages are delivered.
 pub fn duplications<A: BroadcastActor>(system: System<A, Deliveries>, messages: u8) -> System<A, Deliveries> {
     system
-        .sometimes("a duplication, and everything arrives")
+        .sometimes("everything arrives after a duplication")
         .everything(move |view: View<'_, A, Deliveries>| view.spent.duplications > 0 && arrived(view.history, messages))
 }
 
