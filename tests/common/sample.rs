@@ -105,6 +105,9 @@ fn two_busy() -> System<Toy, Vec<u8>> {
     )
 }
 
+/// The one of [`of_every_kind`] that never comes to rest: each duplicate of a message causes another random choice.
+pub const WITH_LIVELOCK: &str = "a set";
+
 /// Small systems that have, together, every choice there is.
 pub fn of_every_kind() -> Vec<(&'static str, System<Toy, Vec<u8>>)> {
     let unit = Duration::from_secs(1);
@@ -113,7 +116,7 @@ pub fn of_every_kind() -> Vec<(&'static str, System<Toy, Vec<u8>>)> {
         ("plain", two_busy().firings(1)),
         ("FIFO, loss", two_busy().firings(1).network(Network::fifo().loss(1))),
         ("loss and duplication", two_busy().firings(1).network(Network::unordered().loss(1).duplication(1))),
-        ("a set", two_busy().firings(1).network(Network::unordered().duplication(Limit::Unlimited).loss(1))),
+        (WITH_LIVELOCK, two_busy().firings(1).network(Network::unordered().duplication(Limit::Unlimited).loss(1))),
         ("copies, partitions", {
             let network = Network::unordered().copies(1).partition([0], [1]).cuts(2);
             two_busy().firings(1).network(network)

@@ -142,7 +142,7 @@ fn what_holds_finally_is_evaluated_in_quiescent_states_alone() {
 }
 
 #[test]
-fn an_observer_runs_once_for_what_it_sees_in_a_history() {
+fn an_observer_runs_twice_for_what_it_sees_in_a_history() {
     let count = Count::default();
     let counter = count.clone();
     let observer = move |decided: &mut Decided, seen: &ObservationOf<Paxos<u8, Majority>>| {
@@ -154,8 +154,8 @@ fn an_observer_runs_once_for_what_it_sees_in_a_history() {
     let system = System::new(sample::acceptors()).observing(Decided::new(), observer);
     let system = two_proposers(system);
     let report = check(&system).threads(1).verified();
-    // Two requests and three times two decisions can be seen, in three histories.
-    assert!(count.get() <= 3 * (2 + 6), "{}", count.get());
+    // Two requests and three times two decisions can be seen, in three histories. The second call tests determinism.
+    assert!(count.get() <= 2 * 3 * (2 + 6), "{}", count.get());
     assert!(report.generated > 1000, "{report}");
 }
 

@@ -51,7 +51,10 @@ fn each_claim_is_judged_alike() {
             let system = system.clone().property(claim);
             let verdict = check(&system).run().property(property).verdict;
             let decided = verdict == if kind == Kind::Sometimes { Verdict::Verified } else { Verdict::Violated };
-            assert_eq!(decided, decided_by_stateright(&system, property), "{name}: {property} is {verdict:?}");
+            // stateright checks one state at a time, so it sees no livelock.
+            let is_livelock = kind == Kind::Finally && name == sample::WITH_LIVELOCK;
+            let expected = is_livelock || decided_by_stateright(&system, property);
+            assert_eq!(decided, expected, "{name}: {property} is {verdict:?}");
             verdicts.push((kind, verdict));
         }
     }

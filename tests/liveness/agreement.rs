@@ -6,8 +6,8 @@ use synod_tests::sample;
 
 type Told = Vec<u8>;
 
-/// What is told in the end is the same whether or not deliveries that change nothing are steps: the systems have
-/// budgets for everything, so every fair run comes to rest, and it does so where `finally` looks.
+/// What is told in the end is the same whether or not deliveries that change nothing are steps: all systems but one
+/// have budgets for everything, so every fair run comes to rest, and it does so where `finally` looks.
 #[test]
 fn what_holds_eventually_holds_finally() {
     let mut verdicts = Vec::new();
@@ -24,7 +24,8 @@ fn what_holds_eventually_holds_finally() {
                 check(&system).run().property("told").verdict
             };
             let [eventually, always, finally] = [Kind::Eventually, Kind::EventuallyAlways, Kind::Finally].map(verdict);
-            assert_eq!((eventually, always), (finally, finally), "{name}: {claim}");
+            let at_rest = if name == sample::WITH_LIVELOCK { Verdict::Violated } else { eventually };
+            assert_eq!((always, finally), (eventually, at_rest), "{name}: {claim}");
             // Without liveness the states are fewer, and the end is the same.
             let plain = system.clone().finally("told").that(told());
             assert_eq!(check(&plain).run().property("told").verdict, finally, "{name}: {claim}");

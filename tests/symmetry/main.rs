@@ -3,6 +3,7 @@
 mod commit;
 mod counterexample;
 mod gossip;
+mod late;
 mod normal;
 mod pointers;
 mod refused;

@@ -31,6 +31,18 @@ fn a_cut_leaves_out_what_does_not_satisfy_it() {
 }
 
 #[test]
+fn the_report_counts_the_steps_outside_and_names_the_invariants_that_fail_there() {
+    let system = counter().explore_while("three").that(at_most(3)).always("at most four").that(at_most(4));
+    let last = |system: &System<Toy>, threads| check(system).threads(threads).verified().assumptions.pop().unwrap();
+    let excluded = "states outside the constraint are excluded: they follow 1 step";
+    assert_eq!(last(&system, 1), excluded);
+    let system = system.always("at most three").that(at_most(3));
+    for threads in [1, 3] {
+        assert_eq!(last(&system, threads), format!("{excluded}, and violate \"at most three\""));
+    }
+}
+
+#[test]
 fn several_cuts_leave_out_more() {
     counted(&counter().explore_while("five").that(at_most(5)).explore_while("two").that(at_most(2)), 3, 3);
 }

@@ -37,6 +37,11 @@ impl Claims {
         offer.end.store(rows.end, Ordering::Relaxed);
     }
 
+    /// Returns the end of a level in the arena of each thread.
+    pub fn ends(&self, level: usize) -> impl Iterator<Item = Place> {
+        self.offers[level % 2].iter().map(|offer| offer.0.end.load(Ordering::Relaxed))
+    }
+
     /// Claims a block of a level: rows that no other thread expands.
     pub fn claim(&self, level: usize, thread: usize) -> Option<Range<Place>> {
         let offers = &self.offers[level % 2];

@@ -1,5 +1,7 @@
 //! Expands states: computes the successors of a state.
 
+use super::boundary::Boundary;
+use super::determinism::refuse_unrepeatable;
 use super::direct::Direct;
 use super::interned::Interned;
 use super::judge::Judge;
@@ -36,6 +38,8 @@ pub(super) struct Expander<'a> {
     cuts: Range<usize>,
     /// The conditions whose panics no property reports.
     apart: Vec<usize>,
+    /// The record of steps that cuts leave out. Only the search itself keeps one.
+    pub boundary: Option<Boundary>,
     pub cells: Interned<'a>,
     pub codec: Codec,
     judge: Judge,
@@ -65,6 +69,7 @@ impl<'a> Expander<'a> {
             source,
             cuts: conditions.cuts.clone(),
             apart: conditions.apart(),
+            boundary: None,
             cells: Interned::new(source).reduced(),
             codec: Codec::new(rules),
             judge: Judge::new(&conditions, rules.processes),
@@ -216,6 +221,7 @@ impl<'a> Expander<'a> {
     /// Expands the current state with both the general and the direct code, and compares the results.
     #[cold]
     fn compare_ways(&mut self, steps: usize) {
+        let boundary = self.boundary.take();
         let [directly, generally] = [true, false].map(|directly| {
             let (mut mail, mut fates) = (Mail::default(), Vec::new());
             let note: &mut dyn FnMut(&NumberedStep, Fate) = &mut |step, fate| fates.push((step.clone(), fate));
@@ -225,7 +231,12 @@ impl<'a> Expander<'a> {
             };
             (result, fates, (0..mail.len()).map(|index| mail.row(index).to_vec()).collect::<Vec<_>>())
         });
+        // A constraint that reads whole states is not cached, so the two may get different results from it.
+        if directly != generally && !self.cuts.is_empty() {
+            refuse_unrepeatable();
+        }
         assert_eq!(directly, generally, "the fast path differs from the general code");
+        self.boundary = boundary;
     }
 
     /// Performs the steps that the fast path has planned.
@@ -251,6 +262,10 @@ impl<'a> Expander<'a> {
                     })
                 });
                 if !is_explored {
+                    if let Some(boundary) = &mut self.boundary {
+                        codec.decode(row, next);
+                        boundary.cross(judge, self.source, next);
+                    }
                     mail.pop();
                     fate = Fate::LeftOut;
                 } else if let Some(quotient) = quotient {
@@ -286,6 +301,9 @@ impl<'a> Expander<'a> {
             let changed = self.perform(enabled);
             quiescent &= !(changed && enabled.duty == Duty::Due);
             if changed && !self.next_is_explored() {
+                if let Some(boundary) = &mut self.boundary {
+                    boundary.cross(&mut self.judge, self.source, &self.next);
+                }
                 note(&enabled.step, Fate::LeftOut);
                 continue;
             }

@@ -8,6 +8,7 @@
 //! performed without another lookup. Data about a single process or message is indexed by its ID. Only reactions, which
 //! depend on two IDs, need a hash table.
 
+use super::determinism;
 use super::hash::Map;
 use super::memo::{Memo, Pairs};
 use super::quotient::Dead;
@@ -87,7 +88,7 @@ impl<'s> Interned<'s> {
     #[cold]
     fn learn_reaction(&mut self, id: usize, process: u32, cause: Cause<u32, u32>) -> u32 {
         let first = number(self.outcomes.len());
-        let outcomes = self.source.react(id, process, cause);
+        let outcomes = determinism::react(self.source, id, process, cause);
         let count = outcomes.len();
         for (place, outcome) in outcomes.into_iter().enumerate() {
             let begin = number(self.sent.len());
@@ -149,7 +150,7 @@ impl Interned<'_> {
 
     #[cold]
     fn learn_history(&mut self, history: u32, seen: u32, key: u64) -> u32 {
-        let kept = self.source.observe(history, seen).unwrap_or(PANICKED);
+        let kept = determinism::observe(self.source, history, seen).unwrap_or(PANICKED);
         self.observed.insert(key, kept);
         kept
     }

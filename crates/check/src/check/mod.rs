@@ -11,7 +11,7 @@
 //! # Verdicts
 //!
 //! - [`Verdict::Verified`]: every reachable state was explored, every property holds and nothing panicked. Nothing
-//!   holds vacuously: some state satisfies each premise, and some state is quiescent if there is a `finally`.
+//!   holds vacuously: some state satisfies each premise, and with a `finally` every state can reach a quiescent one.
 //! - [`Verdict::Violated`]: a property has a shortest counterexample (for liveness, a short run that ends in a cycle or
 //!   stays in its last state), no state satisfies a `sometimes`, or a property is [vacuous](Vacuity).
 //! - [`Verdict::Incomplete`]: the search reached a limit, or a liveness property is [undecided](Undecided). This proves
@@ -49,10 +49,12 @@
 #![doc(alias = "model checker", alias = "model checking")]
 
 mod arena;
+mod boundary;
 mod claims;
 mod common;
 mod conditions;
 mod cover;
+mod determinism;
 mod direct;
 mod doubt;
 mod expander;
@@ -62,6 +64,7 @@ mod hash;
 mod interned;
 mod judge;
 mod ledger;
+mod livelock;
 mod liveness;
 mod memo;
 mod memory;
@@ -209,7 +212,8 @@ impl<S: Subject> Check<'_, S> {
     ///
     /// # Errors
     ///
-    /// Returns an error if the system's settings conflict, or a declaration about it (such as a symmetry) is false.
+    /// Returns an error if the system's settings conflict, a declaration about it (such as a symmetry) is false, or a
+    /// handler is not deterministic.
     pub fn try_run(self) -> Result<Report, Refused> {
         unless_refused(|| explore(&*self.inside().0, &self.options))
     }
@@ -384,8 +388,15 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
         refuse("a state constraint excludes the initial state: relax `explore_while` or the boundary", "");
     }
     let mut findings = Findings { source: *source, explored, limit: common.limit(), live: Vec::new() };
-    if conditions.properties.iter().any(|kind| kind.is_liveness()) && findings.is_complete() {
-        findings.live = liveness::judge(common, explored);
+    let (quiescent, mut assumptions) = (shares.iter().any(|share| share.quiescent), source.assumptions());
+    assumptions.extend(quotient::assumption(*source));
+    if findings.is_complete() {
+        assumptions.extend(boundary::assumption(conditions, shares.iter().map(|share| &share.boundary)));
+        let has_finally = conditions.properties.contains(&Kind::Finally);
+        let may_livelock = has_finally && quiescent && !livelock::is_ruled_out(common, explored);
+        if may_livelock || conditions.properties.iter().any(|kind| kind.is_liveness()) {
+            findings.live = liveness::judge(common, explored, may_livelock);
+        }
     }
     let properties = findings.properties(options.trace.as_deref());
     Report {
@@ -399,11 +410,11 @@ fn report(common: &Common<'_>, explored: &Explored, started: Instant) -> Report 
         time: started.elapsed(),
         bytes_per_state: visited.bytes() as f64 / unique.max(1) as f64,
         threads: shares.len(),
-        assumptions: source.assumptions(),
+        assumptions,
         limit: common.limit(),
-        handler_calls: source.handler_calls(),
+        handler_calls: source.calls().of_handlers(),
         cells: source.sizes(),
-        quiescent: shares.iter().any(|share| share.quiescent),
+        quiescent,
         panic: shares.iter().find_map(|share| share.panic.clone()),
         walked: None,
     }
@@ -467,6 +478,7 @@ impl Findings<'_> {
                     (Kind::Sometimes, Some(_)) => Verdict::Verified,
                     (_, Some(_)) => Verdict::Violated,
                     _ if !complete => Verdict::Incomplete,
+                    (Kind::Finally, None) if let Some(finding) = live => finding.verdict,
                     (Kind::Sometimes, None) => Verdict::Violated,
                     (Kind::Finally, None) if !quiescent => Verdict::Violated,
                     (Kind::Always, None) if self.is_vacuous(index) => Verdict::Violated,

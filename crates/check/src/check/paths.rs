@@ -1,5 +1,6 @@
 //! Finds shortest runs to given states, by walking the levels backward.
 
+use super::determinism::refuse_unrepeatable;
 use super::expander::Expander;
 use super::hash::Set;
 use super::share::Explored;
@@ -64,9 +65,7 @@ impl Walk<'_> {
             }
         });
         let candidates = candidates.into_iter();
-        candidates
-            .min_by(|one, other| self.source.compare(one, other))
-            .expect("a state on the way has a step that stays on it")
+        candidates.min_by(|one, other| self.source.compare(one, other)).unwrap_or_else(|| refuse_unrepeatable())
     }
 
     /// Passes the steps of the current state, and the places of their successors, to `found`.

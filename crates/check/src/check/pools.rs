@@ -5,8 +5,10 @@
 //! types, so the engine is compiled once instead of once per type of system.
 
 use super::conditions::Conditions;
+use super::determinism::Calls;
 use super::ledger::{Fact, Ledger};
 use super::pool::Pool;
+use super::refused::unless_panics;
 use super::source::{Copies, Drops, NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Reduction, Source, Values};
 use super::told::told;
 use crate::system::{
@@ -15,7 +17,6 @@ use crate::system::{
 };
 use std::cmp::Ordering;
 use std::sync::Arc;
-use std::sync::atomic::{self, AtomicU64};
 
 /// The values of a system, by number.
 pub(super) struct Pools {
@@ -26,7 +27,7 @@ pub(super) struct Pools {
     locals: Pool<dyn Content>,
     seen: Pool<dyn Content>,
     fair_actions: Pool<FairAction>,
-    handler_calls: AtomicU64,
+    calls: Calls,
     pub(super) ledger: Ledger,
 }
 
@@ -40,7 +41,7 @@ impl Pools {
             locals: Pool::new(),
             seen: Pool::new(),
             fair_actions: Pool::new(),
-            handler_calls: AtomicU64::new(0),
+            calls: Calls::default(),
             ledger: Ledger::default(),
         };
         let nothing = pools.seen.number_shared(pools.system.nothing_seen());
@@ -130,9 +131,6 @@ impl Source for Pools {
             Cause::Crash(kind) => self.system.react(id, &process, Cause::Crash(kind)),
             Cause::Corrupt => self.system.react(id, &process, Cause::Corrupt),
         };
-        if !matches!(cause, Cause::Crash(_) | Cause::Corrupt) {
-            self.handler_calls.fetch_add(1, atomic::Ordering::Relaxed);
-        }
         let numbered = |Outcome { process, sent, seen, death, ignored }| Outcome {
             sent: sent.into_iter().map(|envelope| self.envelopes.number_shared(envelope)).collect(),
             process: self.processes.number_shared(process),
@@ -159,7 +157,8 @@ impl Source for Pools {
     }
 
     fn lies(&self, id: usize, history: u32) -> Vec<u32> {
-        let lies = self.system.lies(id, &self.histories.get(history));
+        let lies =
+            unless_panics("the list of Byzantine messages", || self.system.lies(id, &self.histories.get(history)));
         lies.into_iter().map(|lie| self.envelopes.number_shared(lie)).collect()
     }
 
@@ -251,12 +250,16 @@ impl Source for Pools {
         self.system.assumptions()
     }
 
-    fn handler_calls(&self) -> u64 {
-        self.handler_calls.load(atomic::Ordering::Relaxed)
+    fn calls(&self) -> &Calls {
+        &self.calls
     }
 
     fn sizes(&self) -> [usize; 3] {
         [self.processes.read().values.len(), self.envelopes.read().values.len(), self.histories.read().values.len()]
+    }
+
+    fn shown_local(&self, local: u32) -> LocalInWords {
+        Values::local(self, local)
     }
 
     fn shown(&self, part: Part, number: u32) -> String {

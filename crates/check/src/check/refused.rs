@@ -3,7 +3,7 @@
 //! Any search thread may find a false declaration, deep in its call stack. The error therefore unwinds to the caller of
 //! the check, bypassing the code that would report a panic as a violation.
 
-use crate::system::Trace;
+use crate::system::{Trace, caught, last_panic};
 use std::any::Any;
 use std::error::Error;
 use std::fmt;
@@ -42,6 +42,11 @@ pub(super) fn refuse(why: impl Into<String>, shown: impl Into<String>) -> ! {
 /// Ends the check with a refusal, and the run that shows its reason.
 pub(super) fn refuse_after(why: String, shown: &str, trace: Trace) -> ! {
     resume_unwind(Box::new(Refused { why, shown: shown.to_string(), trace: Some(Box::new(trace)) }))
+}
+
+/// Calls a function that the user has declared, and refuses the system if it panics.
+pub(super) fn unless_panics<T>(name: &str, call: impl FnOnce() -> T) -> T {
+    caught(call).unwrap_or_else(|panic| refuse(format!("{name} panicked {}", last_panic().unwrap_or(panic)), ""))
 }
 
 /// Runs a check that may be refused.

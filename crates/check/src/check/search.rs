@@ -15,14 +15,17 @@
 //! successors are written straight into the buffer of rows to insert, and the state is decoded only if a property needs
 //! it ([`direct`](super::direct)).
 
+use super::boundary::Boundary;
 use super::claims::Claims;
 use super::common::Common;
 use super::expander::Expander;
 use super::gather::{Abandoned, Gather};
+use super::livelock::DeadEnds;
 use super::report::Limit;
 use super::rows::Mail;
 use super::share::{Explored, Share};
 use super::visited::{PIECE, Place, Visited};
+use crate::system::Kind;
 use std::ops::Range;
 use std::sync::atomic::Ordering;
 
@@ -61,7 +64,7 @@ impl Common<'_> {
             visited.grow();
             self.is_full.store(false, Ordering::Relaxed);
         }
-        Explored { visited, shares: workers.into_iter().map(|worker| worker.share).collect() }
+        Explored { visited, shares: workers.into_iter().map(Worker::finish).collect() }
     }
 
     /// Lets all threads explore until they stop.
@@ -100,6 +103,8 @@ struct Worker<'a> {
     /// The successors found, and the number of them that are inserted.
     found: Mail,
     entered: usize,
+    /// Present if there is a `finally` property.
+    dead_ends: Option<DeadEnds>,
     until_look: usize,
     /// The number of steps that are included in the common count.
     counted: u64,
@@ -108,17 +113,20 @@ struct Worker<'a> {
 impl<'a> Worker<'a> {
     fn new(common: &'a Common<'a>, claims: &'a Claims, visited: &Visited, index: usize) -> Self {
         let begin = visited.begin(index);
+        let mut expander = Expander::new(common.source).shuffled(common.options.shuffle);
+        expander.boundary = Some(Boundary::new(&common.conditions));
         Worker {
             common,
             claims,
             index,
-            expander: Expander::new(common.source).shuffled(common.options.shuffle),
+            expander,
             share: Share::new(&common.conditions, begin),
             level: 0,
             next: begin,
             claimed: begin..begin,
             found: Mail::default(),
             entered: 0,
+            dead_ends: common.conditions.properties.contains(&Kind::Finally).then(DeadEnds::default),
             until_look: ROUND_STATES,
             counted: 0,
         }
@@ -136,6 +144,10 @@ impl<'a> Worker<'a> {
             self.next = visited.end(self.index);
             self.claims.offer(0, self.index, begin..self.next);
         }
+    }
+
+    fn finish(self) -> Share {
+        Share { boundary: self.expander.boundary.unwrap_or_default(), ..self.share }
     }
 
     /// Explores until all threads stop.
@@ -183,6 +195,9 @@ impl<'a> Worker<'a> {
     /// Expands rows of the level until none is left to claim or a limit is reached. Returns whether there was room for
     /// the successors.
     fn level(&mut self, visited: &Visited) -> bool {
+        if let Some(dead_ends) = &mut self.dead_ends {
+            dead_ends.next_level = self.claims.ends(self.level).collect();
+        }
         if !self.enter(visited, PIECE) {
             return false;
         }
@@ -215,7 +230,13 @@ impl<'a> Worker<'a> {
             self.expander.decode();
             self.common.remarks.notice(&self.expander.state.network);
         }
+        let first = self.found.len();
         let (taken, quiescent) = self.expander.expand_into(&mut self.found, |_, _| {});
+        match &mut self.dead_ends {
+            Some(_) if !quiescent && first == self.found.len() => self.share.dead_ends.push(place),
+            Some(dead_ends) if !quiescent => dead_ends.add(place, first..self.found.len()),
+            _ => {}
+        }
         self.share.generated += taken;
         self.share.judge(&mut self.expander, &self.common.conditions.properties, self.level, place, quiescent);
         self.share.watch(&mut self.expander, quiescent);
@@ -232,8 +253,12 @@ impl<'a> Worker<'a> {
                 }
                 let piece = self.entered..rows.min(self.entered + PIECE);
                 self.entered = piece.end;
-                visited.insert_piece(self.index, &self.found, piece);
+                match &mut self.dead_ends {
+                    Some(dead_ends) => visited.insert_piece(self.index, &self.found, piece, dead_ends.recorder(rows)),
+                    None => visited.insert_piece(self.index, &self.found, piece, |_, _| {}),
+                }
             }
+            self.share.dead_ends.extend(self.dead_ends.iter_mut().flat_map(DeadEnds::finish));
             self.found.clear();
             self.entered = 0;
         }

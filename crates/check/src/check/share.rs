@@ -1,5 +1,6 @@
 //! The results of a search, and of each of its threads.
 
+use super::boundary::Boundary;
 use super::conditions::Conditions;
 use super::expander::Expander;
 use super::visited::{Place, Visited};
@@ -33,6 +34,9 @@ pub(super) struct Share {
     /// The properties whose premise no state has satisfied yet, each with the index of that condition.
     pub unmet: Vec<(usize, usize)>,
     pub quiescent: bool,
+    /// The states that are not quiescent and have no successor in the next level, if there is a `finally` property.
+    pub dead_ends: Vec<Place>,
+    pub boundary: Boundary,
     /// The number of visited states, and the number of states without symmetry that they represent.
     pub orbits: (usize, u128),
     pub panic: Option<String>,
@@ -47,6 +51,8 @@ impl Share {
             decided: vec![None; conditions.properties.len() + 1],
             unmet: conditions.to_be_met(),
             quiescent: false,
+            dead_ends: Vec::new(),
+            boundary: Boundary::default(),
             orbits: (0, 0),
             panic: None,
         }

@@ -5,6 +5,7 @@
 //! caches the results, and [`search`](super::search) explores the states.
 
 use super::conditions::Conditions;
+use super::determinism::Calls;
 use super::ledger::Ledger;
 use crate::rename::Renaming;
 use crate::system::{
@@ -113,12 +114,14 @@ pub(super) trait Source: Sync {
     }
     /// Returns the assumptions, a line for each.
     fn assumptions(&self) -> Vec<String>;
-    /// Returns the number of calls of handlers.
-    fn handler_calls(&self) -> u64;
+    /// Returns the record of the calls of handlers and of the observer.
+    fn calls(&self) -> &Calls;
     /// Returns the numbers of different processes, messages and histories.
     fn sizes(&self) -> [usize; 3];
     /// Returns a process, a message or a history in words.
     fn shown(&self, part: Part, number: u32) -> String;
+    /// Returns a request, a timeout or another local event in words.
+    fn shown_local(&self, local: u32) -> LocalInWords;
     /// Returns the methods that make an infinite system finite.
     fn bounds(&self) -> &'static str {
         "`.firings(…)`, `Network::copies(…)` or `.explore_while(…)`"

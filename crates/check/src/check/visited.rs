@@ -163,20 +163,19 @@ impl Visited {
     }
 
     /// Inserts the new ones among these rows, for a thread that has asked whether there is room. Only one call at a
-    /// time may insert for the same thread.
+    /// time may insert for the same thread. Passes the index and the place of each row to `placed`.
     ///
     /// # Panics
     ///
     /// When the rows of one thread take more than 128 GiB.
-    pub fn insert_piece(&self, thread: usize, mail: &Mail, rows: Range<usize>) {
+    pub fn insert_piece(&self, thread: usize, mail: &Mail, rows: Range<usize>, placed: impl Fn(usize, Place)) {
         debug_assert!(rows.len() <= PIECE);
         let mut new = 0;
-        self.sift(
-            mail,
-            rows,
-            |_, _| {},
-            |index, hash| new += usize::from(self.insert(thread, hash, mail.row(index)).1),
-        );
+        self.sift(mail, rows, &placed, |index, hash| {
+            let (place, is_new) = self.insert(thread, hash, mail.row(index));
+            new += usize::from(is_new);
+            placed(index, place);
+        });
         self.count.0.fetch_add(new, Ordering::Relaxed);
     }
 
@@ -437,7 +436,7 @@ mod tests {
             std::thread::scope(|scope| {
                 for thread in 0..THREADS {
                     let mail = found(thread);
-                    scope.spawn(move || shared.insert_piece(thread, &mail, 0..mail.len()));
+                    scope.spawn(move || shared.insert_piece(thread, &mail, 0..mail.len(), |_, _| {}));
                 }
             });
             done = piece.end;

@@ -44,7 +44,8 @@ impl<A: Module, H: Data> System<A, H> {
     }
 
     /// Adds a property that must hold in every quiescent state. At least one such state must exist, or the property
-    /// is [vacuous](crate::check::Vacuity) and fails.
+    /// is [vacuous](crate::check::Vacuity) and fails. A livelock violates it too: a state from which no quiescent state
+    /// is reachable. A cycle that a run can leave does not; use [`System::eventually`] to require that it is left.
     ///
     /// A state is quiescent if no step changes it, apart from faults, recoveries that are not fair, and deliveries that
     /// are not guaranteed. On [fair-loss](super::Network::fair_loss) links, delivery is guaranteed for messages that
@@ -207,6 +208,9 @@ impl<A: Module, H: Data> System<A, H> {
 
     /// Adds a state constraint: only states that satisfy the condition are explored. `name` describes the constraint in
     /// the report.
+    ///
+    /// Unlike in TLC, a state that fails the constraint cannot violate a property. The report of a complete search
+    /// counts the steps to such states, and names the invariants that are false there.
     #[doc(alias = "constraint")]
     pub fn explore_while(self, name: &'static str) -> Claim<A, H> {
         Claim::new(self, name, None)

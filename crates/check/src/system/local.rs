@@ -54,7 +54,7 @@ pub(crate) enum Cause<E, L> {
 }
 
 /// An outcome of a reaction.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub(crate) struct Outcome<P, E, S> {
     /// The process after the step.
     pub process: P,

@@ -139,7 +139,7 @@ impl<A: Module, H: Data> Model for System<A, H> {
     ///
     /// Liveness properties are omitted, because stateright cannot check them on cyclic runs. `finally` becomes an
     /// `always` over quiescent states. stateright checks states one at a time, so unlike Synod's checker it does not
-    /// detect that no state is quiescent or that a premise never holds.
+    /// detect a livelock, that no state is quiescent, or that a premise never holds.
     ///
     /// # Panics
     ///

@@ -55,11 +55,13 @@ impl<A: Module, H: Data> System<A, H> {
     /// state per orbit under permutations of the group. Call this once per group.
     ///
     /// The reduction is exact, and [`Report::orbits`](crate::check::Report::orbits) counts the states represented. The
-    /// checker validates the declaration during the search. It evaluates every property on all permutations of a state
-    /// (on one random permutation above four processes), and compares the successors of a random permutation with the
-    /// permuted successors. Each thread does so for its first 32,768 states, then for each state with a new local state
-    /// or history, and for one in 128 of the others. The check fails with an error if actors, scripts, faults,
-    /// partitions, the observer or properties distinguish the processes, or if an ID is not renamed.
+    /// checker validates the declaration during the search. It compares each distinct step of a process with its
+    /// renamings, and evaluates every property on all permutations of every state. The check fails with an error if
+    /// actors, scripts, faults, partitions, the observer or properties distinguish the processes, or if an ID is not
+    /// renamed.
+    ///
+    /// With more than 24 permutations (four processes), both use a sample of the permutations, and the report lists the
+    /// symmetry as an assumption.
     ///
     /// Properties that depend on fairness are rejected, because renaming does not preserve fairness. stateright's
     /// checkers ignore the declaration and explore all states.

@@ -58,6 +58,7 @@ use question::{Lasso, Question};
 use stored::{Facts, Stored};
 
 /// The result for a liveness property.
+#[derive(Clone)]
 pub(super) struct Finding {
     pub verdict: Verdict,
     /// The reason why the property was left open, if it was.
@@ -66,8 +67,11 @@ pub(super) struct Finding {
     pub probability: Option<Probability>,
     /// The run that violates the property.
     run: Option<Run>,
+    /// Whether no quiescent state is reachable after the run.
+    is_livelock: bool,
 }
 
+#[derive(Clone)]
 struct Run {
     steps: Vec<NumberedStep>,
     /// The number, from 1 on, of the step to which the run goes back for ever, or at which it rests. `None` for a run
@@ -77,19 +81,19 @@ struct Run {
 
 impl Finding {
     fn violated(run: Run) -> Self {
-        Finding { verdict: Verdict::Violated, undecided: None, probability: None, run: Some(run) }
+        Finding { run: Some(run), ..Finding::vacuous() }
     }
 
     fn verified() -> Self {
-        Finding { verdict: Verdict::Verified, undecided: None, probability: None, run: None }
+        Finding { verdict: Verdict::Verified, undecided: None, probability: None, run: None, is_livelock: false }
     }
 
     fn vacuous() -> Self {
-        Finding { verdict: Verdict::Violated, undecided: None, probability: None, run: None }
+        Finding { verdict: Verdict::Violated, ..Finding::verified() }
     }
 
     fn open(why: Undecided) -> Self {
-        Finding { verdict: Verdict::Incomplete, undecided: Some(why), probability: None, run: None }
+        Finding { verdict: Verdict::Incomplete, undecided: Some(why), ..Finding::verified() }
     }
 
     /// Returns the length of the run that violates the property, including all steps of its cycle.
@@ -99,20 +103,35 @@ impl Finding {
 
     pub fn trace(&self, source: &dyn Source) -> Option<Trace> {
         let run = self.run.as_ref()?;
-        Some(Trace { loop_start: run.goes_back_to, ..source.trace(&run.steps) })
+        let mut trace = Trace { loop_start: run.goes_back_to, ..source.trace(&run.steps) };
+        if self.is_livelock {
+            trace.state = format!("{}\nlivelock: no quiescent state is reachable from here\n", trace.state.trim_end());
+        }
+        Some(trace)
     }
 }
 
 /// Judges the liveness properties on the results of a complete search. Returns a finding for each of them, by the
-/// indices of the properties.
-pub(super) fn judge(common: &Common<'_>, explored: &Explored) -> Vec<Option<Finding>> {
+/// indices of the properties. If the system `may_livelock`, so do the `finally` properties.
+pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool) -> Vec<Option<Finding>> {
     let conditions = &common.conditions;
     let live: Vec<usize> =
         (0..conditions.properties.len()).filter(|p| conditions.properties[*p].is_liveness()).collect();
     let premises = conditions.premises.iter().filter(|(of, _)| live.contains(of)).map(|(_, index)| *index);
     let asked: Vec<usize> = live.iter().copied().chain(premises).collect();
     let mut findings: Vec<Option<Finding>> = conditions.properties.iter().map(|_| None).collect();
-    let Some((mut graph, facts)) = Stored::build(common, explored, &asked) else { return findings };
+    let mut built = Stored::build(common, explored, &asked);
+    if may_livelock {
+        let livelock = built.as_mut().and_then(|(graph, facts)| out_of_reach(graph, facts, &facts.quiescent));
+        let finding = match livelock {
+            _ if common.limit().is_some() => Finding { verdict: Verdict::Incomplete, ..Finding::verified() },
+            Some(run) => Finding { is_livelock: true, ..Finding::violated(run) },
+            None => Finding::verified(),
+        };
+        let finally = findings.iter_mut().zip(&conditions.properties).filter(|(_, kind)| **kind == Kind::Finally);
+        finally.for_each(|(found, _)| *found = Some(finding.clone()));
+    }
+    let Some((mut graph, facts)) = built else { return findings };
     let holds = |condition: usize| {
         let place = asked.iter().position(|asked| *asked == condition);
         &facts.holds[place.expect("every condition of a liveness property was asked for")]

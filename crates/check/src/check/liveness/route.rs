@@ -2,6 +2,7 @@
 
 use super::bits::Bits;
 use super::graph::{Graph, Leg, State};
+use crate::check::determinism::refuse_unrepeatable;
 use crate::check::hash::Set;
 
 /// The region of a graph that ways stay in.
@@ -104,5 +105,5 @@ fn least_leg<G: Graph>(graph: &mut G, land: &Land<'_>, points: &[Point], later: 
         }
     });
     let least = candidates.into_iter().min_by(|one, other| graph.compare(&one.step, &other.step));
-    least.expect("a point on the way has a step that stays on it")
+    least.unwrap_or_else(|| refuse_unrepeatable())
 }

@@ -9,6 +9,7 @@ use super::graph::{Chosen, Graph, State};
 use super::numbering::Numbering;
 use super::steps::{Next, Promises};
 use crate::check::common::Common;
+use crate::check::determinism::refuse_unrepeatable;
 use crate::check::expander::{Expander, Fate};
 use crate::check::rows::{Mail, Row};
 use crate::check::share::Explored;
@@ -43,6 +44,7 @@ pub(super) struct Facts {
     pub holds: Vec<Bits>,
     /// The states with a successor that a cut leaves out.
     pub left_out: Bits,
+    pub quiescent: Bits,
 }
 
 /// Maps the places of states to numbers, and back.
@@ -61,6 +63,7 @@ struct Part {
     may_stay: Bits,
     may_turn: Bits,
     left_out: Bits,
+    quiescent: Bits,
     holds: Vec<Bits>,
 }
 
@@ -84,11 +87,12 @@ impl<'a> Stored<'a> {
         let facts = Facts {
             holds: (0..conditions.len()).map(|condition| whole(&|part| &part.holds[condition])).collect(),
             left_out: whole(&|part| &part.left_out),
+            quiescent: whole(&|part| &part.quiescent),
         };
         let (may_stay, may_turn) = (whole(&|part| &part.may_stay), whole(&|part| &part.may_turn));
         let source = common.source;
         let (mut expander, promises) = (Expander::new(source), Promises::new(source));
-        let initial = index.find(expander.begin().expect("a cut of the initial state is refused"));
+        let initial = index.find(expander.begin().unwrap_or_else(|| refuse_unrepeatable()));
         let asked = Cell::new(0);
         let overlooks_data = false;
         let stored =
@@ -130,7 +134,7 @@ impl<'a> Index<'a> {
     }
 
     fn number(&self, place: Option<Place>) -> State {
-        let place = place.expect("a complete search has found every state");
+        let place = place.unwrap_or_else(|| refuse_unrepeatable());
         let (part, _) = parts(place);
         self.firsts[part] + self.numberings[part].number(place)
     }
@@ -154,6 +158,7 @@ impl<'a> Index<'a> {
             may_stay: none(),
             may_turn: none(),
             left_out: none(),
+            quiescent: none(),
             holds: conditions.iter().map(|_| none()).collect(),
         };
         part.starts.push(0);
@@ -165,7 +170,7 @@ impl<'a> Index<'a> {
             }
             expander.load(visited, place);
             for (holds, condition) in part.holds.iter_mut().zip(conditions) {
-                if expander.holds(*condition).expect("a condition that panics ends the search") {
+                if expander.holds(*condition).unwrap_or_else(|_| refuse_unrepeatable()) {
                     holds.insert(state);
                 }
             }
@@ -186,7 +191,8 @@ impl<'a> Index<'a> {
         let Buffers { steps, mail, places, loops } = buffers;
         mail.clear();
         loops.clear();
-        expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
+        let (_, quiescent) = expander.expand_into(mail, |step, fate| steps.push((step.clone(), fate)));
+        part.quiescent.extend(quiescent.then_some(state));
         self.visited.find_all(mail, places);
         let mut places = places.iter();
         for (step, fate) in steps.drain(..) {

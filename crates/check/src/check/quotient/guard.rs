@@ -2,6 +2,7 @@
 
 use super::Ground;
 use super::classes::Classes;
+use super::images::PERMUTATIONS_MAX;
 use super::normal::NormalForms;
 use super::permutation::Permutation;
 use crate::check::conditions::Conditions;
@@ -13,11 +14,8 @@ use crate::random::Random;
 use crate::system::{Kind, Spent};
 use std::sync::Arc;
 
-/// The largest number of interchangeable processes for which all images of a state are judged.
-const ALL_IMAGES_MAX: usize = 4;
-
-/// A thread compares this many states with their images. After that it compares the states in which it first meets a
-/// process's state or a history, and one in [`SAMPLED`] of the others: a comparison costs as much as many expansions.
+/// The size of the first part of a sample. After that it has the states in which a thread first meets a process's state
+/// or a history, and one in [`SAMPLED`] of the others.
 const COMPARED_FIRST: u32 = 1 << 15;
 const SAMPLED: usize = 128;
 
@@ -75,13 +73,16 @@ impl<'a> Guard<'a> {
 
     /// Compares a state with its images under permutations of interchangeable processes, and refuses the system when
     /// they differ.
+    ///
+    /// With few permutations, the conditions are evaluated on every image of every state. Whole successors are compared
+    /// on a sample only, for the settings of faults: [`equivariance`](super::equivariance) covers every handler.
     pub fn images(&mut self, classes: &mut Classes<'_>, ground: &mut Ground<'_, '_>, state: &Numbers, quiescent: bool) {
-        if !self.is_due(state) {
+        let (few, is_sampled) = (classes.members.permutations() <= PERMUTATIONS_MAX, self.is_due(state));
+        if !few && !is_sampled {
             return;
         }
         let verdicts = self.verdicts(ground, state, quiescent);
         let drawn = classes.members.draw(&mut self.random);
-        let few = classes.members.count() <= ALL_IMAGES_MAX;
         if few && self.all.is_empty() {
             self.all = classes.members.all();
         }
@@ -92,6 +93,9 @@ impl<'a> Guard<'a> {
             {
                 not_interchangeable(classes, state, to, difference);
             }
+        }
+        if !is_sampled {
+            return;
         }
         let steps = futures(ground, state).into_iter();
         let expected = steps.map(|next| next.map(|next| classes.image(ground.cells, &next, &drawn))).collect();

@@ -2,8 +2,8 @@
 //! same normal form. The search visits one state per class.
 //!
 //! `classes` and `normal` compute a canonical representative, which is the same for all states of a class. The system
-//! declares that equivalent states have equivalent futures. `guard` tests this on the states that the search reaches,
-//! and rejects the system if it is false.
+//! declares that equivalent states have equivalent futures. `guard` and `equivariance` test this on the states that the
+//! search reaches, and reject the system if it is false.
 //!
 //! States that differ only in dead messages are a class too. `dead` drops those messages, `audit` validates the
 //! declaration, and `unsound` explains why it is false.
@@ -11,6 +11,7 @@
 mod audit;
 mod classes;
 mod dead;
+mod equivariance;
 mod guard;
 mod images;
 mod normal;
@@ -28,14 +29,27 @@ use super::source::{Numbers, Reduction, Source};
 use crate::system::Rules;
 use audit::Auditor;
 use classes::Classes;
+use equivariance::Equivariance;
 use guard::Guard;
+use images::PERMUTATIONS_MAX;
 use normal::NormalForms;
+use permutation::Members;
+
+/// Returns the assumption that the report lists if the declared symmetry is too large to validate completely.
+pub(super) fn assumption(source: &dyn Source) -> Option<String> {
+    let Reduction::Symmetry(renames) = source.reduction() else { return None };
+    let permutations = Members::new(source.rules().processes, renames.groups()).permutations();
+    (permutations > PERMUTATIONS_MAX).then(|| {
+        format!("the declared symmetry holds: with more than {PERMUTATIONS_MAX} renamings it is validated on a sample")
+    })
+}
 
 /// Finds representatives for one thread, and tests the declaration.
 pub(super) struct Quotient<'a> {
     source: &'a dyn Source,
     classes: Kinds<'a>,
     guard: Guard<'a>,
+    equivariance: Equivariance<'a>,
     auditor: Option<Auditor<'a>>,
 }
 
@@ -61,7 +75,13 @@ impl<'a> Quotient<'a> {
             Reduction::Symmetry(renames) => Kinds::Symmetry(Classes::new(source.rules(), renames)),
             Reduction::NormalForm(normalises) => Kinds::NormalForms(NormalForms::new(source.rules(), normalises)),
         };
-        Some(Quotient { source, classes, guard: Guard::new(source), auditor: Auditor::new(source) })
+        Some(Quotient {
+            source,
+            classes,
+            guard: Guard::new(source),
+            equivariance: Equivariance::new(source.rules()),
+            auditor: Auditor::new(source),
+        })
     }
 
     /// Replaces a state by the representative of its class.
@@ -83,6 +103,7 @@ impl<'a> Quotient<'a> {
             Kinds::Singletons => None,
             Kinds::Symmetry(classes) => {
                 self.guard.images(classes, ground, state, quiescent);
+                self.equivariance.validate(classes, ground.cells, state);
                 Some(classes.represent(ground.cells, &mut state.clone()))
             }
             Kinds::NormalForms(forms) => {

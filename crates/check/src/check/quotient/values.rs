@@ -1,7 +1,7 @@
 //! The reductions that a system declares, applied to its values.
 
 use crate::check::pools::Pools;
-use crate::check::refused::refuse;
+use crate::check::refused::{refuse, unless_panics};
 use crate::check::source::{Item, Normalises, Numbers, Renames, Values};
 use crate::rename::Renaming;
 use crate::system::{Global, Reduced};
@@ -21,7 +21,7 @@ impl Renames for Pools {
             Item::History(_) => &self.histories,
         };
         let (Item::Process(number) | Item::Message(number) | Item::History(number)) = item;
-        pool.number_shared(self.system.rename(item.map(|_| pool.get(number)), to))
+        pool.number_shared(unless_panics("`Rename`", || self.system.rename(item.map(|_| pool.get(number)), to)))
     }
 
     fn different_scripts(&self) -> Option<(usize, usize)> {
@@ -39,7 +39,7 @@ impl Normalises for Pools {
 
     fn normalise(&self, state: &Numbers) -> Numbers {
         let expected = state.processes.len();
-        let normal = self.system.normalise(self.lift_state(state));
+        let normal = unless_panics("the normal form", || self.system.normalise(self.lift_state(state)));
         let found = normal.processes.len();
         if found != expected {
             let why = format!("the normal form \"{}\" has {found} processes instead of {expected}", self.name());

@@ -6,15 +6,16 @@ use super::network::{last_delivered, messages, rules};
 use super::rebuilt::{Kept, Rebuilt, Values};
 use super::{History, Shareable};
 use crate::check::conditions::Conditions;
+use crate::check::determinism::Calls;
 use crate::check::pool::Pool;
 use crate::check::source::{NOTHING_SEEN, NumberedStep, Numbers, Part, Promise, Source};
 use crate::system::{
-    Cause, Kind, Local, NO_PANIC, Outcome, Reads, Rules, Sort, Standing, Step, Tick, Trace, caught, counted, readable,
+    Cause, Kind, Local, LocalInWords, NO_PANIC, Outcome, Reads, Rules, Sort, Standing, Step, Tick, Trace, caught,
+    counted, readable,
 };
 use stateright::Expectation;
 use stateright::actor::{ActorModel, ActorModelAction, Envelope, Id, LossyNetwork, Network};
 use std::cmp::Ordering;
-use std::sync::atomic::{self, AtomicU64};
 use std::sync::{Mutex, PoisonError};
 
 /// An event that a model's hooks observe.
@@ -46,7 +47,7 @@ pub(super) struct Models<'a, A: Shareable, C, H: History> {
     strangers: Mutex<Vec<Id>>,
     /// For each thread, the state that it has rebuilt last.
     rebuilt: Desks<Rebuilt<A, H>>,
-    handler_calls: AtomicU64,
+    calls: Calls,
 }
 
 impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
@@ -64,7 +65,7 @@ impl<'a, A: Shareable, C: Clone + Sync, H: History> Models<'a, A, C, H> {
             seen: Pool::new(),
             strangers: Mutex::default(),
             rebuilt: Desks::new(),
-            handler_calls: AtomicU64::new(0),
+            calls: Calls::default(),
         };
         let nothing = models.seen.number(Vec::new());
         debug_assert_eq!(nothing, NOTHING_SEEN);
@@ -221,9 +222,6 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
             Cause::Crash(kind) => self.step(id, &cell, Cause::Crash(kind)),
             Cause::Corrupt => unreachable!("no actor of a model turns Byzantine"),
         };
-        if !matches!(cause, Cause::Crash(_)) {
-            self.handler_calls.fetch_add(1, atomic::Ordering::Relaxed);
-        }
         let panicked = matches!(done.cell.life, Life::Panicked(_));
         let sent: Vec<u32> = done.sent.into_iter().map(|sent| self.envelopes.number(sent)).collect();
         let seen = if panicked { NOTHING_SEEN } else { self.seen.number(self.passages(cause, &sent)) };
@@ -321,12 +319,21 @@ impl<A: Shareable, C: Clone + Sync, H: History> Source for Models<'_, A, C, H> {
         lines
     }
 
-    fn handler_calls(&self) -> u64 {
-        self.handler_calls.load(atomic::Ordering::Relaxed)
+    fn calls(&self) -> &Calls {
+        &self.calls
     }
 
     fn sizes(&self) -> [usize; 3] {
         [self.cells.read().values.len(), self.envelopes.read().values.len(), self.histories.read().values.len()]
+    }
+
+    fn shown_local(&self, local: u32) -> LocalInWords {
+        match &*self.locals.get(local) {
+            Local::Request(never) => match *never {},
+            Local::Timeout(timer) => Local::Timeout(readable(timer)),
+            Local::Random(key, value) => Local::Random(key.clone(), readable(value)),
+            Local::Recover => Local::Recover,
+        }
     }
 
     fn shown(&self, part: Part, number: u32) -> String {
