@@ -24,7 +24,7 @@ fn system([processes, crashes]: [usize; 2]) -> System<Arbiter, Decisions> {
         })
         .sometimes("a process decides")
         .history(|decisions| !decisions.decided.is_empty())
-        .finally("every proposer decides, unless a process is down")
+        .eventually_always("every proposer decides, unless a process is down")
         .processes(move |all| {
             let is_waiting = all.states().any(|(_, state)| state.proposal.is_some() && state.decision.is_none());
             !is_waiting || all.states().count() < processes
