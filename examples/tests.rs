@@ -223,7 +223,7 @@ fn the_go_scheduler_needs_each_of_its_steps() {
 fn the_topic_index_names_go_programs_that_exist() {
     for (name, program) in [("threads", env!("CARGO_BIN_EXE_threads")), ("scheduler", env!("CARGO_BIN_EXE_scheduler"))]
     {
-        let (page, command) = (include_str!("../docs/topics.md"), format!("--bin {name} "));
+        let (page, command) = (include_str!("../docs/learn/topics.md"), format!("--bin {name} "));
         let arguments = Vec::from_iter(page.split(&command).skip(1).filter_map(|rest| rest.split('`').next()));
         assert!(!arguments.is_empty());
         for argument in arguments {
@@ -250,7 +250,8 @@ fn programs_on_pages_are_those_that_run() {
         files.map(|file| (file.display().to_string(), fs::read_to_string(&file).expect("text"))).collect()
     };
     let programs = sources(&root.join("examples"), "rs");
-    let mut pages = sources(&root.join("docs"), "md");
+    let sections = fs::read_dir(root.join("docs")).expect("a directory").map(|entry| entry.expect("a file").path());
+    let mut pages = Vec::from_iter(sections.filter(|path| path.is_dir()).flat_map(|section| sources(&section, "md")));
     pages.extend(sources(root, "md"));
     // The test `tutorial` compares this page with its crate.
     pages.retain(|(page, _)| !page.ends_with("tutorial.md"));
@@ -267,13 +268,13 @@ fn programs_on_pages_are_those_that_run() {
     assert!(shown > 0);
     // The profile that an unoptimized search recommends must appear wherever a user may look for it.
     let profile = "[profile.dev.package.synod-check]\nopt-level = 3";
-    for place in ["docs/checking.md", "docs/protocols.md", "examples/Cargo.toml", "crates/check/src/check/remarks.rs"] {
+    for place in ["docs/check/modeling.md", "examples/Cargo.toml", "crates/check/src/check/remarks.rs"] {
         let text = fs::read_to_string(root.join(place)).expect("text").replace("\n# ", "\n");
         assert!(text.contains(profile), "{place} does not have {profile}");
     }
     // Users who copy a program also copy these dependencies.
     let own = fs::read_to_string(root.join("examples/Cargo.toml")).expect("text");
-    let (_, page) = pages.iter().find(|(page, _)| page.ends_with("protocols.md")).expect("it has them");
+    let (_, page) = pages.iter().find(|(page, _)| page.ends_with("modeling.md")).expect("it has them");
     let listed = page.split("\n[dependencies]\n").nth(1).and_then(|rest| rest.split("\n\n").next()).expect("a table");
     for line in listed.lines().map(|line| line.split(" #").next().unwrap_or(line).trim()) {
         let line = line.replace("path = \"../synod\"", "workspace = true");

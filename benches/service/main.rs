@@ -3,7 +3,7 @@
 //! ```text
 //! # A quick comparison, in about a minute.
 //! cargo run --release -p synod-service-bench
-//! # The table in docs/store.md.
+//! # The table in docs/store/operations.md.
 //! cargo run --release -p synod-service-bench -- --seconds 3 --rounds 3 --connections 1,16,64,256
 //! # The slowest response with 300 MB stored.
 //! cargo run --release -p synod-service-bench -- --keys 60000 --value 5000 --connections 16 --seconds 20

@@ -3,7 +3,7 @@
 //!
 //! The sides run alternately, and the median of five runs is printed. The counts must be equal. Baselines that take
 //! stateright minutes are recorded with their date; `--anew` measures them again. With `--quick`, the output is the
-//! table in `docs/performance.md`: the smaller examples, on one thread.
+//! table in `docs/assurance/performance.md`: the smaller examples, on one thread.
 
 #[path = "../measure.rs"]
 mod measure;

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! cargo bench -p synod-stateright                 the table: processor time, memory and counts of whole explorations
-//! cargo bench -p synod-stateright -- --quick      the smaller examples on one thread, as in docs/performance.md
+//! cargo bench -p synod-stateright -- --quick      the smaller examples on one thread, as in the docs
 //! cargo bench -p synod-stateright -- --anew       also reruns the slow baselines, which are otherwise recorded
 //! cargo test -p synod-stateright --test counts    the counts: equal to stateright's, and to the recorded ones
 //! ```

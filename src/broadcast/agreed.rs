@@ -25,8 +25,8 @@
 //! missed.
 //!
 //! **Checked by** systems of one to three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/agreed.md` has counterexamples for
-//! the properties that it does not guarantee.
+//! the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/agreed.md` has
+//! counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("total order broadcast", "atomic broadcast"))]
 

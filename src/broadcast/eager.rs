@@ -19,7 +19,7 @@
 //! broadcast counts as the sender's first receipt.
 //!
 //! **Checked by** systems of two to six processes, with crashes, losses, duplicates and partitions; conformance of its
-//! steps to `tla/broadcast/Eager.tla`; and mutation testing. `docs/runs/eager.md` has counterexamples for the
+//! steps to `tla/broadcast/Eager.tla`; and mutation testing. `docs/learn/runs/eager.md` has counterexamples for the
 //! properties that it does not guarantee.
 
 #![doc(alias("reliable broadcast", "flooding"))]

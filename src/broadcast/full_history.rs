@@ -20,7 +20,7 @@
 //!
 //! **Checked by** systems of two and three processes over best-effort and eager broadcast, with crashes, losses and
 //! duplicates; conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! `docs/runs/full_history.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/full_history.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("no-waiting causal broadcast"))]
 

@@ -26,8 +26,8 @@
 //! buffered until its turn.
 //!
 //! **Checked by** systems of two and three processes, on an arbiter and on Paxos, with crashes; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/rounds.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/rounds.md` has counterexamples
+//! for the properties that it does not guarantee.
 
 #![doc(alias("total order broadcast", "atomic broadcast"))]
 

@@ -21,8 +21,8 @@
 //! has nothing to broadcast. Here every process acknowledges each message.
 //!
 //! **Checked by** systems of one to three processes, with losses and duplicates below the links; conformance of the
-//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/stamped.md` has counterexamples for the
-//! properties that it does not guarantee.
+//! deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/stamped.md` has counterexamples
+//! for the properties that it does not guarantee.
 
 #![doc(alias("total order broadcast", "Lamport total order"))]
 

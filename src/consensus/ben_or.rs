@@ -22,8 +22,8 @@
 //! ignored.
 //!
 //! **Checked by** systems of one to five processes over a few rounds, with crashes, including the exact probability of
-//! a decision; conformance to `tla/consensus/BenOr.tla`; and mutation testing. `docs/runs/ben_or.md` shows what it does
-//! not guarantee.
+//! a decision; conformance to `tla/consensus/BenOr.tla`; and mutation testing. `docs/learn/runs/ben_or.md` shows what
+//! it does not guarantee.
 
 #![doc(alias("randomized consensus"))]
 

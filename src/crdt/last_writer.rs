@@ -17,7 +17,7 @@
 //! backwards.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/runs/last_writer.md` has
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; and mutation testing. `docs/learn/runs/last_writer.md` has
 //! counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("LWW", "LWW map", "LWW register", "last writer wins"))]

@@ -21,8 +21,8 @@
 //! **Bad input**: an out-of-bounds edit is rejected, and an out-of-bounds operation from another process is skipped.
 //!
 //! **Checked by** systems of two and three processes; conformance of the indications to `tla/crdt/Convergence.tla`; the
-//! harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/runs/transformation.md` has counterexamples for
-//! the properties that it does not guarantee.
+//! harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/learn/runs/transformation.md` has counterexamples
+//! for the properties that it does not guarantee.
 
 #![doc(alias("OT", "operational transformation"))]
 

@@ -20,7 +20,7 @@
 //!
 //! **Checked by** systems of two and three processes, with time in ticks and initially unbounded message delays;
 //! conformance of every step to `tla/detector/EventuallyPerfect.tla`, which refines `tla/detector/Detector.tla`; and
-//! mutation testing. `docs/runs/eventually_perfect.md` has counterexamples for the properties that it does not
+//! mutation testing. `docs/learn/runs/eventually_perfect.md` has counterexamples for the properties that it does not
 //! guarantee.
 
 #![doc(alias("eventually perfect failure detector", "diamond P", "increasing timeout"))]

@@ -20,7 +20,7 @@
 //!
 //! **Checked by** systems of three and four generals with one traitor, and of seven generals with two traitors that
 //! send random orders; conformance of the indications to `tla/generals/Generals.tla`; and mutation testing.
-//! `docs/runs/oral_messages.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/oral_messages.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("OM", "exponential information gathering"))]
 

@@ -35,8 +35,8 @@
 //! **Bad input**: if the application gives two pending calls the same number, both answers carry that number.
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
-//! calls, executions and answers to `tla/link/Call.tla`; and mutation testing. `docs/runs/call.md` has counterexamples
-//! for the properties that it does not guarantee.
+//! calls, executions and answers to `tla/link/Call.tla`; and mutation testing. `docs/learn/runs/call.md` has
+//! counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("RPC", "remote procedure call"))]
 

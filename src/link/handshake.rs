@@ -28,7 +28,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses and duplicates; conformance of
 //! the requested, opened and accepted connections to `tla/link/Handshake.tla`; and mutation testing.
-//! `docs/runs/handshake.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/handshake.md` has counterexamples for the properties that it does not guarantee.
 
 use crate::event::{Emit, Event};
 use serde::{Deserialize, Serialize};

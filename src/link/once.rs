@@ -19,7 +19,7 @@
 //! bound](crate::received).
 //!
 //! **Checked by** systems of two and three processes over stubborn links, with losses, duplicates and a crash;
-//! conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/runs/once.md` has
+//! conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing. `docs/learn/runs/once.md` has
 //! counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("deduplication", "eliminate duplicates"))]

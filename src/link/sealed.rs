@@ -18,7 +18,7 @@
 //!
 //! **Checked by** systems of three processes, one of which eavesdrops and injects messages, with ideal MACs (nodes use
 //! [`hmac`](super::hmac)); conformance of the deliveries to `tla/broadcast/Delivery.tla`; and mutation testing.
-//! `docs/runs/sealed.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/sealed.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("authenticated links", "authenticated channels"))]
 

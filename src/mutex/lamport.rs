@@ -24,7 +24,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of every step to
 //! `tla/mutex/LamportMutex.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
-//! `docs/runs/lamport.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/lamport.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("Lamport mutual exclusion"))]
 

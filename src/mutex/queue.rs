@@ -19,7 +19,7 @@
 //! **Bad input**: invalid requests are ignored and counted.
 //!
 //! **Checked by** systems of two and three processes on [the sequencer](crate::broadcast::sequencer), with crashes;
-//! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing. `docs/runs/queue.md` has
+//! conformance of the indications to `tla/mutex/Mutex.tla`; and mutation testing. `docs/learn/runs/queue.md` has
 //! counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("lock queue"))]

@@ -23,7 +23,7 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes; conformance of every step to
 //! `tla/mutex/RicartAgrawala.tla`, which refines `tla/mutex/Mutex.tla`; and mutation testing.
-//! `docs/runs/ricart_agrawala.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/ricart_agrawala.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("Ricart-Agrawala"))]
 

@@ -18,7 +18,7 @@
 //! nothing.
 //!
 //! **Checked by** systems of three processes on a single copy, with crashes; conformance of the indications to
-//! `tla/register/Histories.tla`; and mutation testing. `docs/runs/many_readers.md` has counterexamples for the
+//! `tla/register/Histories.tla`; and mutation testing. `docs/learn/runs/many_readers.md` has counterexamples for the
 //! properties that it does not guarantee.
 
 #![doc(alias("SWMR", "multi-reader register"))]

@@ -18,7 +18,7 @@
 //!
 //! **Checked by** systems of two to five processes, with restarts or a Byzantine process; conformance of the
 //! indications to `tla/register/Histories.tla`; the harness `proofs/register/masking.rs`; and mutation testing.
-//! `docs/runs/masking.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/masking.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("Byzantine masking quorum"))]
 

@@ -23,7 +23,7 @@
 //!
 //! **Checked by** systems of two writers and a scanner, on a single copy and on ABD, with crashes, and of a scan during
 //! endless updates; conformance of the indications to `tla/register/Histories.tla`; and mutation testing.
-//! `docs/runs/atomic_snapshot.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/atomic_snapshot.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("wait-free snapshot"))]
 

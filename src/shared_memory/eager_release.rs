@@ -21,7 +21,7 @@
 //!
 //! **Checked by** systems of two and three processes, with a crash; conformance of its steps to
 //! `tla/shared_memory/Release.tla`; the harness `proofs/shared_memory/eager_release.rs`; and mutation testing.
-//! `docs/runs/eager_release.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/eager_release.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("eager release consistency", "ERC"))]
 

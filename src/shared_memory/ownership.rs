@@ -21,7 +21,7 @@
 //!
 //! **Checked by** systems of two and three processes with a page of two variables; conformance of its steps to
 //! `tla/shared_memory/Ownership.tla`; the harness `proofs/shared_memory/ownership.rs`; and mutation testing.
-//! `docs/runs/ownership.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/ownership.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("page-based DSM"))]
 

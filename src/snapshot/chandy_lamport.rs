@@ -17,7 +17,7 @@
 //! recorded state and the messages that arrive ahead of a marker. Nothing is persisted except what the actor persists.
 //!
 //! **Checked by** systems of two and three processes that transfer money to each other; conformance of their steps to
-//! `tla/snapshot/Snapshot.tla`; and mutation testing. `docs/runs/chandy_lamport.md` has counterexamples for the
+//! `tla/snapshot/Snapshot.tla`; and mutation testing. `docs/learn/runs/chandy_lamport.md` has counterexamples for the
 //! properties that it does not guarantee.
 
 #![doc(alias("Chandy-Lamport"))]

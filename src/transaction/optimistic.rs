@@ -21,7 +21,7 @@
 //!
 //! **Checked by** systems of two shards and up to five transactions, with crashes, recoveries and losses; conformance
 //! of the indications to `tla/transaction/Transactions.tla`; the harness `proofs/transaction.rs`; and mutation testing.
-//! `docs/runs/optimistic.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/optimistic.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("OCC", "optimistic concurrency control"))]
 

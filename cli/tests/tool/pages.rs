@@ -5,7 +5,7 @@ use std::env;
 use std::path::Path;
 use std::process::Command;
 
-const PAGE: &str = include_str!("../../../docs/checking.md");
+const PAGE: &str = include_str!("../../../docs/check/command-line.md");
 
 /// The blocks of the page that are in this language.
 fn blocks(language: &str) -> Vec<&'static str> {

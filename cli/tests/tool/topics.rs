@@ -1,11 +1,11 @@
-//! Every module and command in `docs/topics.md` exists.
+//! Every module and command in `docs/learn/topics.md` exists.
 
 use super::{ended, synod};
 use std::fs;
 use std::path::{Path, PathBuf};
 use synod_models::{Algorithm, Expectation, algorithms};
 
-const PAGE: &str = include_str!("../../../docs/topics.md");
+const PAGE: &str = include_str!("../../../docs/learn/topics.md");
 
 fn project() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the package is in the project")
@@ -92,5 +92,5 @@ fn every_module_exists_under_its_name() {
 fn every_algorithm_is_in_the_index() {
     let mut missing = Vec::from_iter(algorithms().into_iter().map(|algorithm| algorithm.name));
     missing.retain(|name| !["/", "`"].iter().any(|end| PAGE.contains(&format!(" {name}{end}"))));
-    assert!(missing.is_empty(), "docs/topics.md needs a command for each of {missing:?}");
+    assert!(missing.is_empty(), "docs/learn/topics.md needs a command for each of {missing:?}");
 }

@@ -1,4 +1,4 @@
-//! Follows `docs/tutorial.md` step by step. The page has three kinds of blocks:
+//! Follows `docs/check/tutorial.md` step by step. The page has three kinds of blocks:
 //!
 //! - A block below a line "`PATH`:" is that file's text.
 //! - A `diff` block below such a line changes the file. Its hunks are separated by `@@`.
@@ -13,7 +13,7 @@ use std::process::Stdio;
 
 /// Calls `on_file` for each new text of a file, and `on_console` for each console block. Returns the final files.
 fn follow(mut on_file: impl FnMut(&str, &str), mut on_console: impl FnMut(&str)) -> BTreeMap<String, String> {
-    let page = read(&checkout().join("docs/tutorial.md")).replace("\r\n", "\n");
+    let page = read(&checkout().join("docs/check/tutorial.md")).replace("\r\n", "\n");
     let mut files = BTreeMap::new();
     for pair in page.split("```").collect::<Vec<_>>().chunks_exact(2) {
         let (language, block) = pair[1].split_once('\n').expect("a block has lines");

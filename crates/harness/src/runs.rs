@@ -1,4 +1,4 @@
-//! The pages `docs/runs/ALGORITHM.md`: for each system that must fail, the shortest run in which it does.
+//! The pages `docs/learn/runs/ALGORITHM.md`: for each system that must fail, the shortest run in which it does.
 //!
 //! `SYNOD_WRITE=1 cargo test --test models systems` writes them anew.
 
@@ -11,7 +11,7 @@ use synod_testkit::{Algorithm, Case, Expectation};
 /// Compares the page of an algorithm with what its systems report.
 pub fn are_shown(algorithm: &Algorithm, reports: &[(&Case, Report)]) {
     let page = page(algorithm.name, reports);
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../docs/runs/{}.md", algorithm.name));
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../docs/learn/runs/{}.md", algorithm.name));
     if std::env::var_os("SYNOD_WRITE").is_some() {
         match &page {
             Some(page) => fs::write(&file, page).expect("the page can be written"),

@@ -2,7 +2,8 @@
 //!
 //! This is the checker of `synod check-history`. Read a [`History`] in a [`Format`] of Jepsen or in JSON, and
 //! [check](History::check) it against a [`Model`]. It supports registers, lists, sets, counters, queues, mutexes and
-//! transactions; `docs/judging.md` describes their events. For other data types, use [`synod::consistency::models`].
+//! transactions; `docs/check/histories.md` describes their events. For other data types, use
+//! [`synod::consistency::models`].
 //!
 //! Two transactions read the same value of `x`, and both overwrite it. Snapshot isolation forbids that:
 //!

@@ -1,4 +1,4 @@
-//! Proves invariants of TLA+ specifications for all values of their constants. See `docs/proofs.md`.
+//! Proves invariants of TLA+ specifications for all values of their constants. See `docs/assurance/proofs.md`.
 //!
 //! `source` reads the modules, `translate` turns expressions into `value`s made of first-order `logic`, `model` and
 //! `goals` state what induction requires, and `solver` asks z3. These are trusted; `guards` tests them against TLC.

@@ -1,4 +1,4 @@
-//! The TOML file beside a proof module. `docs/proofs.md` describes its keys.
+//! The TOML file beside a proof module. `docs/assurance/proofs.md` describes its keys.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,8 +1,9 @@
-//! The prover as a user runs it, on the example in `docs/proofs.md` and on edits of it. The first run installs z3.
+//! The prover as a user runs it, on the example in `docs/assurance/proofs.md` and on edits of it. The first run
+//! installs z3.
 
 use std::process::Command;
 
-const DOCS: &str = include_str!("../../../docs/proofs.md");
+const DOCS: &str = include_str!("../../../docs/assurance/proofs.md");
 
 fn blocks(language: &str) -> Vec<&'static str> {
     DOCS.split("```").skip(1).step_by(2).filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n')).collect()

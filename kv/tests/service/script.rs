@@ -3,7 +3,7 @@
 use crate::nodes::{Engine, Nodes};
 use std::process::Command;
 
-const PAGE: &str = include_str!("../../../docs/http.md");
+const PAGE: &str = include_str!("../../../docs/store/http.md");
 
 #[test]
 fn the_script_of_the_manual_runs() {

@@ -8,8 +8,8 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
 
-const DASHBOARD: &str = include_str!("../../../docs/dashboard.json");
-const ALERTS: &str = include_str!("../../../docs/alerts.yml");
+const DASHBOARD: &str = include_str!("../../../docs/store/dashboard.json");
+const ALERTS: &str = include_str!("../../../docs/store/alerts.yml");
 
 fn metrics(address: SocketAddr) -> String {
     Client::connect(address).and_then(|mut client| client.get("/metrics")).expect("an answer").text()

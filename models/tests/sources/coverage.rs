@@ -1,4 +1,4 @@
-//! Generates `docs/coverage.md` from the registry and the sources. No system is searched.
+//! Generates `docs/assurance/coverage.md` from the registry and the sources. No system is searched.
 
 use super::{first_file, project, read};
 use std::collections::BTreeSet;
@@ -74,8 +74,8 @@ fn row(algorithm: &Algorithm) -> String {
         systems.len().to_string(),
         with_commas(systems.iter().map(|case| case.unique).max().expect("a system is verified")),
         liveness(&systems).to_string(),
-        format!("{}: [{}](../{spec})", if is_protocol { "protocol" } else { "problem" }, algorithm.spec),
-        harness(algorithm).map_or("no".to_string(), |path| format!("[yes](../{path})")),
+        format!("{}: [{}](../../{spec})", if is_protocol { "protocol" } else { "problem" }, algorithm.spec),
+        harness(algorithm).map_or("no".to_string(), |path| format!("[yes](../../{path})")),
         if runs_on_nodes(algorithm) { "yes" } else { "no" }.to_string(),
     ];
     format!("| {} |\n", cells.join(" | "))
@@ -98,9 +98,9 @@ fn the_coverage_page_is_current() {
         count(runs_on_nodes),
         all.iter().map(row).collect::<String>(),
     );
-    let file = Path::new("docs/coverage.md");
+    let file = Path::new("docs/assurance/coverage.md");
     if std::env::var_os("SYNOD_WRITE").is_some() {
         std::fs::write(project().join(file), &page).expect("the page can be written");
     }
-    assert_eq!(read(file), page, "docs/coverage.md is out of date: set SYNOD_WRITE=1 to rewrite it");
+    assert_eq!(read(file), page, "docs/assurance/coverage.md is out of date: set SYNOD_WRITE=1 to rewrite it");
 }

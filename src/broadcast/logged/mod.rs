@@ -36,8 +36,8 @@
 //!
 //! **Checked by** systems of two and three processes, with crashes, recoveries, losses, duplicates and snapshots;
 //! conformance of its steps to `tla/broadcast/Logged.tla`; the harness `proofs/broadcast/logged.rs`; random runs of
-//! five processes; and mutation testing. `docs/runs/logged.md` has counterexamples for the properties that it does not
-//! guarantee.
+//! five processes; and mutation testing. `docs/learn/runs/logged.md` has counterexamples for the properties that it
+//! does not guarantee.
 
 #![doc(alias("anti-entropy", "durable causal broadcast", "CRDT sync"))]
 

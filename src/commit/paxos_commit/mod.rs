@@ -25,7 +25,7 @@
 //!
 //! **Checked by** systems of two and three processes on an arbiter and on Paxos, with crashes, recoveries, losses and
 //! timeouts at any moment; conformance of its steps to `tla/commit/PaxosCommit.tla`; and mutation testing.
-//! `docs/runs/paxos_commit.md` has counterexamples for the properties that it does not guarantee.
+//! `docs/learn/runs/paxos_commit.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("non-blocking atomic commit"))]
 

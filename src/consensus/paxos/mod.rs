@@ -24,7 +24,7 @@
 //!
 //! **Checked by** systems of one to seven processes, with crashes, restarts, message loss, duplication and partitions;
 //! conformance to `tla/consensus/Paxos.tla`; the harness `proofs/consensus/paxos.rs`; and mutation testing.
-//! `docs/runs/paxos.md` shows what it does not guarantee.
+//! `docs/learn/runs/paxos.md` shows what it does not guarantee.
 
 mod acceptor;
 mod ballot;

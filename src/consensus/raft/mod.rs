@@ -108,8 +108,9 @@
 //!
 //! **Checked by** systems of one to four servers, with crashes, restarts, message loss and duplication; random runs of
 //! five servers with all faults at once; conformance to `tla/consensus/Raft.tla`, which does not model sessions or
-//! requested leadership transfers; the harness `proofs/consensus/raft.rs`; and mutation testing. `docs/guarantees.md`
-//! describes the limits of these checks, and `docs/runs/raft.md` shows what Raft does not guarantee.
+//! requested leadership transfers; the harness `proofs/consensus/raft.rs`; and mutation testing.
+//! `docs/assurance/guarantees.md` describes the limits of these checks, and `docs/learn/runs/raft.md` shows what Raft
+//! does not guarantee.
 
 #![doc(alias("ReadIndex", "PreVote", "joint consensus", "leadership transfer"))]
 

@@ -16,7 +16,7 @@
 //! when a gap has been halved 24 times. From 32 steps on, it is written relative to an earlier edit, and a tombstone of
 //! its edit is kept; other deleted characters cost nothing. So the size of a text is linear in the number of edits,
 //! wherever they are made; an update does not grow with the history; and an edit takes polylogarithmic time.
-//! `docs/data.md` compares it with other libraries, and says what earlier releases can read.
+//! `docs/use/crdts.md` compares it with other libraries, and says what earlier releases can read.
 //!
 //! **Deviations.** The source's positions are a fraction and a process. Such a position can be reused after a deletion,
 //! and no position lies between two equal fractions. Here positions are paths, and each step carries the ID of its
@@ -25,8 +25,8 @@
 //! **Bad input**: an out-of-bounds edit is rejected.
 //!
 //! **Checked by** systems of two and three processes, with recoveries and snapshots; conformance of the indications to
-//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing. `docs/runs/text.md` has
-//! counterexamples for the properties that it does not guarantee.
+//! `tla/crdt/Convergence.tla`; the harness `proofs/crdt.rs`; random runs; and mutation testing.
+//! `docs/learn/runs/text.md` has counterexamples for the properties that it does not guarantee.
 
 #![doc(alias("sequence CRDT", "text CRDT"))]
 

@@ -29,7 +29,7 @@
 //! window and no round-trip estimate.
 //!
 //! **Checked by** systems of two and three processes, with restarts, losses and duplicates; conformance of the requests
-//! and indications to `tla/link/Stream.tla`; and mutation testing. `docs/runs/tcp.md` has counterexamples for the
+//! and indications to `tla/link/Stream.tla`; and mutation testing. `docs/learn/runs/tcp.md` has counterexamples for the
 //! properties that it does not guarantee.
 
 #![doc(alias("Transmission Control Protocol", "FIN", "sliding window"))]

@@ -41,7 +41,7 @@
 //! **Cost**: a read takes one round trip to N nodes. So does a write whose contact node is a replica; otherwise it
 //! takes one more, to the coordinator. A save is proportional to the keys that have changed. All data is held in
 //! memory, and a deleted key keeps its clock. A clock has one entry per coordinator of its key, whatever the number of
-//! clients. `docs/dynamo.md` has measurements.
+//! clients. `docs/systems/dynamo.md` has measurements.
 //!
 //! **Deviations.** Versions have dots (dotted version vectors): with plain vector clocks, one of two concurrent writes
 //! through the same coordinator is lost. For the same reason a coordinator does not merge its own clocks into a write
@@ -51,8 +51,8 @@
 //!
 //! **Checked by** systems of two to four nodes, with crashes, recoveries, losses, duplicates, partitions, joins and
 //! leaves; conformance to `tla/replication/Dynamo.tla`; the harnesses `proofs/replication/dynamo.rs` and
-//! `proofs/merkle.rs`; and mutation testing. `docs/runs/dynamo.md` has counterexamples for the properties that it does
-//! not guarantee.
+//! `proofs/merkle.rs`; and mutation testing. `docs/learn/runs/dynamo.md` has counterexamples for the properties that it
+//! does not guarantee.
 
 #![doc(alias("leaderless replication", "sloppy quorum", "hinted handoff", "dotted version vector"))]
 

@@ -8,7 +8,7 @@
 //! a learner of that group. File data flows on a second port of each node, without encryption or authentication, so
 //! all nodes must be on a trusted network.
 //!
-//! `examples/gfs.rs` is a complete program, and `docs/gfs.md` has the limits and the measurements.
+//! `examples/gfs.rs` is a complete program, and `docs/systems/gfs.md` has the limits and the measurements.
 
 mod chunk_file;
 mod chunk_server;

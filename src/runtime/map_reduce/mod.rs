@@ -10,7 +10,8 @@
 //! worker's own directory, and a reduce fetches that output over the node's transport. The output directory gets one
 //! file `part-NNNNN` for each partition, by an atomic rename, and an empty file `_SUCCESS` once all are durable.
 //!
-//! `examples/word_count.rs` is a complete program, and `docs/map-reduce.md` has the limits and the measurements.
+//! `examples/word_count.rs` is a complete program, and `docs/systems/map-reduce.md` has the limits and the
+//! measurements.
 
 mod buffer;
 mod client;

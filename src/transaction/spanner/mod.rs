@@ -6,7 +6,7 @@
 //! passed (*commit wait*). *Read-only transactions* take no locks: any replica serves the versions at a timestamp, once
 //! its *safe time* has reached it. A *leader lease* lets the leader do so without an entry in the log.
 //!
-//! `runtime::spanner` has the async API, and `docs/spanner.md` is the guide.
+//! `runtime::spanner` has the async API, and `docs/systems/spanner.md` is the guide.
 //!
 //! **Guarantees**
 //!
@@ -40,8 +40,8 @@
 //!
 //! **Checked by** systems of up to three shards on an ideal log, with crashes, recoveries, losses, duplicates and rival
 //! leaders; simulation of the whole on Raft; conformance to `tla/transaction/Spanner.tla`; the harness
-//! `proofs/spanner.rs`; and mutation testing. `docs/runs/spanner.md` has counterexamples for the properties that it
-//! does not guarantee.
+//! `proofs/spanner.rs`; and mutation testing. `docs/learn/runs/spanner.md` has counterexamples for the properties that
+//! it does not guarantee.
 
 #![doc(alias("wound-wait", "safe time", "leader lease", "snapshot read"))]
 

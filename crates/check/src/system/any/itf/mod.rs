@@ -32,7 +32,7 @@ impl AnySystem {
     ///
     /// Each state names the step that led to it in `mbt::actionTaken`, and has its arguments in `mbt::nondetPicks`, so
     /// the file can drive another implementation. Values are converted from their `Debug` output, without elision.
-    /// `docs/traces.md` in the repository describes the variables and the encoding.
+    /// `docs/check/traces.md` in the repository describes the variables and the encoding.
     ///
     /// ```
     /// # use synod::broadcast::{Broadcast, best_effort::BestEffort};
