@@ -31,14 +31,32 @@ fn a_cut_leaves_out_what_does_not_satisfy_it() {
 }
 
 #[test]
-fn the_report_counts_the_steps_outside_and_names_the_invariants_that_fail_there() {
+fn the_report_counts_the_states_outside_and_names_the_invariants_that_fail_there() {
     let system = counter().explore_while("three").that(at_most(3)).always("at most four").that(at_most(4));
     let last = |system: &System<Toy>, threads| check(system).threads(threads).verified().assumptions.pop().unwrap();
-    let excluded = "states outside the constraint are excluded: they follow 1 step";
+    let excluded = "excluding 1 state just outside the constraint";
     assert_eq!(last(&system, 1), excluded);
     let system = system.always("at most three").that(at_most(3));
     for threads in [1, 3] {
-        assert_eq!(last(&system, threads), format!("{excluded}, and violate \"at most three\""));
+        assert_eq!(last(&system, threads), format!("{excluded}, with violations of \"at most three\""));
+    }
+}
+
+#[test]
+fn a_state_outside_counts_once_however_many_steps_lead_to_it() {
+    // Four steps leave (1, 0) and (0, 1), and two of them lead to (1, 1).
+    let toy = || {
+        Toy::with_timers([(1, 1..1)]).on_timeout(|it, timer| {
+            it.state.push(timer);
+            it.arm(timer, 1..1);
+        })
+    };
+    let at_most_one = || processes(|p| p.states().map(|(_, fired): (_, &Vec<_>)| fired.len()).sum::<usize>() <= 1);
+    let system = System::new([toy(), toy()]).explore_while("one").that(at_most_one()).always("one").that(at_most_one());
+    for threads in [1, 3] {
+        let report = check(&system).threads(threads).verified();
+        let expected = "excluding 3 states just outside the constraint, with violations of \"one\"";
+        assert_eq!(report.violations_outside_constraint(), Some(expected));
     }
 }
 

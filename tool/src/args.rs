@@ -71,12 +71,15 @@ at the declared number of steps. If its number of states is pinned, that must ma
 A search that reaches a limit is incomplete: it proves nothing, and the exit code is 3. Random walks
 are always incomplete, but can find violations in systems too large to check exhaustively.")]
 pub struct Check {
-    /// Algorithms, systems or topics [default: all]
+    /// Algorithms, families, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
     pub names: Vec<String>,
     /// Include slow systems, which are otherwise checked only when named
     #[arg(long)]
     pub slow: bool,
+    /// Print one row per system on a terminal too, instead of one per algorithm
+    #[arg(long)]
+    pub verbose: bool,
     /// Print one line of JSON per system
     #[arg(long)]
     pub json: bool,
@@ -222,8 +225,8 @@ scale, its mix of faults and the messages that are held back, within the system'
 that violates a property is shrunk and printed, and its seed reproduces it. Simulation can find
 violations, but it cannot prove their absence.
 
-By default, the selected systems share 2,000,000 events, and each gets 100,000 to 1,000,000. A system
-that gets more than 100,000 stops after 30 seconds. With --events or --runs, time plays no part.")]
+By default, the selected systems share 2,000,000 events, and each gets 100,000 to 1,000,000.
+A system that gets more than 100,000 stops after 30 seconds, unless --events or --runs is given.")]
 pub struct Simulate {
     /// Algorithms, systems or topics [default: all]
     #[arg(value_name = "NAME[/SYSTEM]", value_parser = former::renamed)]
@@ -231,7 +234,7 @@ pub struct Simulate {
     /// Random seed; the same seed gives the same runs
     #[arg(long, value_name = "S", value_parser = amount::whole, allow_hyphen_values = true, default_value = "1")]
     pub seed: u64,
-    /// Events (deliveries, timers, requests, faults) per system [default: 100000 to 1000000]
+    /// Events (deliveries, timers, requests, faults) per system [default: see below]
     #[arg(long, value_name = "N", value_parser = amount::positive, allow_hyphen_values = true)]
     pub events: Option<u64>,
     /// Runs per system, of 10,000 events at most; replaces --events

@@ -13,6 +13,8 @@ pub struct Catalog {
     pub mutation_targets: Option<crate::generated::Targets>,
     /// Parts of former names, each with its replacement.
     pub renamed: &'static [(&'static str, &'static str)],
+    /// The table of [`Tool::former_names`](crate::Tool::former_names).
+    pub former_names: &'static str,
 }
 
 static CATALOG: OnceLock<Catalog> = OnceLock::new();
@@ -34,6 +36,6 @@ pub fn topic(name: &str) -> Option<&'static [&'static str]> {
 /// Returns Synod's own algorithms, and makes their topics known.
 #[cfg(test)]
 pub fn of_synod() -> Vec<synod_testkit::Algorithm> {
-    set(Catalog { topics: synod_models::TOPICS, ..Catalog::default() });
+    set(Catalog { topics: synod_models::TOPICS, former_names: synod_models::FORMER_NAMES, ..Catalog::default() });
     synod_models::algorithms()
 }

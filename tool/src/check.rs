@@ -2,6 +2,7 @@
 
 mod joined;
 mod json;
+mod overview;
 mod schedule;
 mod table;
 
@@ -13,6 +14,7 @@ use crate::output::Output;
 use crate::search::Search;
 use crate::select::{self, Chosen};
 pub use json::Row;
+use overview::Overview;
 use schedule::Schedule;
 use std::num::NonZeroUsize;
 use synod::check::{Report, Walks};
@@ -43,6 +45,16 @@ pub fn run(
     interrupt: &Interrupt,
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
+    run_for(out.is_terminal(), args, algorithms, interrupt, out)
+}
+
+fn run_for(
+    is_terminal: bool,
+    args: &args::Check,
+    algorithms: &[Algorithm],
+    interrupt: &Interrupt,
+    out: &mut Output<'_>,
+) -> Result<Exit, Refusal> {
     if let (Some(share), None) = (args.walking.sharding.shard, args.walking.walks) {
         let why = "an exhaustive search cannot be split, because it needs one set of visited states";
         let instead = "add --walks COUNT, or check different systems on each machine";
@@ -57,7 +69,12 @@ pub fn run(
     }
     let walks = args.walking.walks();
     let search = Search::new(&effort(args), interrupt, out)?;
-    let table = (!args.json).then(|| table::Table::begin(&wanted, out));
+    let of = |algorithm: &Algorithm| wanted.iter().filter(|chosen| chosen.algorithm.name == algorithm.name).count();
+    let is_overview = is_terminal
+        && !(args.json || args.verbose || walks.is_some() || wanted.iter().any(|chosen| chosen.by_name))
+        && wanted.first().is_some_and(|first| of(first.algorithm) < wanted.len());
+    let overview = is_overview.then(|| Overview::begin(&wanted, out));
+    let table = (!args.json).then(|| table::Table::begin(if is_overview { &[] } else { &wanted }, out));
     let (mut done, mut refused) = (Vec::new(), Vec::new());
     std::thread::scope(|scope| {
         let mut schedule = Schedule::new(scope, &wanted, search.options(), schedule::width(&effort(args)));
@@ -65,30 +82,36 @@ pub fn run(
             if interrupt.has_come() || !out.is_read() {
                 break;
             }
-            let checked = match check(place, *chosen, walks, &search, &mut schedule) {
-                Ok(checked) => checked,
+            match check(place, *chosen, walks, &search, &mut schedule) {
+                Ok(checked) => {
+                    if args.json {
+                        let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
+                        let command = format!("check {}", args.walking.whole());
+                        let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
+                        out.json(&Row::new(&checked, origin));
+                    } else if let (Some(table), None) = (&table, &overview) {
+                        table.row(&checked, out);
+                    }
+                    done.push(checked);
+                }
                 Err(refusal) => {
                     refusal.tell(out);
                     refused.push(chosen.title());
-                    continue;
-                }
-            };
-            match &table {
-                Some(table) => table.row(&checked, out),
-                None => {
-                    let exit = if interrupt.has_come() { Exit::Interrupted } else { checked.judgement.exit };
-                    let command = format!("check {}", args.walking.whole());
-                    let origin = args.walking.sharding.origin(command, exit, place + 1 < wanted.len());
-                    out.json(&Row::new(&checked, origin));
                 }
             }
-            done.push(checked);
+            let is_last = wanted.get(place + 1).is_none_or(|next| next.algorithm.name != chosen.algorithm.name);
+            if let Some(overview) = overview.as_ref().filter(|_| is_last || interrupt.has_come()) {
+                overview.row(chosen.algorithm, of(chosen.algorithm), &done, out);
+            }
         }
     });
     let others = Others { left: names(&wanted[done.len() + refused.len()..]), skipped: names(&skipped), refused };
     match table {
         Some(table) => table.end(&done, &others, out),
         None => remark_on(&done, &others, out),
+    }
+    if let Some(overview) = overview {
+        overview.end(&done, out);
     }
     Ok(outcome(&done, &others, interrupt))
 }
@@ -143,7 +166,7 @@ fn remark_on(done: &[Checked<'_>], Others { left, skipped, .. }: &Others, out: &
         out.remark(format_args!("not checked: {}", left.join(", ")));
     }
     if !skipped.is_empty() {
-        out.remark(format_args!("skipped as slow: {}", skipped.join(", ")));
+        out.remark(table::skipped_as_slow(skipped));
     }
 }
 

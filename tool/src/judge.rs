@@ -19,7 +19,8 @@ pub fn judge(case: &Case, report: &Report) -> Judgement {
     let judgement = |exit, words| Judgement { exit, words };
     let found = finding(report);
     if case.is_met_by(report) {
-        return judgement(Exit::Fine, found_as_expected(with_steps_of(report, case.expects)));
+        let outside = report.violations_outside_constraint().map_or(String::new(), |outside| format!(", {outside}"));
+        return judgement(Exit::Fine, found_as_expected(with_steps_of(report, case.expects)) + &outside);
     }
     let verdict_is_expected = match case.expects {
         Expectation::Verified => report.verdict == Verdict::Verified,
@@ -66,7 +67,7 @@ pub fn found_as_expected(expects: Expectation) -> String {
     match expects {
         Expectation::Verified => "verified".to_string(),
         Expectation::Violated { property, steps } => {
-            format!("violated, as expected: {property} in {}", text::steps(steps))
+            format!("counterexample to {property} in {} (expected)", text::steps(steps))
         }
     }
 }
@@ -138,7 +139,7 @@ mod tests {
     #[test]
     fn what_is_as_expected() {
         assert_eq!(judged("holds", Options::default()), (Exit::Fine, "verified".to_string()));
-        let words = "violated, as expected: delivered at most once in 2 steps";
+        let words = "counterexample to delivered at most once in 2 steps (expected)";
         assert_eq!(judged("fails", Options::default()), (Exit::Fine, words.to_string()));
     }
 

@@ -151,6 +151,16 @@ impl Tool {
         self
     }
 
+    /// Declares the former names of systems and mutants. They still select, on the command line and in the Explorer's
+    /// URLs, and `--json` lists them.
+    ///
+    /// Each line of `table` has four fields, separated by tabs: `system` or `mutant`, the algorithm, the former name and
+    /// the current name.
+    pub fn former_names(mut self, table: &'static str) -> Self {
+        self.catalog.former_names = table;
+        self
+    }
+
     /// Declares mutants that are not compiled into this program, each as the names of its algorithm and of itself.
     /// Commands that need them call `run` instead, which should pass the arguments to a program that has them.
     pub fn external_mutants(mut self, names: &'static [(&'static str, &'static str)], run: fn() -> Outcome) -> Self {

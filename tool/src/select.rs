@@ -5,6 +5,7 @@
 
 use crate::catalog::{self, topic};
 use crate::exit::Refusal;
+use crate::former;
 use crate::nearest::{plain, unknown};
 use synod::system::AnySystem;
 use synod_testkit::{Algorithm, Case, Mutant};
@@ -70,12 +71,16 @@ pub fn algorithms<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<V
             || shows(name, algorithm)
     };
     if let Some(name) = names.iter().find(|name| !algorithms.iter().any(|algorithm| selects(name, algorithm))) {
-        let families = algorithms.chunk_by(|one, other| one.family == other.family).map(|family| family[0].family);
-        let families = families.filter(|family| !family.is_empty());
-        return Err(Refusal(unknown("algorithm", name, algorithms.iter().flat_map(spellings).chain(families))));
+        let known = algorithms.iter().flat_map(spellings).chain(families(algorithms));
+        return Err(Refusal(unknown("algorithm", name, known)));
     }
     let is_wanted = |algorithm: &&Algorithm| names.is_empty() || names.iter().any(|name| selects(name, algorithm));
     Ok(algorithms.iter().filter(is_wanted).collect())
+}
+
+fn families(algorithms: &[Algorithm]) -> impl Iterator<Item = &str> {
+    let families = algorithms.chunk_by(|one, other| one.family == other.family).map(|family| family[0].family);
+    families.filter(|family| !family.is_empty())
 }
 
 /// Returns the name and the aliases of an algorithm.
@@ -83,7 +88,7 @@ pub fn spellings(algorithm: &Algorithm) -> impl Iterator<Item = &str> {
     std::iter::once(algorithm.name).chain(algorithm.aliases())
 }
 
-/// Returns the systems with these names, or of the algorithms or topics with these names, each once, in the order of
+/// Returns the systems with these names, or of the algorithms, families or topics with these names, each once, in the order of
 /// the list. Without a name, returns all systems.
 pub fn systems<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<Chosen<'a>>, Refusal> {
     let expand = |name: &String| match topic(name).filter(|_| Algorithm::find(algorithms, name).is_none()) {
@@ -121,8 +126,9 @@ pub fn mutants<'a>(algorithms: &'a [Algorithm], names: &[String]) -> Result<Vec<
 
 /// Returns the mutant of an algorithm with this name.
 pub fn mutant<'a>(algorithm: &'a Algorithm, name: &str) -> Result<ChosenMutant<'a>, Refusal> {
-    let found = algorithm.mutants.iter().find(|mutant| plain(mutant.name) == plain(name));
-    let names = algorithm.mutants.iter().map(|mutant| mutant.name);
+    let names = Vec::from_iter(algorithm.mutants.iter().map(|mutant| mutant.name));
+    let current = former::find("mutant", algorithm.name, &names, name);
+    let found = algorithm.mutants.iter().find(|mutant| Some(mutant.name) == current);
     let refusal = || Refusal(unknown(&format!("{} mutant", algorithm.name), name, names));
     found.map(|mutant| ChosenMutant { algorithm, mutant }).ok_or_else(refusal)
 }
@@ -136,24 +142,29 @@ fn resolve(
     parts: fn(&Algorithm) -> Vec<&'static str>,
 ) -> Result<Vec<String>, Refusal> {
     let full_names = |of: &Algorithm| parts(of).into_iter().map(|part| full_name(of, part)).collect::<Vec<_>>();
-    let resolve = |name: &String| {
+    let family = |name: &String| {
+        let members = algorithms.iter().filter(|of| !of.family.is_empty() && plain(of.family) == plain(name));
+        let members = Vec::from_iter(members.map(|of| of.name.to_string()));
+        if members.is_empty() || Algorithm::find(algorithms, name).is_some() { vec![name.clone()] } else { members }
+    };
+    let resolve = |name: String| {
         let (first, part) = name.split_once('/').map_or((name.as_str(), None), |(first, part)| (first, Some(part)));
         let candidates = match (Algorithm::find(algorithms, first), part) {
             (Some(algorithm), None) => return Ok(algorithm.name.to_string()),
-            (Some(algorithm), Some(part)) => match parts(algorithm).iter().find(|known| plain(known) == plain(part)) {
+            (Some(algorithm), Some(part)) => match former::find(what, algorithm.name, &parts(algorithm), part) {
                 Some(part) => return Ok(full_name(algorithm, part)),
                 None => full_names(algorithm),
             },
             (None, _) => {
-                let names = algorithms.iter().flat_map(spellings).map(str::to_string);
+                let names = algorithms.iter().flat_map(spellings).chain(families(algorithms)).map(str::to_string);
                 let topics =
                     catalog::get().topics.iter().filter(|_| what == "system").map(|(topic, _)| topic.to_string());
                 names.chain(algorithms.iter().flat_map(full_names)).chain(topics).collect()
             }
         };
-        Err(Refusal(unknown(&format!("algorithm or {what}"), name, candidates.iter().map(String::as_str))))
+        Err(Refusal(unknown(&format!("algorithm or {what}"), &name, candidates.iter().map(String::as_str))))
     };
-    names.iter().map(resolve).collect()
+    names.iter().flat_map(family).map(resolve).collect()
 }
 
 #[cfg(test)]
@@ -194,6 +205,30 @@ mod tests {
         assert_eq!(system, Ok(("two_phase/blocked_for_ever".to_string(), true)));
         assert!(first("total-ordr").is_err_and(|why| why.0.contains("did you mean total-order")));
         assert!(first("2pc/blocked_forever").is_err_and(|why| why.0.contains("mean two_phase/blocked_for_ever")));
+    }
+
+    #[test]
+    fn a_family_selects_the_algorithms_that_it_lists() {
+        let all = catalog::of_synod();
+        for family in families(&all).filter(|name| Algorithm::find(&all, name).is_none() && topic(name).is_none()) {
+            let names = [family.to_string()];
+            let mut checked = Vec::from_iter(systems(&all, &names).unwrap().iter().map(|it| it.algorithm.name));
+            checked.dedup();
+            let listed = Vec::from_iter(algorithms(&all, &names).unwrap().iter().map(|it| it.name));
+            assert_eq!(checked, listed, "{family}");
+        }
+    }
+
+    #[test]
+    fn every_former_name_selects_its_system() {
+        let all = catalog::of_synod();
+        let rows = synod_models::FORMER_NAMES.lines().map(|line| Vec::from_iter(line.split('\t')));
+        let rows = Vec::from_iter(rows.filter(|row| row[0] == "system"));
+        assert!(!rows.is_empty());
+        for row in rows {
+            let chosen = first_system(&all, &format!("{}/{}", row[1], row[2])).unwrap();
+            assert_eq!((chosen.case.name, chosen.by_name), (row[3], true));
+        }
     }
 
     #[test]

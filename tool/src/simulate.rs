@@ -12,9 +12,11 @@ use crate::select::{self, Chosen};
 use crate::text::{counted, grouped};
 use crate::trace::Files;
 pub use row::Row;
+use std::iter::once;
 use std::mem::take;
 use std::time::{Duration, Instant};
 use synod::system::Kind;
+use synod::system::former;
 use synod_testkit::{Algorithm, Case, Expectation, Fallen, Simulated};
 
 /// The fewest and the most events that a system gets by default, and the number that all selected systems share.
@@ -154,7 +156,7 @@ fn words(simulated: &Simulated, case: &Case) -> String {
     };
     let word = match case.expects {
         Expectation::Verified => "violated".to_string(),
-        Expectation::Violated { property: expected, .. } if expected == *property => {
+        Expectation::Violated { property: expected, .. } if former::find(expected, once(*property)).is_some() => {
             "violated, as expected".to_string()
         }
         Expectation::Violated { property: expected, .. } => {

@@ -132,9 +132,9 @@ fn subject_of_system<'a>(property: Option<&str>, chosen: Chosen<'a>) -> Result<S
     let (name, case) = (chosen.title(), chosen.case);
     let properties = case.system.properties();
     let names = || properties.iter().map(|(name, _)| *name).chain([NO_PANIC]);
-    if let Some(property) = property.filter(|property| names().all(|name| name != *property)) {
-        return Err(Refusal(unknown(&format!("{name} property"), property, names())));
-    }
+    let refusal = |wanted| Refusal(unknown(&format!("{name} property"), wanted, names()));
+    let current = |wanted| synod::system::former::find(wanted, names()).ok_or_else(|| refusal(wanted));
+    let property = property.map(current).transpose()?;
     let first_sometimes = || properties.iter().find(|(_, kind)| *kind == Kind::Sometimes).map(|(name, _)| *name);
     Ok(Subject {
         title: name.clone(),

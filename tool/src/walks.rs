@@ -100,7 +100,8 @@ mod tests {
     fn an_expected_violation_is_not_confirmed_by_walks() {
         let (exit, words) = judged_by_one("fails");
         assert_eq!(exit, Exit::Incomplete);
-        let expected = "violated, as expected: delivered at most once in 2 steps; 1 random walk of at most 10 steps";
+        let expected =
+            "counterexample to delivered at most once in 2 steps (expected); 1 random walk of at most 10 steps";
         assert!(words.starts_with(expected), "{words}");
         assert!(words.ends_with("saw 3 states"), "how many there are is not known: {words}");
         let (exit, words) = judged_by_one("too_early");

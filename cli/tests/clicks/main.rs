@@ -35,7 +35,7 @@ fn clicks_lead_to_the_run_that_betrays_a_guarantee() {
     browser.click("//section[contains(@class, 'next')]//li[not(small)]/a");
     assert_eq!(browser.text("//h2[@id='state'][contains(., '1 step')]"), "State after 1 step");
     browser.click("//a[. = 'All algorithms']");
-    assert!(browser.text("//li[@id='eager/uniform']").contains("violated, as expected"));
+    assert!(browser.text("//li[@id='eager/uniform']").contains("(expected)"));
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn one_address_has_all_algorithms() {
         let system = row["system"].as_str().expect("a name");
         assert!(page.contains(&format!("href=\"/{system}\"")), "{system}");
     }
-    assert!(explorer.get("/eager/uniform").contains("violated, as expected: uniform agreement in 2 steps"));
+    assert!(explorer.get("/eager/uniform").contains("counterexample to uniform agreement in 2 steps (expected)"));
     let state = &explorer.states_of("eager/uniform", "/0")[0]["state"];
     assert!(state.as_str().expect("a state").starts_with("p0 "));
 }

@@ -48,6 +48,8 @@ impl Ended {
 
 /// Whether the fields of an object are exactly these.
 fn assert_fields(object: &Value, fields: &[&str]) {
-    let found: BTreeSet<&str> = object.as_object().expect("an object").keys().map(String::as_str).collect();
+    let mut found: BTreeSet<&str> = object.as_object().expect("an object").keys().map(String::as_str).collect();
+    // Only renamed items have this field.
+    found.remove("former_names");
     assert_eq!(found, fields.iter().copied().collect(), "{object}");
 }

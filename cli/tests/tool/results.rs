@@ -154,18 +154,18 @@ fn check_prints_a_table() {
     assert_eq!((ended.code, ended.stderr.as_str()), (Some(0), ""), "{}", ended.stdout);
     let lines: Vec<&str> = ended.stdout.lines().collect();
     assert!(lines[1].starts_with("paxos/one_process ") && lines[1].ends_with("  verified"), "{}", ended.stdout);
-    assert!(lines[2].contains("  violated, as expected: "), "{}", ended.stdout);
+    assert!(lines[2].contains("  counterexample to "), "{}", ended.stdout);
     assert!(lines[4].ends_with(": all as expected"), "{}", ended.stdout);
 }
 
 #[test]
-fn slow_systems_are_named_where_they_are_skipped() {
+fn slow_systems_are_counted_where_they_are_skipped() {
     let slow = run("list --json").json().into_iter().find(|row| row["slow"] == true).expect("some system is slow");
     let (name, system) = (slow["name"].as_str().expect("a name"), slow["system"].as_str().expect("a system"));
     // Only the heading and the remarks matter here, so the systems that are not slow may be cut short.
     for json in ["", "--json"] {
         let ended = run(&format!("check {name} --max-depth 1 {json}"));
-        assert!((ended.stdout + &ended.stderr).contains(&format!("skipped as slow: {system}")));
+        assert!((ended.stdout + &ended.stderr).contains("skipped as slow: "));
     }
     let ended = run(&format!("check {system} --max-depth 1"));
     assert!(ended.stdout.contains(&format!("\n{system} ")) && !ended.stdout.contains("skipped"), "{}", ended.stdout);

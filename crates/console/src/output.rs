@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use std::fmt::Display;
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::sync::OnceLock;
 
 /// The program's name, unless it is `synod`.
@@ -26,17 +26,23 @@ pub struct Output<'a> {
     results: Box<dyn Write + 'a>,
     remarks: Box<dyn Write + 'a>,
     error: Option<io::Error>,
+    is_terminal: bool,
 }
 
 impl<'a> Output<'a> {
     /// Creates an output to standard output and standard error.
     pub fn standard() -> Self {
-        Output::to(io::stdout(), io::stderr())
+        Output { is_terminal: io::stdout().is_terminal(), ..Output::to(io::stdout(), io::stderr()) }
     }
 
     /// Creates an output to other destinations, for results and for remarks.
     pub fn to(results: impl Write + 'a, remarks: impl Write + 'a) -> Self {
-        Output { results: Box::new(results), remarks: Box::new(remarks), error: None }
+        Output { results: Box::new(results), remarks: Box::new(remarks), error: None, is_terminal: false }
+    }
+
+    /// Returns whether results go to a terminal.
+    pub fn is_terminal(&self) -> bool {
+        self.is_terminal
     }
 
     /// Prints a line.

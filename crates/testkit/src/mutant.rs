@@ -79,7 +79,7 @@ impl Mutant {
     /// shortest counterexample with the expected length and last step. If those are not pinned, any violation of the
     /// property counts.
     pub fn is_caught_by(&self, report: &Report) -> bool {
-        let property = report.properties.iter().find(|property| property.name == self.property);
+        let property = report.find_property(self.property);
         if self.pinned_steps().is_none() {
             return property.is_some_and(|property| property.verdict == Verdict::Violated);
         }

@@ -48,8 +48,7 @@ impl Table {
             out.line(format_args!("\n{}", summary(done, others, self.started.elapsed())));
         }
         if !skipped.is_empty() {
-            let them = if skipped.len() == 1 { "it" } else { "them" };
-            out.line(format_args!("skipped as slow: {} (use --slow to check {them})", skipped.join(", ")));
+            out.line(skipped_as_slow(skipped));
         }
     }
 
@@ -62,9 +61,19 @@ impl Table {
     }
 }
 
+/// Names a single skipped system, and counts several.
+pub fn skipped_as_slow(skipped: &[String]) -> String {
+    match skipped {
+        [name] => format!("skipped as slow: {name} (use --slow to check it)"),
+        _ => format!("skipped as slow: {} systems (use --slow to check them)", skipped.len()),
+    }
+}
+
 /// Whether the whole report of a system is of interest.
 fn is_told_more_of(checked: &Checked<'_>, done: &[Checked<'_>]) -> bool {
-    checked.judgement.exit != Exit::Fine || (checked.chosen.by_name && done.len() == 1)
+    checked.judgement.exit != Exit::Fine
+        || (checked.chosen.by_name && done.len() == 1)
+        || checked.report.violations_outside_constraint().is_some()
 }
 
 fn verdict(checked: &Checked<'_>) -> String {
@@ -100,6 +109,6 @@ fn summary(done: &[Checked<'_>], others: &Others, time: Duration) -> String {
     line
 }
 
-fn seconds(time: Duration) -> String {
+pub fn seconds(time: Duration) -> String {
     format!("{:.2}", time.as_secs_f64())
 }

@@ -5,7 +5,14 @@ use crate::args::{Effort, Walking};
 use crate::samples;
 
 fn all() -> args::Check {
-    args::Check { names: vec![], slow: false, json: false, walking: Walking::default(), effort: Effort::default() }
+    args::Check {
+        names: vec![],
+        slow: false,
+        verbose: false,
+        json: false,
+        walking: Walking::default(),
+        effort: Effort::default(),
+    }
 }
 
 fn checked(names: &[&str], adjust: impl FnOnce(&mut args::Check)) -> (Exit, String, String) {
@@ -29,7 +36,7 @@ fn what_is_as_expected_passes() {
     let lines: Vec<&str> = text.lines().collect();
     assert!(lines[0].starts_with("system ") && lines[0].ends_with("verdict"), "{text}");
     assert!(lines[1].starts_with("flood/holds ") && lines[1].ends_with("  verified"), "{text}");
-    assert!(lines[2].ends_with("  violated, as expected: delivered at most once in 2 steps"), "{text}");
+    assert!(lines[2].ends_with("  counterexample to delivered at most once in 2 steps (expected)"), "{text}");
     assert!(lines[4].starts_with("2 systems in ") && lines[4].ends_with(": all as expected"), "{text}");
     assert_eq!(lines.len(), 5, "no report of what is as it should be: {text}");
 }
@@ -62,6 +69,25 @@ fn a_violation_is_printed_below_with_its_run() {
         report.contains("2 systems in ") && report.contains(": 1 as expected, 1 unexpected (flood/broken)"),
         "{text}"
     );
+}
+
+#[test]
+fn a_terminal_gets_one_row_per_algorithm_and_unexpected_results_in_full() {
+    let mut algorithms = samples::algorithms();
+    let mut systems = samples::algorithms().remove(0).systems;
+    systems.retain(|case| ["holds", "fails"].contains(&case.name));
+    algorithms.truncate(1);
+    algorithms.push(Algorithm::new("good").known_as("good flooding", &[]).cases(systems));
+    let printed = |args| Output::of(|out| run_for(true, &args, &algorithms, &Interrupt::default(), out).unwrap());
+    let (exit, text, _) = printed(all());
+    assert_eq!(exit, Exit::NotSo);
+    let rows = Vec::from_iter(text.lines().take(4).map(|line| Vec::from_iter(line.split_whitespace())));
+    assert_eq!(rows[0], ["algorithm", "systems", "processes", "states", "seconds", "verdict", "faults"]);
+    assert!(rows[1].contains(&"FAILED") && rows[3].is_empty(), "{text}");
+    assert_eq!((&rows[2][..4], rows[2][6]), (&["good", "flooding", "2", "2"][..], "verified"), "{text}");
+    assert!(text.contains("delivered at most once is violated by:") && !text.contains("good/holds"), "{text}");
+    assert!(text.lines().last().unwrap().starts_with("next: 'synod explore flood/"), "{text}");
+    assert!(printed(args::Check { verbose: true, ..all() }).1.contains("\ngood/holds "));
 }
 
 #[test]
@@ -132,7 +158,7 @@ fn where_json_is_printed_the_rest_is_remarked() {
     assert_eq!((exit, text.lines().count()), (Exit::NotSo, samples::algorithms()[0].systems.len() - 2));
     let miscounted = "synod: flood/miscounted: verified, but it has 3 states; expected 1,004\n";
     assert!(remarks.starts_with(miscounted), "{remarks}");
-    assert!(remarks.ends_with("synod: skipped as slow: flood/slow\n"), "{remarks}");
+    assert!(remarks.ends_with("synod: skipped as slow: flood/slow (use --slow to check it)\n"), "{remarks}");
 }
 
 #[test]

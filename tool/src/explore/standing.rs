@@ -146,7 +146,7 @@ mod tests {
         let [expected, found] = standings("fails");
         let words = "✗ expected to be violated: delivered at most once in 2 steps";
         assert_eq!(expected, [words, "✗ expected to be violated in 2 steps →"]);
-        let words = "✗ violated, as expected: delivered at most once in 2 steps";
+        let words = "✗ counterexample to delivered at most once in 2 steps (expected)";
         assert_eq!(found, [words, "✗ violated in 2 steps →"]);
     }
 

@@ -1,17 +1,27 @@
-//! The steps that leave a state constraint.
+//! The states just outside a state constraint.
 //!
 //! The states outside are not part of the system: a constraint may express an assumption, and then properties need not
 //! hold there. TLC does check them, so the report says what it would find.
 
 use super::conditions::Conditions;
+use super::hash::Set;
 use super::judge::Judge;
 use super::source::{Numbers, Source};
 use crate::system::{Kind, counted};
+use std::collections::BTreeSet;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+
+/// Counting stops here, which bounds each thread's memory to a few megabytes.
+const COUNTED_MAX: usize = 100_000;
+
+const EXCLUDED: &str = "excluding ";
+const VIOLATING: &str = ", with violations of ";
 
 /// What one thread has seen outside the state constraints.
 #[derive(Default)]
 pub(super) struct Boundary {
-    steps: u64,
+    /// The hashes of the states.
+    states: Set<u64>,
     /// The invariants that have held in all those states.
     holding: Vec<usize>,
     broken: Vec<usize>,
@@ -25,21 +35,31 @@ impl Boundary {
 
     /// Records a step to a state that a constraint excludes. A property may panic in such a state.
     pub fn cross(&mut self, judge: &mut Judge, source: &dyn Source, outside: &Numbers) {
-        self.steps += 1;
+        if self.states.len() < COUNTED_MAX {
+            self.states.insert(BuildHasherDefault::<DefaultHasher>::default().hash_one(outside));
+        }
         self.broken.extend(self.holding.extract_if(.., |index| judge.holds(*index, source, outside) == Ok(false)));
     }
 }
 
 /// Returns the assumption that the report lists, if any step leaves a constraint.
 pub(super) fn assumption<'a>(conditions: &Conditions, threads: impl Iterator<Item = &'a Boundary>) -> Option<String> {
-    let (mut steps, mut broken) = (0, std::collections::BTreeSet::<usize>::new());
+    let (mut states, mut broken) = (Set::<u64>::default(), BTreeSet::<usize>::new());
     for boundary in threads {
-        steps += boundary.steps;
+        states.extend(&boundary.states);
         broken.extend(&boundary.broken);
     }
+    let count = match states.len() {
+        0 => return None,
+        COUNTED_MAX.. => format!("at least {COUNTED_MAX} states"),
+        count => counted(count, "state"),
+    };
     let names: Vec<_> = broken.into_iter().map(|index| conditions.name(index)).collect();
-    let broken = if names.is_empty() { String::new() } else { format!(", and violate {}", names.join(" and ")) };
-    (steps > 0).then(|| {
-        format!("states outside the constraint are excluded: they follow {}{broken}", counted(steps as usize, "step"))
-    })
+    let broken = if names.is_empty() { String::new() } else { format!("{VIOLATING}{}", names.join(" and ")) };
+    Some(format!("{EXCLUDED}{count} just outside the constraint{broken}"))
+}
+
+/// Returns the text of an [`assumption`] that names violated invariants.
+pub(super) fn violations(assumption: &str) -> Option<&str> {
+    (assumption.starts_with(EXCLUDED) && assumption.contains(VIOLATING)).then_some(assumption)
 }

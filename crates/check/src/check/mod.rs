@@ -335,8 +335,7 @@ impl Report {
 
     /// Returns whether `property` is violated by a shortest run of this number of steps; with `None`, without a run.
     fn is_violated_in(&self, property: &str, steps: Option<usize>) -> bool {
-        let is_it = |p: &PropertyReport| p.name == property && p.verdict == Verdict::Violated && p.steps == steps;
-        self.properties.iter().any(is_it)
+        self.find_property(property).is_some_and(|found| found.verdict == Verdict::Violated && found.steps == steps)
     }
 }
 
@@ -498,6 +497,7 @@ impl Findings<'_> {
             (report.verdict == Verdict::Violated && report.steps.is_some()).then_some((report.steps, index))
         };
         let first = reports.iter().enumerate().filter_map(violated).min();
+        let wanted = wanted.and_then(|name| crate::system::former::find(name, reports.iter().map(|it| it.name)));
         for (index, report) in reports.iter_mut().enumerate() {
             let is_first = first.is_some_and(|(_, first)| first == index);
             if is_first || wanted == Some(report.name) {

@@ -1,6 +1,6 @@
 //! The report of a check.
 
-use crate::system::{Kind, Probability, Trace, counted};
+use crate::system::{Kind, Probability, Trace, counted, former};
 use std::fmt;
 use std::time::Duration;
 
@@ -207,10 +207,19 @@ impl Report {
     ///
     /// Panics if the system has no property with this name.
     pub fn property(&self, name: &str) -> &PropertyReport {
-        self.properties
-            .iter()
-            .find(|property| property.name == name)
-            .unwrap_or_else(|| panic!("the system has no property \"{name}\""))
+        self.find_property(name).unwrap_or_else(|| panic!("the system has no property \"{name}\""))
+    }
+
+    /// Returns the report on a property, if the system has it. Synod's own properties are also found by former names.
+    pub fn find_property(&self, name: &str) -> Option<&PropertyReport> {
+        let name = former::find(name, self.properties.iter().map(|property| property.name))?;
+        self.properties.iter().find(|property| property.name == name)
+    }
+
+    /// Returns a description of the states just outside the [state constraint](crate::system::System::explore_while),
+    /// if an invariant is false in one of them. These states do not affect the verdict.
+    pub fn violations_outside_constraint(&self) -> Option<&str> {
+        self.assumptions.iter().find_map(|assumption| super::boundary::violations(assumption))
     }
 
     /// Returns the violated property with the shortest counterexample. Ties go to the property declared first.

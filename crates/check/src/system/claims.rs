@@ -199,9 +199,9 @@ impl<A: Module, H: Data> System<A, H> {
     ///
     /// Panics if the system has no property with this name.
     pub fn without_property(mut self, name: &str) -> Self {
-        let stated = self.properties.len();
+        let found = super::former::find(name, self.properties.iter().map(|property| property.name));
+        let name = found.unwrap_or_else(|| panic!("the system has no property named \"{name}\""));
         self.properties.retain(|property| property.name != name);
-        assert!(self.properties.len() < stated, "the system has no property named \"{name}\"");
         self.rules.live = self.properties.iter().any(|property| property.kind.is_liveness());
         self
     }

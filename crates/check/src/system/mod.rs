@@ -47,6 +47,8 @@ mod enabled;
 mod fairness;
 mod fault;
 mod format;
+#[doc(hidden)]
+pub mod former;
 mod global;
 mod happens;
 mod limit;

@@ -77,6 +77,26 @@ impl AnySystem {
         self.claims.iter().map(|claimed| (claimed.name, claimed.kind)).collect()
     }
 
+    /// Returns the number of processes.
+    pub fn process_count(&self) -> usize {
+        self.system.rules().processes
+    }
+
+    /// Returns a word for each kind of fault that the system allows, such as "loss" or "restart".
+    pub fn fault_kinds(&self) -> Vec<&'static str> {
+        let rules = self.system.rules();
+        let kinds = [
+            ("loss", rules.network.loss.allows(0)),
+            ("duplication", rules.network.duplication.allows(0)),
+            ("partition", rules.network.cuts > 0 && !rules.network.partitions.is_empty()),
+            ("omission", rules.omissions.possible()),
+            ("crash", rules.stops.possible()),
+            ("restart", rules.recoveries.possible()),
+            ("Byzantine", rules.byzantine.possible()),
+        ];
+        kinds.into_iter().filter_map(|(kind, is_allowed)| is_allowed.then_some(kind)).collect()
+    }
+
     /// Returns the system's assumptions and bounds, one per line.
     pub fn assumptions(&self) -> Vec<String> {
         let sizes = self.resized_to().map(|values| format!("resized to {values}"));
