@@ -64,7 +64,7 @@ fn simulation(judging: Judging, disk: Duration) -> Simulation<Acceptor, Decided>
         ..calm
     };
     let simulation = Simulation::new(system()).expect("it can be simulated").conditions(conditions);
-    simulation.judging(judging).requests(|id, number| Some(Propose(number * 3 + usize::from(id) as u64)))
+    simulation.check_properties(judging).requests(|id, number| Some(Propose(number * 3 + usize::from(id) as u64)))
 }
 
 fn throughput(criterion: &mut Criterion) {

@@ -72,7 +72,7 @@ type Server = Handle<Request<Command>, Indication<Option<u64>>>;
 
 async fn ask(server: &Server, number: u64, command: Command) -> Result<Option<u64>, Box<dyn std::error::Error>> {
     let request = Request::Propose { number, command };
-    match server.call_again(request, Request::is_answered_by, Indication::is_too_early).await? {
+    match server.call_with_retry(request, Request::is_answered_by, Indication::is_too_early).await? {
         Indication::Applied { output, .. } => Ok(output),
         other => Err(format!("{other:?}").into()),
     }

@@ -96,7 +96,7 @@ async fn puts(clients: usize) -> f64 {
         let key = (number % 1000).to_string().as_str().into();
         let put =
             Request::Propose { number, command: Command::Put { key, value: value(), condition: Condition::Always } };
-        let answer = node.call_again(put, Request::is_answered_by, Indication::is_too_early).await;
+        let answer = node.call_with_retry(put, Request::is_answered_by, Indication::is_too_early).await;
         assert!(matches!(answer, Ok(Indication::Applied { .. })), "{answer:?}");
     })
     .await

@@ -80,12 +80,12 @@ impl<K: Backend> Member<K> {
         let node = Node::builder(K::actor(members.founders(), settings.history))
             .config(settings.node.clone())
             .addresses(members.peer_addresses())
-            .expecting(K::NODES_MAX)
+            .reserve_ids(K::NODES_MAX)
             .store(store)
             .save_timeout(hung::save_timeout(settings))
             .transport(peers)
             .recorded_with(K::ENGINE.algorithm(), Saving::changes())
-            .watched_by(move |state| {
+            .observe_state(move |state| {
                 let standing = K::standing_in(state);
                 event_log.tell(&standing);
                 observer.observe::<K>(state, &standing);

@@ -92,7 +92,7 @@ fn stopping(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Proce
 
 fn crashing(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Process, Outcomes> {
     let system = checked(system).crash_stop(Faults::at_most(2).among(mortal.to_vec()));
-    system.obituaries(|stopped| Either::First(Obituary(stopped)))
+    system.crash_notifications(|stopped| Either::First(Obituary(stopped)))
 }
 
 fn suspected() -> System<Process, Outcomes> {

@@ -47,7 +47,7 @@ pub fn suite() -> Suite {
 }
 
 fn told(actors: Vec<Oracle>) -> System<Oracle, Suspicions> {
-    tracked(system(actors), |suspected| *suspected).timing(Timing::Asynchronous).obituaries(Obituary)
+    tracked(system(actors), |suspected| *suspected).timing(Timing::Asynchronous).crash_notifications(Obituary)
 }
 
 /// Process 0 suspects process 1 wrongly.

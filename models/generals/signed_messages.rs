@@ -67,7 +67,7 @@ fn betrayed(
             let lies = orders.iter().flat_map(|order| chains(traitor, *order));
             lies.flat_map(|lie| others(n, traitor).map(move |to| (to, lie.clone()))).collect()
         })
-        .quoting(|campaign, lie| {
+        .restrict_byzantine(|campaign, lie| {
             let mut signatures = lie.message.signatures.iter();
             signatures
                 .all(|(_, (signer, order))| campaign.traitors.contains(*signer) || campaign.ordered == Some(*order))

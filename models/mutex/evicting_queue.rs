@@ -92,7 +92,7 @@ fn told(group: Vec<Process>) -> System<Process, Visits> {
 /// Notifies the detectors of crashes, and adds the invariants that need no history.
 fn consistent<H: Data>(system: System<Process, H>) -> System<Process, H> {
     system
-        .obituaries(|stopped| Either::First(Obituary(stopped)))
+        .crash_notifications(|stopped| Either::First(Obituary(stopped)))
         .always("equal deliveries give equal queues")
         .processes(|all| {
             let queues = || all.states().map(|(_, state)| &state.layer.line);

@@ -75,7 +75,7 @@ fn suspecting_the_minority() -> Vec<Process> {
 }
 
 fn stopping<H: Data>(system: System<Process, H>, stops: u8) -> System<Process, H> {
-    system.crash_stop(stops).obituaries(|stopped| Either::First(Obituary(stopped)))
+    system.crash_stop(stops).crash_notifications(|stopped| Either::First(Obituary(stopped)))
 }
 
 /// Creates a system of `n` processes with all invariants. They require a perfect failure detector.

@@ -97,7 +97,7 @@ fn lying<H: Data>(system: System<Process, H>, is_written: fn(&H, Value) -> bool)
             ];
             lies::about(&[&quoted[..], &forged].concat(), n, liar)
         })
-        .quoting(move |history, lie| match &lie.message {
+        .restrict_byzantine(move |history, lie| match &lie.message {
             Message::Store { version } | Message::Answer { version: Some(version), .. } => {
                 let (_, (signer, signed)) = &version.value;
                 *signer == lie.from || is_written(history, signed.value)

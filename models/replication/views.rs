@@ -163,7 +163,7 @@ pub fn stopping<A: Replicating>(
     let members = scripts.len() - 1;
     changing(make, &[], scripts)
         .crash_stop(Faults::at_most(members as u8 - 1).among(0..members))
-        .obituaries(|stopped| Either::First(Obituary(stopped)))
+        .crash_notifications(|stopped| Either::First(Obituary(stopped)))
         .finally("equal copies, with each command once")
         .processes(move |p| {
             let copies = || p.states().filter_map(|(_, state)| copy(&state.below.second));

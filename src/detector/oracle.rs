@@ -6,8 +6,8 @@
 //! **Guarantees** completeness and accuracy, by construction. An [erring](Oracle::erring) oracle also suspects the
 //! given live processes once each, at any time, and later withdraws the suspicion.
 //!
-//! **Model**: crash-stop processes, in a system with [crash notifications](crate::system::System::obituaries); links
-//! that lose no messages.
+//! **Model**: crash-stop processes, in a system with [crash notifications](crate::system::System::crash_notifications);
+//! links that lose no messages.
 //!
 //! **Faults**: crash, reordering.
 //!
@@ -46,7 +46,7 @@ pub struct Obituary(pub Id);
 ///
 /// let system = System::new(vec![Oracle::new(); 2])
 ///     .crash_stop(Faults::at_most(1).among([1]))
-///     .obituaries(Obituary)
+///     .crash_notifications(Obituary)
 ///     .sometimes("a stop is noticed")
 ///     .processes(|p| p.states().any(|(_, suspected)| suspected.contains(Id::from(1))));
 /// // The states: no crash, process 1 has crashed, process 0 has detected it.

@@ -118,7 +118,7 @@ pub fn of_every_kind() -> Vec<(&'static str, System<Toy, Vec<u8>>)> {
         ("loss and duplication", two_busy().firings(1).network(Network::unordered().loss(1).duplication(1))),
         (WITH_LIVELOCK, two_busy().firings(1).network(Network::unordered().duplication(Limit::Unlimited).loss(1))),
         ("copies, partitions", {
-            let network = Network::unordered().copies(1).partition([0], [1]).cuts(2);
+            let network = Network::unordered().copies(1).partition([0], [1]).max_partitions(2);
             two_busy().firings(1).network(network)
         }),
         ("stops", two_busy().firings(1).crash_stop(1)),

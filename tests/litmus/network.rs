@@ -165,7 +165,7 @@ fn partitions() -> Vec<Case> {
             .violated("arrives", 1),
         // Each of the two has been cut 0 to 2 times, and is cut or not: 5. (In flight: cut, heal, cut, heal, and a
         // delivery in each of the 3 that are not cut; arrived: 4.)
-        case("two cuts", cut(one().cuts(2)), 10, 12).reached("cut in time", 1),
+        case("two cuts", cut(one().max_partitions(2)), 10, 12).reached("cut in time", 1),
         // Before, healed, and either cut: 4. The second partition does not concern the message: it comes in 3 of them.
         // Cut in two ways and healed after either, with the message and without: 8.
         case(

@@ -46,7 +46,7 @@ pub fn cases() -> Vec<Case> {
                     it.arm(timer, 1..1);
                 });
                 System::new([runner])
-                    .normalise("any count is 1", |parts| {
+                    .normalize("any count is 1", |parts| {
                         if let Life::Up(state) = &mut parts.processes[0].life {
                             state.iter_mut().for_each(|count| *count = 1);
                         }

@@ -52,7 +52,7 @@ fn a_run_that_counts_for_ever_is_a_short_circle() {
     // Asked or not, and 256 counts or two. The request has to be made before the circle.
     let plain = judged(&even(counting()));
     assert_eq!((plain.unique, plain.property("even").steps), (512, Some(257)));
-    let report = judged(&even(counting()).normalise("parity", parity));
+    let report = judged(&even(counting()).normalize("parity", parity));
     assert_eq!((report.unique, report.property("even").steps), (4, Some(3)), "{report}");
     // The run is one of states as they are: the count does not go back.
     let trace = report.property("even").trace.as_ref().expect("the run");
@@ -62,13 +62,13 @@ fn a_run_that_counts_for_ever_is_a_short_circle() {
 
 #[test]
 fn what_is_promised_of_a_process_is_promised_in_its_normal_form() {
-    let asked = || counting().eventually("asked").that(is_in(1, [5])).normalise("parity", parity);
+    let asked = || counting().eventually("asked").that(is_in(1, [5])).normalize("parity", parity);
     assert_eq!(judged(&asked()).verdict, Verdict::Verified);
     let unfair = judged(&asked().fairness(Fair::Requests, Fairness::None));
     assert_eq!(unfair.property("asked").steps, Some(2), "{unfair}");
-    let never = judged(&counting().always_possibly("6").that(is_in(1, [6])).normalise("parity", parity));
+    let never = judged(&counting().always_possibly("6").that(is_in(1, [6])).normalize("parity", parity));
     assert_eq!((never.property("6").verdict, never.property("6").steps), (Verdict::Violated, Some(0)));
-    let possibly = counting().always_possibly("5").that(is_in(1, [5])).normalise("parity", parity);
+    let possibly = counting().always_possibly("5").that(is_in(1, [5])).normalize("parity", parity);
     assert_eq!(judged(&possibly).verdict, Verdict::Verified);
 }
 
@@ -113,7 +113,7 @@ fn one_timer_that_seems_to_be_many_is_not_starved() {
     // and seems to be possible now and then only; a lasso of these would be none.
     let system = || rounds(|_, _| {});
     assert_eq!(judged(&system()).verdict, Verdict::Verified);
-    let report = judged(&system().normalise("from here", from_here));
+    let report = judged(&system().normalize("from here", from_here));
     assert_eq!((report.property("the goal").verdict, report.limit), (Verdict::Incomplete, None), "{report}");
     assert_eq!(report.property("the goal").undecided, Some(Undecided::NormalForm));
 }
@@ -131,6 +131,6 @@ fn many_timers_that_seem_to_be_one_are_not_owed() {
     };
     let plain = judged(&system());
     assert_eq!((plain.verdict, plain.property("the goal").steps), (Verdict::Violated, Some(8)), "{plain}");
-    let report = judged(&system().normalise("from here", from_here));
+    let report = judged(&system().normalize("from here", from_here));
     assert_eq!(report.property("the goal").verdict, Verdict::Incomplete, "{report}");
 }

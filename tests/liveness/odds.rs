@@ -36,12 +36,12 @@ fn a_probability_is_exact_or_none() {
 #[test]
 fn where_states_are_taken_for_one_another_nothing_is_said() {
     let claimed = || tossing(2, 1).with_probability("heads", (3, 4)).processes(|p| p.states().any(|(_, s)| *s == [0]));
-    let normal = claimed().normalise("as it is", |_| {});
+    let normal = claimed().normalize("as it is", |_| {});
     for system in [claimed().interchangeable(0..2), normal] {
         let refused = check(&system).try_run().expect_err("it has classes of states");
         assert_eq!(
             refused.why,
-            "probabilistic properties do not support state reduction: remove .interchangeable or .normalise"
+            "probabilistic properties do not support state reduction: remove .interchangeable or .normalize"
         );
     }
     assert_eq!(judged(&claimed()).property("heads").probability, Some((3, 4).into()));

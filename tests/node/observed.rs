@@ -67,7 +67,7 @@ async fn an_application_is_shown_what_the_process_knows() {
     let node = Node::builder(server(1)).processes(1).transport(Hub::new().transport()).store(Memory::new());
     // It leads after some milliseconds.
     let node =
-        node.time_scale(0.01).watched_by(move |state| _ = show.send_replace(state.commit)).start().await.unwrap();
+        node.time_scale(0.01).observe_state(move |state| _ = show.send_replace(state.commit)).start().await.unwrap();
     for number in 0.. {
         let command = Command::Get { key: "milk".into() };
         match soon(node.call(Request::Propose { number, command }, |_, _| true)).await.unwrap() {

@@ -42,7 +42,7 @@ async fn without_being_added_nobody_is_there() {
 #[tokio::test]
 async fn who_is_expected_can_be_named_before_being_added() {
     let wire = Wire::new();
-    let node = Node::builder(Puppet::default()).addresses(["a:1", "b:2"]).expecting(4).transport(wire.clone());
+    let node = Node::builder(Puppet::default()).addresses(["a:1", "b:2"]).reserve_ids(4).transport(wire.clone());
     let node = node.store(Kept::new().store()).start().await.unwrap();
     soon(node.request(vec![Do::Send(2, 1), Do::Send(3, 1)])).await.unwrap();
     assert_eq!((node.peers().processes(), node.peers().add(2, "c:3")), (2, Ok(())), "the ids are free");

@@ -255,7 +255,7 @@ fn networks() -> Vec<Network> {
         Network::unordered().loss(2).duplication(2),
         Network::unordered().loss(2).duplication(2).copies(1),
         Network::unordered().loss(any).copies(2),
-        Network::unordered().partition([0], [1]).cuts(2),
+        Network::unordered().partition([0], [1]).max_partitions(2),
         Network::fifo(),
         Network::fifo().loss(3),
         Network::fifo().loss(any),
@@ -350,7 +350,7 @@ fn obituaries_arrive_as_the_system_has_them() {
         let oracle = Oracle::erring([Id::from(2)]);
         let system = System::new([oracle.clone(), oracle, Oracle::new()])
             .crash_stop(Faults::at_most(2).among([0, 2]))
-            .obituaries(Obituary)
+            .crash_notifications(Obituary)
             .timing(timing);
         let stop = Schedule::new().at(Duration::from_millis(20), Incident::Stop { process: 2 });
         let simulation = Simulation::new(system).expect("it can be simulated").conditions(rough()).schedule(stop);

@@ -16,7 +16,7 @@ fn replays<A: Module, H: Data>(system: impl Fn() -> System<A, H>) {
         assert_eq!(record.steps, simulation().record(seed, 100).steps);
         let trace = || record.system.trace(&record.steps).to_string();
         assert_eq!(trace(), trace());
-        let unjudged = simulation().judging(Judging::Never).run(seed, 100);
+        let unjudged = simulation().check_properties(Judging::Never).run(seed, 100);
         assert_eq!((run.digest, run.counts), (unjudged.digest, unjudged.counts), "judged or not");
         digests.push(run.digest);
     }

@@ -92,7 +92,7 @@ fn counters_that_are_raised_for_ever() {
     let plain = check(&system).verified();
     let forms = forms_of_all_states(&system) as u64;
     assert!(plain.unique > 100 * forms, "{forms} of {}", plain.unique);
-    let system = system.normalise("by rank", by_rank);
+    let system = system.normalize("by rank", by_rank);
     for threads in [1, 2, 4] {
         let report = check(&system).threads(threads).unique_states(forms).verified();
         assert!(report.assumptions.contains(&"states are compared in their normal form: by rank".to_string()));
@@ -113,7 +113,7 @@ fn a_counterexample_is_a_run_of_states_as_they_are() {
     assert_eq!(steps, 8);
     assert!(plain.trace.as_ref().unwrap().state.contains("p0 up      [4, 2]"), "{plain:?}");
     for threads in [1, 3] {
-        let report = check(&system.clone().normalise("by rank", by_rank)).threads(threads).violates(name, steps);
+        let report = check(&system.clone().normalize("by rank", by_rank)).threads(threads).violates(name, steps);
         assert_eq!(report.property(name).trace, plain.trace);
     }
 }
@@ -124,7 +124,7 @@ fn messages_in_normal_form_are_messages() {
     let deaf = || Toy::new().on_message(|it, _, _| it.keep_once(7));
     let told = || System::new([Toy::sending([(1, 3), (1, 1), (1, 2)]), deaf()]);
     let unread = |system: System<Toy>| {
-        system.normalise("unread", |parts| {
+        system.normalize("unread", |parts| {
             parts.messages.iter_mut().for_each(|Envelope { message, .. }| *message = 0);
         })
     };
@@ -148,7 +148,7 @@ fn a_lasso_is_a_run_that_goes_on_for_ever() {
     });
     assert_eq!(check(&system).run().verdict, Verdict::Violated);
     for threads in [1, 3] {
-        let report = check(&system.clone().normalise("by rank", by_rank)).threads(threads).run();
+        let report = check(&system.clone().normalize("by rank", by_rank)).threads(threads).run();
         let rest = report.property("they rest");
         assert_eq!(rest.verdict, Verdict::Violated, "{report}");
         // Six times somebody counts by one and is heard: then both are in the first lap again, further than before.
@@ -163,12 +163,12 @@ fn what_holds_whatever_messages_are_fair_is_proved_in_normal_forms() {
     let counted = |p: Processes<'_, Toy>| p.get(1.into()).state().is_some_and(|state| state[1] > 0);
     let system = race().eventually("both count").processes(counted);
     check(&system).verified();
-    check(&system.normalise("by rank", by_rank)).verified();
+    check(&system.normalize("by rank", by_rank)).verified();
     // What is possible needs no fairness.
     let level = |p: Processes<'_, Toy>| p.states().all(|(_, state)| state[1] == 0);
     let system = race().always_possibly("the first lap again").processes(level);
     check(&system).verified();
-    check(&system.normalise("by rank", by_rank)).verified();
+    check(&system.normalize("by rank", by_rank)).verified();
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn a_lasso_of_normal_forms_that_starves_a_message_is_none() {
         .eventually("two answers")
         .messages(|messages| messages.iter().filter(|envelope| envelope.message == 9).count() == 2);
     assert_eq!(check(&system).run().verdict, Verdict::Violated);
-    let unread = system.normalise("unread", |parts| {
+    let unread = system.normalize("unread", |parts| {
         let questions = parts.messages.iter_mut().filter(|envelope| envelope.message == 2);
         questions.for_each(|envelope| envelope.message = 1);
     });
@@ -205,10 +205,10 @@ fn refused(system: System<Toy>, words: &str) {
 #[test]
 fn normal_forms_that_forget_too_much() {
     // How far each is decides what the next message makes of it.
-    let forgets = race().normalise("wrong", |parts| parts.processes.iter_mut().for_each(|p| *counter(p) = 0));
+    let forgets = race().normalize("wrong", |parts| parts.processes.iter_mut().for_each(|p| *counter(p) = 0));
     refused(forgets, "the successors differ");
-    refused(race().normalise("wrong", |parts| parts.messages.clear()), "the successors differ");
-    let stops = race().normalise("wrong", |parts| parts.processes[0].timers.clear());
+    refused(race().normalize("wrong", |parts| parts.messages.clear()), "the successors differ");
+    let stops = race().normalize("wrong", |parts| parts.processes[0].timers.clear());
     refused(stops, "the successors differ");
 }
 
@@ -218,18 +218,18 @@ fn normal_forms_that_are_not_normal() {
         let count = counter(&mut parts.processes[0]);
         *count = count.wrapping_add(1);
     };
-    refused(race().normalise("wrong", restless), "normalizing again gives a different state");
+    refused(race().normalize("wrong", restless), "normalizing again gives a different state");
 }
 
 #[test]
 fn properties_that_see_what_is_forgotten() {
     let sees = race().sometimes("a 1").processes(|p| p.states().all(|(_, state)| state[0] == 1));
-    refused(sees.normalise("wrong", by_rank), "\"a 1\" gives different results");
+    refused(sees.normalize("wrong", by_rank), "\"a 1\" gives different results");
 }
 
 #[test]
 fn a_normal_form_that_loses_a_process() {
-    let system = race().normalise("wrong", |parts| parts.processes.truncate(1));
+    let system = race().normalize("wrong", |parts| parts.processes.truncate(1));
     let payload = catch_unwind(AssertUnwindSafe(|| check(&system).threads(1).run())).expect_err("it is not noticed");
     let message = payload.downcast::<String>().expect("a message");
     assert!(message.contains("the normal form \"wrong\" has 1 processes instead of 2"), "{message}");

@@ -183,9 +183,9 @@ fn nonsense_is_refused_at_once() {
     nonsense("names process 4, which does not exist", |system| system.interchangeable(3..5));
     nonsense("process 2 is declared interchangeable twice", |system| system.interchangeable([1, 2, 2]));
     nonsense("process 2 is declared interchangeable twice", |s| s.interchangeable(0..3).interchangeable([2, 3]));
-    nonsense("not both", |system| system.normalise("as it is", |_| {}).interchangeable(0..2));
-    nonsense("not both", |system| system.interchangeable(0..2).normalise("as it is", |_| {}));
-    nonsense("a single normal form", |system| system.normalise("one", |_| {}).normalise("other", |_| {}));
+    nonsense("not both", |system| system.normalize("as it is", |_| {}).interchangeable(0..2));
+    nonsense("not both", |system| system.interchangeable(0..2).normalize("as it is", |_| {}));
+    nonsense("a single normal form", |system| system.normalize("one", |_| {}).normalize("other", |_| {}));
     nonsense("before `interchangeable`", |system| system.interchangeable(0..2).observing((), |_, _| {}));
     nonsense("at most 30", |_| System::new((0..31).map(|_| Toy::new())).interchangeable(0..31));
 }

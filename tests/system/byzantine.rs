@@ -163,7 +163,7 @@ fn a_liar_quotes_only_what_was_said() {
     let system = liar(Network::unordered())
         .script(1, Script::at_any_time([8]))
         .observing(false, |was_said, seen| *was_said |= matches!(seen, Observation::Request { .. }))
-        .quoting(|was_said, lie| lie.message == 7 || *was_said)
+        .restrict_byzantine(|was_said, lie| lie.message == 7 || *was_said)
         .sometimes("told both")
         .that(is_in(1, [7, 8]));
     counted(&system, 3 + 5, 1 + 5 + 5);

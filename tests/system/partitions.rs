@@ -46,14 +46,14 @@ fn a_lasting_partition_need_not_heal() {
 fn cuts_have_a_budget() {
     // Whole, cut, healed, cut again, healed again; waiting or received: 10 states.
     // Waiting: 2 + 1 + 2 + 1 + 1; received: 1 + 1 + 1 + 1 + 0.
-    let system = one_message(cut_off().cuts(2))
+    let system = one_message(cut_off().max_partitions(2))
         .sometimes("cut twice")
         .everything(|view| view.spent.cuts == 2)
         .finally("received")
         .that(is_in(1, [7]));
     counted(&system, 10, 12);
     // None at all: waiting or received.
-    counted(&one_message(cut_off().cuts(0)).finally("received").that(is_in(1, [7])), 2, 2);
+    counted(&one_message(cut_off().max_partitions(0)).finally("received").that(is_in(1, [7])), 2, 2);
 }
 
 #[test]

@@ -51,7 +51,7 @@ fn timing() {
     let unit = Duration::from_secs(1);
     refused("greater than zero", || two().timing(Timing::Ticks { unit: Duration::ZERO }));
     refused("remove .interchangeable", || two().timing(Timing::Ticks { unit }).interchangeable([0, 1]));
-    refused("remove .interchangeable", || two().timing(Timing::PartialTicks { unit }).normalise("same", |_| {}));
+    refused("remove .interchangeable", || two().timing(Timing::PartialTicks { unit }).normalize("same", |_| {}));
 }
 
 #[test]

@@ -29,7 +29,7 @@ pub fn interrupted(flag: Arc<AtomicBool>) -> Vec<Algorithm> {
 
 /// Returns the algorithm with three systems, of which the second has a wrong normal form.
 pub fn refused() -> Vec<Algorithm> {
-    let wrong = holds().normalise("nothing in flight", |parts| parts.messages.clear());
+    let wrong = holds().normalize("nothing in flight", |parts| parts.messages.clear());
     let systems = vec![
         Case::verified("holds", 3, holds()),
         Case::verified("refused", 3, wrong.clone()),

@@ -70,8 +70,8 @@ fn judge(senders: [usize; 3], ways: [&[Does]; 3]) -> Option<Kept> {
     }
     Some(Kept {
         fifo,
-        causal: seen.order.is_some_and(|order| order.is_kept()),
-        total: seen.sequence.is_some_and(|sequence| sequence.is_one()),
+        causal: seen.order.is_some_and(|order| order.holds()),
+        total: seen.sequence.is_some_and(|sequence| sequence.holds()),
     })
 }
 

@@ -78,7 +78,7 @@ fn stopping(system: System<Process, Outcomes>, mortal: usize) -> System<Process,
 
 fn crashing(system: System<Process, Outcomes>, mortal: usize) -> System<Process, Outcomes> {
     let system = checked(system).crash_stop(Faults::at_most(2).among(0..mortal));
-    system.obituaries(|stopped| Either::First(Obituary(stopped)))
+    system.crash_notifications(|stopped| Either::First(Obituary(stopped)))
 }
 
 /// Adds the invariants that hold with a perfect detector.

@@ -155,7 +155,7 @@ fn five() -> System<Until, Decisions> {
 
 fn unlucky() -> System<Until, Decisions> {
     proposing(system(group(2, u64::MAX)), &[1, 2])
-        .normalise("the earliest round is the first or the second", renumber)
+        .normalize("the earliest round is the first or the second", renumber)
         .eventually("a decision eventually")
         .history(|decisions| !decisions.decided.is_empty())
 }

@@ -26,7 +26,7 @@ pub fn duel() -> System<Duellist, Decisions> {
     crate::system(duellists)
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))
-        .normalise("the least round is the first", renumber)
+        .normalize("the least round is the first", renumber)
         .explore_while("ballots lie within four rounds, and at most two messages are in flight")
         .everything(|view: View<'_, Duellist, Decisions>| view.messages.count() <= 2 && spread(view) <= 3)
         .eventually("a decision eventually")

@@ -168,7 +168,7 @@ pub fn storm() -> Simulation<Server, Told> {
         .always("what applications are told is linearizable, and in their order")
         .history(|told: &Told| told.wrong.is_none());
     let simulation = Simulation::new(happening(system)).expect("nothing is left out");
-    let simulation = simulation.conditions(conditions()).judging(Judging::Every(20));
+    let simulation = simulation.conditions(conditions()).check_properties(Judging::Every(20));
     simulation.requests(|process, count| Some(request(process, count)))
 }
 

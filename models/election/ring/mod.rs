@@ -54,7 +54,7 @@ fn perfect(n: usize) -> Rings<Ping> {
 }
 
 fn told(n: usize) -> Rings<Oracle> {
-    checked(system(group(n, Oracle::new())).obituaries(|stopped| Either::First(Obituary(stopped))), |it| *it)
+    checked(system(group(n, Oracle::new())).crash_notifications(|stopped| Either::First(Obituary(stopped))), |it| *it)
 }
 
 fn erring(n: usize) -> Rings<EventuallyPerfect> {

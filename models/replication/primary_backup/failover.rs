@@ -132,7 +132,7 @@ fn group(plans: Plans, detector: Oracle, scripts: Scripts) -> Group {
 pub fn arbitrated() -> Group {
     group(&[&[], &[], &[]], Oracle::new(), &[&[], &[], &[], &[Write(1), Read]])
         .crash_stop(Faults::at_most(1).among([0]))
-        .obituaries(|stopped| First(First(Obituary(stopped))))
+        .crash_notifications(|stopped| First(First(Obituary(stopped))))
         .sometimes("a backup loses the race")
         .processes(|processes| processes.states().any(|(_, state)| state.layer.denials > 0))
 }

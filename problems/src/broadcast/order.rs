@@ -63,7 +63,8 @@ impl Order {
         !self.is_violated
     }
 
-    /// An alias of [`holds`](Self::holds).
+    /// The former name of [`Self::holds`].
+    #[deprecated(note = "renamed to `holds`")]
     pub fn is_kept(&self) -> bool {
         self.holds()
     }
@@ -120,7 +121,8 @@ impl Sequence {
         !self.is_violated
     }
 
-    /// An alias of [`holds`](Self::holds).
+    /// The former name of [`Self::holds`].
+    #[deprecated(note = "renamed to `holds`")]
     pub fn is_one(&self) -> bool {
         self.holds()
     }

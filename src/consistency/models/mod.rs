@@ -69,7 +69,6 @@ mod tests;
 mod views;
 mod violation;
 
-pub use self::{judge as check_history, judge_within as check_history_within};
 pub use eventual::{check_eventual, final_reads};
 pub use violation::Violation;
 
@@ -79,7 +78,7 @@ use objects::find_order;
 use std::fmt;
 use views::views;
 
-/// The number of search states that [`judge`] visits before it gives up.
+/// The number of search states that [`check_history`] visits before it gives up.
 pub const POSITIONS: u64 = 10_000_000;
 
 /// A recorded client operation.
@@ -221,16 +220,16 @@ impl std::error::Error for Unjudged {}
 /// # Errors
 ///
 /// Returns an error if a response precedes its invocation, or if the model needs causal information that is ambiguous.
-pub fn judge<O: Object>(first: &O, history: &[Recorded<O>], model: Model) -> Result<Finding, Unjudged> {
-    judge_within(first, history, model, POSITIONS)
+pub fn check_history<O: Object>(first: &O, history: &[Recorded<O>], model: Model) -> Result<Finding, Unjudged> {
+    check_history_within(first, history, model, POSITIONS)
 }
 
-/// Like [`judge`], with a limit of `positions` search states. Minimizing a violation may use as many again.
+/// Like [`check_history`], with a limit of `positions` search states. Minimizing a violation may use as many again.
 ///
 /// # Errors
 ///
-/// Returns an error if the history cannot be checked; see [`judge`].
-pub fn judge_within<O: Object>(
+/// Returns an error if the history cannot be checked; see [`check_history`].
+pub fn check_history_within<O: Object>(
     first: &O,
     history: &[Recorded<O>],
     model: Model,
@@ -248,12 +247,29 @@ pub fn judge_within<O: Object>(
     }
 }
 
-/// Like [`judge_within`], but does not look for the conflicting operations, which often takes longer than the
+/// The former name of [`check_history`].
+#[deprecated(note = "renamed to `check_history`")]
+pub fn judge<O: Object>(first: &O, history: &[Recorded<O>], model: Model) -> Result<Finding, Unjudged> {
+    check_history(first, history, model)
+}
+
+/// The former name of [`check_history_within`].
+#[deprecated(note = "renamed to `check_history_within`")]
+pub fn judge_within<O: Object>(
+    first: &O,
+    history: &[Recorded<O>],
+    model: Model,
+    positions: u64,
+) -> Result<Finding, Unjudged> {
+    check_history_within(first, history, model, positions)
+}
+
+/// Like [`check_history_within`], but does not look for the conflicting operations, which often takes longer than the
 /// verdict. Returns `None` if the search exceeds `max_states`.
 ///
 /// # Errors
 ///
-/// Returns an error if the history cannot be checked; see [`judge`].
+/// Returns an error if the history cannot be checked; see [`check_history`].
 pub fn satisfies<O: Object>(
     first: &O,
     history: &[Recorded<O>],

@@ -79,7 +79,7 @@ const VERDICTS: [(&str, &str); 17] = [
 ];
 
 fn is_satisfied<O: Object + Default>(history: &[Recorded<O>], model: Model) -> bool {
-    match judge(&O::default(), history, model) {
+    match check_history(&O::default(), history, model) {
         Ok(Finding::Satisfied) => true,
         Ok(Finding::Violated(_)) => false,
         other => panic!("{other:?}: {model:?}, {history:?}"),
@@ -193,7 +193,7 @@ fn small_histories_are_judged_as_the_definitions_say() {
         let count = 2000;
         for seed in 0..count {
             let history = random(seed);
-            let finding = judge(&Memory::default(), &history, model).expect("each value is written once");
+            let finding = check_history(&Memory::default(), &history, model).expect("each value is written once");
             let is_satisfied = finding == Finding::Satisfied;
             assert_eq!(is_satisfied, is_satisfied_by_definition(&history, model), "{model:?}: {history:#?}");
             satisfied += u64::from(is_satisfied);
@@ -247,13 +247,13 @@ fn stronger_models_allow_less() {
 fn what_cannot_be_judged_is_refused() {
     let early = history("1 wx1 3 2");
     let refused = Err(Unjudged::AnsweredBeforeCalled { record: 0 });
-    assert_eq!(judge(&Memory::default(), &early, Model::Linearizable), refused);
+    assert_eq!(check_history(&Memory::default(), &early, Model::Linearizable), refused);
     // Whose 1 has been read?
     let twice = history("1 wx1 0 1, 2 wx1 0 1, 3 rx1 2 3");
-    assert_eq!(judge(&Memory::default(), &twice, Model::Causal), Err(Unjudged::Ambiguous { record: 2 }));
-    assert_eq!(judge(&Memory::default(), &twice, Model::Linearizable), Ok(Finding::Satisfied));
+    assert_eq!(check_history(&Memory::default(), &twice, Model::Causal), Err(Unjudged::Ambiguous { record: 2 }));
+    assert_eq!(check_history(&Memory::default(), &twice, Model::Linearizable), Ok(Finding::Satisfied));
     let undecided = Ok(Finding::Undecided { positions: 0 });
-    assert_eq!(judge_within(&Memory::default(), &twice, Model::Linearizable, 0), undecided);
+    assert_eq!(check_history_within(&Memory::default(), &twice, Model::Linearizable, 0), undecided);
 }
 
 #[test]
@@ -261,7 +261,7 @@ fn a_violation_is_explained_by_few_operations() {
     // The second client reads 2, then 1, after much that has nothing to do with it.
     let others: String = (0..20).map(|number| format!("4 wy9 {} {}, ", 4 * number, 4 * number + 1)).collect();
     let history = history(&format!("{others}1 wx1 90 91, 1 wx2 92 93, 2 rx2 94 95, 2 rx1 96 97, 2 rx2 98 99"));
-    let Ok(Finding::Violated(violation)) = judge(&Memory::default(), &history, Model::Linearizable) else {
+    let Ok(Finding::Violated(violation)) = check_history(&Memory::default(), &history, Model::Linearizable) else {
         panic!("it is not linearizable")
     };
     assert_eq!((violation.until, violation.is_shortest), (23, true));
@@ -283,7 +283,11 @@ fn a_read_that_the_model_allows_is_not_blamed() {
     ];
     for (text, model) in cases {
         let expected = Violation { until: 2, is_shortest: true, concerned: vec![2] };
-        assert_eq!(judge(&Memory::default(), &history(text), model), Ok(Finding::Violated(expected)), "{model:?}");
+        assert_eq!(
+            check_history(&Memory::default(), &history(text), model),
+            Ok(Finding::Violated(expected)),
+            "{model:?}"
+        );
         assert_eq!(satisfies(&Memory::default(), &history(text), model, POSITIONS), Ok(Some(false)));
     }
 }

@@ -141,7 +141,8 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
-    /// An alias of [`reserve_ids`](Builder::reserve_ids).
+    /// The former name of [`Self::reserve_ids`].
+    #[deprecated(note = "renamed to `reserve_ids`")]
     pub fn expecting(self, processes: usize) -> Self {
         self.reserve_ids(processes)
     }
@@ -217,7 +218,8 @@ impl<A: Module, T, S> Builder<A, T, S> {
         self
     }
 
-    /// An alias of [`observe_state`](Builder::observe_state).
+    /// The former name of [`Self::observe_state`].
+    #[deprecated(note = "renamed to `observe_state`")]
     pub fn watched_by(self, watcher: impl FnMut(&A::State) + Send + 'static) -> Self {
         self.observe_state(watcher)
     }
@@ -290,7 +292,7 @@ impl<A: Module, T: TransportSource<A::Wire>, S: Store<A::Storage>> Builder<A, T,
             .and_then(|()| begin_record(&config, parts.scribe, &identity))
             .and_then(|tape| first_step(actor, &config, (tape, early), parts.durations, durable));
         let process = match started {
-            Ok(process) => process.watched_by(parts.watcher),
+            Ok(process) => process.observe_state(parts.watcher),
             Err(error) => return committer.close().await.and(Err(error)),
         };
         let peers = Peers::new(id, &config.addresses, expected);

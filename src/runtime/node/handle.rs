@@ -210,11 +210,8 @@ impl<R, I> Handle<R, I> {
         }
     }
 
-    /// An alias of [`call_with_retry`](Self::call_with_retry).
-    ///
-    /// # Errors
-    ///
-    /// See [`call`](Self::call).
+    /// The former name of [`Self::call_with_retry`].
+    #[deprecated(note = "renamed to `call_with_retry`")]
     pub async fn call_again(
         &self,
         request: R,

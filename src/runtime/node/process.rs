@@ -89,7 +89,7 @@ impl<A: Module> Process<A> {
     }
 
     /// Shows the state of the process to `watcher` from now on.
-    pub fn watched_by(self, watcher: Option<Watcher<A>>) -> Self {
+    pub fn observe_state(self, watcher: Option<Watcher<A>>) -> Self {
         Process { watcher, ..self }
     }
 

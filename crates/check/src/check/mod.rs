@@ -45,7 +45,7 @@
 //! violation finishes its breadth-first level, and reports the shortest counterexample that is least in step order.
 //!
 //! [interchangeable]: crate::system::System::interchangeable
-//! [normal form]: crate::system::System::normalise
+//! [normal form]: crate::system::System::normalize
 #![doc(alias = "model checker", alias = "model checking")]
 
 mod arena;

@@ -74,7 +74,7 @@ pub enum Undecided {
     /// No explored run violates the property, but a [state constraint](crate::system::System::explore_while) truncates
     /// some runs.
     Cut,
-    /// A counterexample among [normal forms](crate::system::System::normalise) could not be confirmed on the original
+    /// A counterexample among [normal forms](crate::system::System::normalize) could not be confirmed on the original
     /// states.
     NormalForm,
     /// The property is [probabilistic](crate::system::System::with_probability), and a run can cycle before it is

@@ -174,7 +174,7 @@ pub(super) trait Normalises: Values {
     /// Returns the name of the normal form.
     fn name(&self) -> &'static str;
     /// Returns the normal form. Its messages are in no order, except within the channels of a FIFO network.
-    fn normalise(&self, state: &Numbers) -> Numbers;
+    fn normalize(&self, state: &Numbers) -> Numbers;
 }
 
 /// Evaluates the declaration of dead messages. Each `process` is a state of the message's receiver.
@@ -195,12 +195,12 @@ impl Reduction<'_> {
             return Some(why);
         }
         if rules.timing.is_in_ticks() && !matches!(self, Reduction::None) {
-            let why = "tick-based timing does not support state reduction: remove .interchangeable or .normalise";
+            let why = "tick-based timing does not support state reduction: remove .interchangeable or .normalize";
             return Some(why.to_string());
         }
         let is_probability = |kind: &Kind| matches!(kind, Kind::WithProbability(_));
         if !matches!(self, Reduction::None) && conditions.properties.iter().any(is_probability) {
-            let why = "probabilistic properties do not support state reduction: remove .interchangeable or .normalise";
+            let why = "probabilistic properties do not support state reduction: remove .interchangeable or .normalize";
             return Some(why.to_string());
         }
         let Reduction::Symmetry(renames) = self else { return None };

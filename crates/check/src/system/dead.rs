@@ -50,7 +50,7 @@ impl<A: Module, H: Data> System<A, H> {
     /// - The check fails with an error if a property or a state constraint reads the messages in flight, unless you
     ///   call [`System::hide_dead_messages`].
     /// - The network must be unordered and asynchronous, and the system must have no liveness property and no
-    ///   [normal form](System::normalise). It may have [interchangeable](System::interchangeable) processes.
+    ///   [normal form](System::normalize). It may have [interchangeable](System::interchangeable) processes.
     ///
     /// For [`System::finally`], a step that only sends dead messages changes nothing. The Explorer, stateright's
     /// checkers and the simulation keep all messages.

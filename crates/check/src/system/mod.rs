@@ -22,7 +22,7 @@
 //! # State reduction
 //!
 //! Declare processes that differ only in their IDs [interchangeable](System::interchangeable) (symmetry reduction). Use
-//! a [normal form](System::normalise) to renumber values of which only the relative order matters. Declare the
+//! a [normal form](System::normalize) to renumber values of which only the relative order matters. Declare the
 //! [dead messages](System::dead_messages) that their receivers will always ignore. The checker then explores one state
 //! per equivalence class, and validates the declarations during the search.
 //!
@@ -209,9 +209,9 @@ impl<A: Module> System<A> {
         );
         assert!(
             matches!(self.reduction, Reduction::None),
-            "`observing` must be called before `interchangeable` or `normalise`"
+            "`observing` must be called before `interchangeable` or `normalize`"
         );
-        assert!(self.quotable.is_none(), "`observing` must be called before `restrict_byzantine` (`quoting`)");
+        assert!(self.quotable.is_none(), "`observing` must be called before `restrict_byzantine`");
         System {
             rules: self.rules,
             actors: self.actors,
@@ -254,15 +254,16 @@ impl<A: Module, H: Data> System<A, H> {
     /// itself. The message may be delayed arbitrarily, and is lost only if the network loses messages. The failure
     /// detector `Oracle` consumes these messages.
     ///
-    /// `obituary` builds the crash notification from the ID of the crashed process: pass `Obituary`, or `|stopped|
+    /// `notification` builds the message from the ID of the crashed process: pass `Obituary`, or `|stopped|
     /// Either::First(Obituary(stopped))` if links run beside the detector.
-    pub fn obituaries(self, obituary: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
-        System { obituaries: Some(Arc::new(obituary)), ..self }
+    pub fn crash_notifications(self, notification: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
+        System { obituaries: Some(Arc::new(notification)), ..self }
     }
 
-    /// Notifies the other processes of each crash-stop fault. Equivalent to [`System::obituaries`].
-    pub fn crash_notifications(self, notification: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
-        self.obituaries(notification)
+    /// The former name of [`Self::crash_notifications`].
+    #[deprecated(note = "renamed to `crash_notifications`")]
+    pub fn obituaries(self, notification: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
+        self.crash_notifications(notification)
     }
 
     /// Allows crash-recovery faults: a process restarts from its stored state. Messages to a crashed process may be
@@ -360,16 +361,17 @@ impl<A: Module, H: Data> System<A, H> {
         System { lies: Some(lies), ..self }
     }
 
-    /// Restricts [Byzantine](System::byzantine) messages to those for which `was_said(history, message)` is true. Use
+    /// Restricts [Byzantine](System::byzantine) messages to those for which `allowed(history, message)` is true. Use
     /// it to model unforgeable [signatures](crate::signature): a Byzantine process can relay a correct process's
     /// signature only after that process has signed.
-    pub fn quoting(self, was_said: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
-        System { quotable: Some(Arc::new(was_said)), ..self }
+    pub fn restrict_byzantine(self, allowed: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
+        System { quotable: Some(Arc::new(allowed)), ..self }
     }
 
-    /// Restricts the messages that Byzantine processes may send. Equivalent to [`System::quoting`].
-    pub fn restrict_byzantine(self, allowed: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
-        self.quoting(allowed)
+    /// The former name of [`Self::restrict_byzantine`].
+    #[deprecated(note = "renamed to `restrict_byzantine`")]
+    pub fn quoting(self, allowed: impl Fn(&H, &EnvelopeOf<A>) -> bool + Send + Sync + 'static) -> Self {
+        self.restrict_byzantine(allowed)
     }
 
     /// Sets the timing model. By default a timer may fire at any time.
@@ -428,7 +430,7 @@ impl<A: Module, H: Data> System<A, H> {
 
     pub(crate) fn lies(&self, liar: usize, history: &H) -> Vec<EnvelopeOf<A>> {
         let mut lies = self.lies.as_ref().map(|lies| lies(Id::from(liar))).unwrap_or_default();
-        lies.retain(|lie| self.quotable.as_ref().is_none_or(|was_said| was_said(history, lie)));
+        lies.retain(|lie| self.quotable.as_ref().is_none_or(|allowed| allowed(history, lie)));
         lies
     }
 }

@@ -99,7 +99,7 @@ impl Network {
     }
 
     /// Allows a partition between `left` and `right`, which delays their messages until it heals. You can declare
-    /// several. One is active at a time, and at most [`Network::cuts`] occur in a run (one by default).
+    /// several. One is active at a time, and at most [`Network::max_partitions`] occur in a run (one by default).
     pub fn partition(self, left: impl IntoIterator<Item = usize>, right: impl IntoIterator<Item = usize>) -> Self {
         self.allowing(Partition { sides: [left.into_iter().collect(), right.into_iter().collect()], one_way: false })
     }
@@ -120,7 +120,7 @@ impl Network {
     }
 
     /// Sets how many partitions may occur in a run.
-    pub fn cuts(self, budget: u8) -> Self {
+    pub fn max_partitions(self, budget: u8) -> Self {
         Network { cuts: budget, ..self }
     }
 
@@ -129,9 +129,10 @@ impl Network {
         Network { lasting: true, ..self }
     }
 
-    /// Sets how many partitions may occur in a run. Equivalent to [`Network::cuts`].
-    pub fn max_partitions(self, budget: u8) -> Self {
-        self.cuts(budget)
+    /// The former name of [`Self::max_partitions`].
+    #[deprecated(note = "renamed to `max_partitions`")]
+    pub fn cuts(self, budget: u8) -> Self {
+        self.max_partitions(budget)
     }
 
     pub(crate) fn is_fifo(&self) -> bool {

@@ -40,7 +40,7 @@ pub(crate) struct NormalForm {
     pub function: Arc<dyn Fn(Untyped) -> Untyped + Send + Sync>,
 }
 
-/// A mutable state, passed to the function given to [`System::normalise`].
+/// A mutable state, passed to the function given to [`System::normalize`].
 pub struct Parts<A: Module, H> {
     /// The processes, by ID. Their number must not change.
     pub processes: Vec<Process<A>>,
@@ -69,7 +69,7 @@ impl<A: Module, H: Data> System<A, H> {
     /// # Panics
     ///
     /// Panics if the group has fewer than two processes, a process does not exist or is already in a group, more than
-    /// 30 processes are interchangeable, or the system has a [normal form](System::normalise).
+    /// 30 processes are interchangeable, or the system has a [normal form](System::normalize).
     #[doc(alias = "symmetry")]
     pub fn interchangeable(mut self, processes: impl IntoIterator<Item = usize>) -> Self
     where
@@ -127,7 +127,7 @@ impl<A: Module, H: Data> System<A, H> {
     /// # Panics
     ///
     /// Panics if the system already has a normal form or [interchangeable](System::interchangeable) processes.
-    pub fn normalise(
+    pub fn normalize(
         mut self,
         name: &'static str,
         function: impl Fn(&mut Parts<A, H>) + Send + Sync + 'static,
@@ -141,9 +141,10 @@ impl<A: Module, H: Data> System<A, H> {
         self
     }
 
-    /// Converts each state to a normal form. Equivalent to [`System::normalise`].
-    pub fn normalize(self, name: &'static str, function: impl Fn(&mut Parts<A, H>) + Send + Sync + 'static) -> Self {
-        self.normalise(name, function)
+    /// The former name of [`Self::normalize`].
+    #[deprecated(note = "renamed to `normalize`")]
+    pub fn normalise(self, name: &'static str, function: impl Fn(&mut Parts<A, H>) + Send + Sync + 'static) -> Self {
+        self.normalize(name, function)
     }
 
     /// Disables state reduction, including the dropping of [dead messages](System::dead_messages). Use it to test that

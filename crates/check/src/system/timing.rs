@@ -42,7 +42,7 @@ pub enum Timing {
     /// a tick.
     ///
     /// This model does not support [`interchangeable`](crate::system::System::interchangeable) or
-    /// [`normalise`](crate::system::System::normalise).
+    /// [`normalize`](crate::system::System::normalize).
     Ticks {
         /// The tick length and maximum message delay. Timer ranges are rounded outward to multiples of it.
         unit: Duration,

@@ -17,7 +17,7 @@ pub trait Signatures<M>: Send + Sync + 'static {
 }
 
 /// Idealized signatures for model checking: a signature is the signer's ID and the message. They provide no security on
-/// a node. In a system, `System::quoting` prevents Byzantine processes from forging
+/// a node. In a system, `System::restrict_byzantine` prevents Byzantine processes from forging
 /// them.
 #[derive(Clone, Copy, Debug)]
 pub struct Ideal(pub Id);

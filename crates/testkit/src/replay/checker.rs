@@ -31,12 +31,14 @@ impl Outcome {
         spec || self.nodes.iter().any(|node| node.unjudged > 0)
     }
 
-    /// An alias of [`is_ok`](Self::is_ok).
+    /// The former name of [`Self::is_ok`].
+    #[deprecated(note = "renamed to `is_ok`")]
     pub fn is_fine(&self) -> bool {
         self.is_ok()
     }
 
-    /// An alias of [`is_incomplete`](Self::is_incomplete).
+    /// The former name of [`Self::is_incomplete`].
+    #[deprecated(note = "renamed to `is_incomplete`")]
     pub fn is_cut(&self) -> bool {
         self.is_incomplete()
     }

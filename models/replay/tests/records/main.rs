@@ -20,7 +20,7 @@ fn judged(judge: &dyn Judge, folder: &Path) -> Judgement {
 
 /// The spec allows what all nodes did, and they took these of its actions.
 fn is_allowed(judgement: &Judgement, actions: &[&str]) {
-    assert!(judgement.is_fine(), "{judgement:?}");
+    assert!(judgement.is_ok(), "{judgement:?}");
     let report = held(judgement);
     let taken = |action: &str| report.actions.iter().any(|(name, steps)| name == action && *steps > 0);
     actions.iter().for_each(|action| assert!(taken(action), "{action} is never taken: {report}"));
@@ -28,7 +28,7 @@ fn is_allowed(judgement: &Judgement, actions: &[&str]) {
 
 /// The actors do what they recorded, and the spec refuses a step of this kind, to which this action comes close.
 fn is_refused(judgement: &Judgement, kind: &str, action: &str) {
-    assert!(judgement.nodes.iter().all(|node| node.difference.is_none()) && !judgement.is_fine(), "{judgement:?}");
+    assert!(judgement.nodes.iter().all(|node| node.difference.is_none()) && !judgement.is_ok(), "{judgement:?}");
     let report = held(judgement);
     let refusal = report.refusal.as_ref().expect("it is not fine");
     let is_close = refusal.closest.iter().any(|blocked| blocked.action.starts_with(action));
@@ -44,7 +44,7 @@ fn held(judgement: &Judgement) -> &Report {
 
 /// The actors do what they recorded, and the spec says nothing, for this reason.
 fn is_not_judged(judgement: &Judgement, reason: &str) {
-    assert!(judgement.is_fine(), "{judgement:?}");
+    assert!(judgement.is_ok(), "{judgement:?}");
     let Verdict::NotJudged(why) = &judgement.spec else { panic!("{:?}", judgement.spec) };
     assert_eq!(why, reason);
 }

@@ -48,7 +48,7 @@ fn of_a_long_run_the_first_steps_are_held_against_the_spec() {
     let folder = tempfile::tempdir().unwrap();
     with_a_crash(folder.path());
     let judgement = judge().judge(&Records::open([folder.path()]).unwrap(), 5).unwrap();
-    assert!(judgement.is_fine() && judgement.is_cut(), "{judgement:?}");
+    assert!(judgement.is_ok() && judgement.is_incomplete(), "{judgement:?}");
     assert!(matches!(judgement.spec, Verdict::Judged { steps: 5, taken: 6.., crashes: 0, .. }), "{judgement:?}");
 }
 

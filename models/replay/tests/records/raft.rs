@@ -78,7 +78,7 @@ fn an_altered_record_is_refused() {
     assert_ne!(record, altered);
     std::fs::write(&file, altered).unwrap();
     let judgement = judged(&judge(), folder.path());
-    assert!(judgement.nodes[1].difference.is_some() && !judgement.is_fine(), "{judgement:?}");
+    assert!(judgement.nodes[1].difference.is_some() && !judgement.is_ok(), "{judgement:?}");
 }
 
 #[test]

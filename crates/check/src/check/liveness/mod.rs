@@ -28,7 +28,7 @@
 //! Only a state constraint can leave a system without a fair run, because a fair action is required only where it is
 //! enabled. So a property is never verified for lack of fair runs.
 //!
-//! The limits with [normal forms](crate::system::System::normalise) are described in `unrolled`.
+//! The limits with [normal forms](crate::system::System::normalize) are described in `unrolled`.
 
 mod bits;
 mod circle;

@@ -44,7 +44,7 @@ impl<'a> NormalForms<'a> {
         if let Some(form) = self.forms.get(state) {
             return form.clone();
         }
-        let mut form = self.normalises.normalise(state);
+        let mut form = self.normalises.normalize(state);
         sort_messages(&mut form.network, self.fifo, cells);
         if self.set {
             form.network.dedup();

@@ -37,9 +37,9 @@ impl Normalises for Pools {
         }
     }
 
-    fn normalise(&self, state: &Numbers) -> Numbers {
+    fn normalize(&self, state: &Numbers) -> Numbers {
         let expected = state.processes.len();
-        let normal = unless_panics("the normal form", || self.system.normalise(self.lift_state(state)));
+        let normal = unless_panics("the normal form", || self.system.normalize(self.lift_state(state)));
         let found = normal.processes.len();
         if found != expected {
             let why = format!("the normal form \"{}\" has {found} processes instead of {expected}", self.name());

@@ -230,7 +230,8 @@ impl<A: Module, H: Data> Simulation<A, H> {
         Simulation { judging: when, ..self }
     }
 
-    /// An alias of [`check_properties`](Simulation::check_properties).
+    /// The former name of [`Self::check_properties`].
+    #[deprecated(note = "renamed to `check_properties`")]
     pub fn judging(self, judging: Judging) -> Self {
         self.check_properties(judging)
     }

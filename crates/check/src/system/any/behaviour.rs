@@ -56,7 +56,7 @@ pub(crate) trait Behaviour: Send + Sync {
     fn rename(&self, item: Item<Value>, to: &Renaming) -> Value;
     /// Returns two members of these groups of interchangeable processes that differ by their scripts.
     fn different_scripts(&self) -> Option<(usize, usize)>;
-    fn normalise(&self, state: Untyped) -> Untyped;
+    fn normalize(&self, state: Untyped) -> Untyped;
 
     fn process_in_words(&self, process: &Value) -> ProcessInWords;
     fn envelope_in_words(&self, envelope: &Value) -> EnvelopeInWords;

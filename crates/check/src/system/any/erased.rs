@@ -224,7 +224,7 @@ impl Behaviour for Erased {
         }
     }
 
-    fn normalise(&self, state: Untyped) -> Untyped {
+    fn normalize(&self, state: Untyped) -> Untyped {
         let Reduction::NormalForm(form) = &self.system.reduction else {
             unreachable!("only a system with a normal form is asked for it");
         };

@@ -73,7 +73,7 @@ impl Behaviour for Scoped {
         fn reduction() -> Reduced<'_>;
         fn rename(item: Item<Value>, to: &Renaming) -> Value;
         fn different_scripts() -> Option<(usize, usize)>;
-        fn normalise(state: Untyped) -> Untyped;
+        fn normalize(state: Untyped) -> Untyped;
         fn process_in_words(process: &Value) -> ProcessInWords;
         fn envelope_in_words(envelope: &Value) -> EnvelopeInWords;
         fn local_in_words(local: &Value) -> LocalInWords;
