@@ -7,7 +7,7 @@
 use std::time::{Duration, Instant};
 use synod::runtime::transport::memory::Hub;
 use synod::runtime::transport::tcp::Tcp;
-use synod::runtime::transport::{Addresses, Identity, Letter, Outbox, Transport};
+use synod::runtime::transport::{Addresses, Identity, Inbound, Outbox, Transport};
 use synod::stateright::actor::Id;
 use tokio::sync::{mpsc, watch};
 
@@ -18,7 +18,7 @@ type Message = (u64, u64);
 const WINDOW: u64 = 64;
 
 type Outlet = Box<dyn Outbox<Message>>;
-type Inlet = mpsc::Receiver<Letter<Message>>;
+type Inlet = mpsc::Receiver<Inbound<Message>>;
 
 async fn node(transport: impl Transport<Message>, id: usize, addresses: &watch::Sender<Addresses>) -> (Outlet, Inlet) {
     let identity = Identity { cluster: "bench".into(), node: Id::from(id), incarnation: 1 };

@@ -14,7 +14,7 @@ use synod::broadcast::{
 };
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{self, Configuration, Raft, StateMachine, compaction::Compaction};
-use synod::consensus::{impatient::Impatient, multi_paxos::MultiPaxos, paxos::Paxos};
+use synod::consensus::{impatient::ProposalRetry, multi_paxos::MultiPaxos, paxos::Paxos};
 use synod::crdt::{self, Put, Replica, Splice, last_writer::LastWriter, multi_value::MultiValue, text::Text};
 use synod::detector::ping::Ping;
 use synod::event::{Data, Emit, Event, Module};
@@ -257,7 +257,7 @@ fn broadcasts() -> Vec<Algorithm> {
         Algorithm::new("stamped", |load| run(|_| over_fifo_links(Stamped::new(N)), Broadcasts, whole, load))
             .needing_all(),
         Algorithm::new("rounds", |load| {
-            let consensus = || Stack::new(Impatient::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
+            let consensus = || Stack::new(ProposalRetry::new(INTERVAL..3 * INTERVAL), Paxos::new(majority()));
             let below = || Both::new(Eager::new(N), Many::new(consensus()).forgetting());
             run(|_| over_links(Stack::new(Rounds::new(N), below())), Broadcasts, changes, load)
         }),

@@ -6,7 +6,7 @@ use std::time::Duration;
 use synod::broadcast::eager::Eager;
 use synod::broadcast::rounds::{Batch, Message, Rounds};
 use synod::consensus::arbiter::Arbiter;
-use synod::consensus::impatient::Impatient;
+use synod::consensus::impatient::ProposalRetry;
 use synod::consensus::paxos::Paxos;
 use synod::consensus::{Decide, Propose};
 use synod::event::{Data, Module};
@@ -78,7 +78,7 @@ pub fn suite() -> Suite {
 pub type On<P, C> = Stack<Rounds<P>, Both<Eager<Message<P>>, Forgetting<u64, C>>>;
 
 /// The stack over Paxos, which nodes run.
-pub type OnPaxos<P> = On<P, Stack<Impatient<Batch<P>>, Paxos<Batch<P>, Majority>>>;
+pub type OnPaxos<P> = On<P, Stack<ProposalRetry<Batch<P>>, Paxos<Batch<P>, Majority>>>;
 
 /// Creates one process of a group of `processes`, over Paxos.
 pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
@@ -86,7 +86,7 @@ pub fn process<P: Data>(processes: usize) -> OnPaxos<P> {
 }
 
 fn on_paxos<P: Data>(processes: usize, timeout: Range<Duration>) -> OnPaxos<P> {
-    let consensus = Stack::new(Impatient::new(timeout), Paxos::new(Majority::new(processes)));
+    let consensus = Stack::new(ProposalRetry::new(timeout), Paxos::new(Majority::new(processes)));
     Stack::new(Rounds::new(processes), Both::new(Eager::new(processes), Many::new(consensus).forgetting()))
 }
 
@@ -123,7 +123,7 @@ fn burst() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
 }
 
 fn retries() -> System<On<Payload, impl Consensus>, Deliveries> {
-    let consensus = Stack::new(Impatient::new(DELAY..DELAY), Arbiter::new(2));
+    let consensus = Stack::new(ProposalRetry::new(DELAY..DELAY), Arbiter::new(2));
     let below = Both::new(Eager::new(2), Many::new(consensus).forgetting());
     let actors = [1, 2].map(|period| Stack::new(Rounds::new(2).period(period), below.clone()));
     eventually(senders(guarantees(actors.to_vec()), [0, 1]).network(Network::unordered().copies(1)))

@@ -8,7 +8,7 @@ use stateright::actor::Id;
 use synod::broadcast::sequencer::Sequencer;
 use synod::commit::Vote;
 use synod::commit::first_vote::{FirstVote, Message};
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::stack::{Both, Either, Stack};
 use synod::system::{Faults, Network, System};
 use synod_testkit::Algorithm;
@@ -92,7 +92,7 @@ fn stopping(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Proce
 
 fn crashing(system: System<Process, Outcomes>, mortal: &[usize]) -> System<Process, Outcomes> {
     let system = checked(system).crash_stop(Faults::at_most(2).among(mortal.to_vec()));
-    system.crash_notifications(|stopped| Either::First(Obituary(stopped)))
+    system.crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
 }
 
 fn suspected() -> System<Process, Outcomes> {

@@ -1,7 +1,7 @@
 //! The systems of [`synod::detector::oracle`].
 
 use super::{Suspicions, accurate, accurate_in_the_end, spec, system, tracked};
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::stateright::actor::Id;
 use synod::system::{System, Timing};
 use synod_testkit::Algorithm;
@@ -47,7 +47,7 @@ pub fn suite() -> Suite {
 }
 
 fn told(actors: Vec<Oracle>) -> System<Oracle, Suspicions> {
-    tracked(system(actors), |suspected| *suspected).timing(Timing::Asynchronous).crash_notifications(Obituary)
+    tracked(system(actors), |suspected| *suspected).timing(Timing::Asynchronous).crash_notifications(CrashNotification)
 }
 
 /// Process 0 suspects process 1 wrongly.

@@ -2,7 +2,7 @@
 
 use super::{Reigns, in_ticks, one_at_a_time, orderly, spec, succeeded, system, tracked};
 use synod::detector::eventually_perfect::EventuallyPerfect;
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::detector::ping::Ping;
 use synod::election::monarch::Monarch;
 use synod::event::processes;
@@ -42,7 +42,7 @@ systems! {
     mistaken: verified(201, succeeded(mistaken().crash_stop(2)));
     /// liveness of `four`, without the invariants that would report a wrong leader sooner
     eventually: verified(
-        161, succeeded(system(vec![Stack::new(Monarch::new(4), Oracle::new()); 4]).crash_notifications(Obituary).crash_stop(3)),
+        161, succeeded(system(vec![Stack::new(Monarch::new(4), Oracle::new()); 4]).crash_notifications(CrashNotification).crash_stop(3)),
     );
 }
 
@@ -70,7 +70,7 @@ fn perfect(n: usize) -> Monarchs<Ping> {
 fn told(oracles: Vec<Oracle>) -> Monarchs<Oracle> {
     let monarch = Monarch::new(oracles.len());
     let group = oracles.into_iter().map(|oracle| Stack::new(monarch.clone(), oracle));
-    checked(system(group).crash_notifications(Obituary), |suspected| *suspected)
+    checked(system(group).crash_notifications(CrashNotification), |suspected| *suspected)
 }
 
 /// Process 0 falsely suspects both others, and process 1 falsely suspects process 2.

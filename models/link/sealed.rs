@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use synod::event::{Data, Emit, Event};
 use synod::link::once::{Numbered, Once};
-use synod::link::sealed::{Keys, Letter, Sealed};
+use synod::link::sealed::{AuthenticatedMessage, Keys, Sealed};
 use synod::link::{Deliver, Send};
 use synod::stack::Stack;
 use synod::stateright::actor::{Actor, Id, Out};
@@ -147,14 +147,15 @@ fn renumbered(message: &Numbered<Coded<Payload>>) -> Vec<Numbered<Coded<Payload>
 
 /// She gives it another number, or says something else, and has no other code for that.
 fn changed(letter: &Coded<Numbered<Payload>>) -> Vec<Coded<Numbered<Payload>>> {
-    let Letter { message: Numbered { sequence, message }, code } = letter;
+    let AuthenticatedMessage { message: Numbered { sequence, message }, code } = letter;
     let said = [(*sequence, *message), (sequence + 1, *message), (*sequence, message + 1)];
-    let letter = |(sequence, message)| Letter { message: Numbered { sequence, message }, code: code.clone() };
+    let letter =
+        |(sequence, message)| AuthenticatedMessage { message: Numbered { sequence, message }, code: code.clone() };
     said.map(letter).to_vec()
 }
 
 /// A message with its code.
-type Coded<M> = Letter<M, (Id, Id, M)>;
+type Coded<M> = AuthenticatedMessage<M, (Id, Id, M)>;
 
 /// A process that delivers each authentic message once.
 type Process = Stack<Once<Payload>, Stack<Sealed<Numbered<Payload>, Ideal>, Insecure<Coded<Numbered<Payload>>>>>;

@@ -2,7 +2,7 @@
 
 use super::{Excluding, Visits, cleaned_up, entry, entry_eventually, runs, script, spec, system, tracked, visiting};
 use synod::broadcast::sequencer::Sequencer;
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::Data;
 use synod::mutex::evicting_queue::{EvictingQueue, Message};
 use synod::mutex::{Indication, Place, Request};
@@ -92,7 +92,7 @@ fn told(group: Vec<Process>) -> System<Process, Visits> {
 /// Notifies the detectors of crashes, and adds the invariants that need no history.
 fn consistent<H: Data>(system: System<Process, H>) -> System<Process, H> {
     system
-        .crash_notifications(|stopped| Either::First(Obituary(stopped)))
+        .crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
         .always("equal deliveries give equal queues")
         .processes(|all| {
             let queues = || all.states().map(|(_, state)| &state.layer.line);

@@ -4,7 +4,7 @@
 extern crate synod_testkit;
 
 use synod::event::Module;
-use synod::mutex::{Indication, Place, Request, Visitor};
+use synod::mutex::{Indication, LockClient, Place, Request};
 use synod::quorum::ProcessSet;
 use synod::rename::Rename;
 use synod::system::{Observation, ObservationOf, Script, System, history};
@@ -113,7 +113,7 @@ pub fn system<A: Excluding>(actors: impl IntoIterator<Item = A>) -> System<A, Vi
 }
 
 /// Adds the invariants that tie a process to its application. `visitor` returns the process's record of it.
-pub fn tracked<A: Excluding>(system: System<A, Visits>, visitor: fn(&A::State) -> Visitor) -> System<A, Visits> {
+pub fn tracked<A: Excluding>(system: System<A, Visits>, visitor: fn(&A::State) -> LockClient) -> System<A, Visits> {
     system
         .always("the recorded status is the indicated one")
         .everything(move |view| {

@@ -14,8 +14,8 @@ use synod::broadcast::{
 use synod::commit::{first_vote::FirstVote, paxos_commit::PaxosCommit, three_phase::ThreePhase, two_phase::TwoPhase};
 use synod::consensus::raft::{Configuration, Raft, compaction::Compaction};
 use synod::consensus::{
-    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::Impatient, multi_paxos::MultiPaxos,
-    paxos::Paxos,
+    arbiter::Arbiter, ben_or::BenOr, first_delivered::FirstDelivered, impatient::ProposalRetry,
+    multi_paxos::MultiPaxos, paxos::Paxos,
 };
 use synod::crdt::{
     Replica, last_writer::LastWriter, merged::Merged, multi_value::MultiValue, text::Text, transformation::Transformed,
@@ -276,8 +276,8 @@ pub fn deployments() -> Vec<Deployment> {
     }
 }
 
-fn impatient_paxos<V: Data>(n: usize) -> Stack<Impatient<V>, Paxos<V, Majority>> {
-    Stack::new(Impatient::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
+fn impatient_paxos<V: Data>(n: usize) -> Stack<ProposalRetry<V>, Paxos<V, Majority>> {
+    Stack::new(ProposalRetry::new(DELAY..3 * DELAY), Paxos::new(Majority::new(n)))
 }
 
 fn map_reduce(id: usize) -> Role<Coordinator<P, P>, Worker<P, P>> {

@@ -6,7 +6,7 @@
 
 use super::runs::doing;
 use super::{AtLeastRegular, JudgeOfRegisters, Keeping, Operations};
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::system::{Network, System};
 

@@ -4,7 +4,7 @@ use super::properties::{live, new_reads};
 use super::runs::{PAIR, Scripts, TWO_READERS, TWO_WRITERS, doing, hurried};
 use super::spec::{ATOMIC, held, recording};
 use super::{Atomic, Value, atomic};
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Quorums, ReadWrite};
 use synod::register::abd::timestamp;

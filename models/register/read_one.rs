@@ -5,7 +5,7 @@ use super::runs::{DESCENDING, PAIR, TWICE, TWO_READERS, doing, hurried, read_onl
 use super::spec::{REGULAR, held, recording};
 use super::{AtLeastRegular, Value, atomic, regular};
 use stateright::actor::Id;
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::Data;
 use synod::link::plain::PlainLinks;
 use synod::register::read_one::{Message, ReadOne};
@@ -75,7 +75,7 @@ fn suspecting_the_minority() -> Vec<Process> {
 }
 
 fn stopping<H: Data>(system: System<Process, H>, stops: u8) -> System<Process, H> {
-    system.crash_stop(stops).crash_notifications(|stopped| Either::First(Obituary(stopped)))
+    system.crash_stop(stops).crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
 }
 
 /// Creates a system of `n` processes with all invariants. They require a perfect failure detector.

@@ -7,7 +7,7 @@ use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use synod::consistency::Operation::{self, Read, Write};
-use synod::consistency::{self, Answer, Judge, Linearizable, Register};
+use synod::consistency::{self, Answer, HistoryChecker, Linearizable, Register};
 use synod::event::{Emit, Event, Module};
 use synod::register::Request;
 use synod::replication::view::{self, Indication, View};

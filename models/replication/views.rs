@@ -7,7 +7,7 @@ use std::time::Duration;
 use synod::consistency::Operation::{Read, Write};
 use synod::detector::{
     self,
-    oracle::{Obituary, Oracle},
+    oracle::{CrashNotification, Oracle},
 };
 use synod::event::Module;
 use synod::register::{Indication, Request};
@@ -163,7 +163,7 @@ pub fn stopping<A: Replicating>(
     let members = scripts.len() - 1;
     changing(make, &[], scripts)
         .crash_stop(Faults::at_most(members as u8 - 1).among(0..members))
-        .crash_notifications(|stopped| Either::First(Obituary(stopped)))
+        .crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
         .finally("equal copies, with each command once")
         .processes(move |p| {
             let copies = || p.states().filter_map(|(_, state)| copy(&state.below.second));

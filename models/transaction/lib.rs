@@ -4,7 +4,7 @@
 extern crate synod_testkit;
 
 use std::collections::BTreeSet;
-use synod::consistency::{Call, Judge, Linearizable};
+use synod::consistency::{Call, HistoryChecker, Linearizable};
 use synod::event::{Data, Module};
 use synod::stack::Either;
 use synod::system::{Observation, ObservationOf, Script, System};

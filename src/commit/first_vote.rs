@@ -181,7 +181,7 @@ mod tests {
     use super::*;
     use crate::broadcast::sequencer::Sequencer;
     use crate::by_hand::Process;
-    use crate::detector::oracle::{Obituary, Oracle};
+    use crate::detector::oracle::{CrashNotification, Oracle};
     use crate::stack::{Both, Stack};
 
     #[test]
@@ -189,7 +189,7 @@ mod tests {
         let mut process = Process::new(Stack::new(FirstVote, Both::new(Oracle::new(), Sequencer::new(3))), 0, 3);
         let transaction = Transaction { coordinator: Id::from(1), number: 1 };
         process.request(Request::Vote { transaction, vote: Vote::Yes });
-        let told = [2, 1].map(|id| process.receive(id, Either::First(Obituary(Id::from(id)))).indications);
+        let told = [2, 1].map(|id| process.receive(id, Either::First(CrashNotification(Id::from(id)))).indications);
         assert_eq!(told, [vec![], vec![Indication::Decided { transaction, decision: Decision::Abort }]]);
     }
 }

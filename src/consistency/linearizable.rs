@@ -7,7 +7,7 @@
 //! are usually far fewer, because linearizations with the same object state and responses are merged. A response or a
 //! crash visits each one once.
 
-use super::{Call, Judge, Object};
+use super::{Call, HistoryChecker, Object};
 use crate::rename::{self, Rename, Renaming};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, BTreeSet};
@@ -104,7 +104,7 @@ impl<O: Object> Way<O> {
     }
 }
 
-impl<O: Object> Judge for Linearizable<O> {
+impl<O: Object> HistoryChecker for Linearizable<O> {
     type Operation = O::Operation;
     type Answer = O::Answer;
 

@@ -5,9 +5,9 @@
 //!   a concurrent write.
 //! - [`Safe`], for a single-writer register: a read that overlaps no write returns the last value written.
 //!
-//! These are incremental checkers ([`Judge`]s), for use in model checking. To check a history recorded from a running
-//! key-value store, use [`linearizable()`] in [`recorded`]. For other objects and weaker models, use [`models`]. For a
-//! memory with locks, use [`release`].
+//! These are incremental checkers ([`HistoryChecker`]s), for use in model checking. To check a history recorded from a
+//! running key-value store, use [`linearizable()`] in [`recorded`]. For other objects and weaker models, use
+//! [`models`]. For a memory with locks, use [`release`].
 //!
 //! An incremental checker receives invocations (*calls*), responses (*answers*) and crashes as they occur. It keeps
 //! only what later events depend on, so it makes a compact history for a [`System`](crate::system::System): histories
@@ -18,7 +18,7 @@
 //!
 //! ```
 //! use stateright::actor::Id;
-//! use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register};
+//! use synod::consistency::{Answer, Call, HistoryChecker, Linearizable, Operation, Register};
 //!
 //! let call = |process, number| Call { process: Id::from(process), number };
 //! let (write, read, later) = (call(0, 1), call(1, 1), call(2, 1));
@@ -44,7 +44,6 @@ mod search;
 #[cfg(test)]
 mod tests;
 
-pub use self::Judge as HistoryChecker;
 pub use linearizable::Linearizable;
 pub use recorded::linearizable;
 pub use register::{Answer, Operation, Register};
@@ -65,7 +64,7 @@ pub struct Call {
 }
 
 /// An incremental consistency checker: it receives the events of a history and reports whether they are consistent.
-pub trait Judge: Data {
+pub trait HistoryChecker: Data {
     /// An operation that can be called.
     type Operation: Data;
     /// An answer to a call.
@@ -94,6 +93,9 @@ pub trait Judge: Data {
     /// Returns `true` if every operation has completed, was rejected, or belongs to a crashed process.
     fn is_idle(&self) -> bool;
 }
+
+#[doc(hidden)]
+pub use self::HistoryChecker as Judge;
 
 /// The sequential specification of an object: its behavior when operations run one at a time.
 pub trait Object: Data {

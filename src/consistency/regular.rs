@@ -3,7 +3,7 @@
 //! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1; Lamport, *On Interprocess
 //! Communication* (1986).
 
-use super::{Answer, Call, Judge, Operation};
+use super::{Answer, Call, HistoryChecker, Operation};
 use crate::event::Data;
 use crate::rename::Rename;
 use stateright::actor::Id;
@@ -68,7 +68,7 @@ impl<V: Data> Regular<V> {
     }
 }
 
-impl<V: Data> Judge for Regular<V> {
+impl<V: Data> HistoryChecker for Regular<V> {
     type Operation = Operation<V>;
     type Answer = Answer<V>;
 

@@ -2,7 +2,7 @@
 //!
 //! Source: lecture notes after Cachin, Guerraoui and Rodrigues (Bern 2020), §4.1.
 
-use super::{Answer, Call, Judge, Operation, Regular};
+use super::{Answer, Call, HistoryChecker, Operation, Regular};
 use crate::event::Data;
 use crate::rename::Rename;
 use stateright::actor::Id;
@@ -24,7 +24,7 @@ impl<V> Default for Safe<V> {
     }
 }
 
-impl<V: Data> Judge for Safe<V> {
+impl<V: Data> HistoryChecker for Safe<V> {
     type Operation = Operation<V>;
     type Answer = Answer<V>;
 

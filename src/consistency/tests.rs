@@ -67,7 +67,7 @@ impl History {
         &mut self,
         process: usize,
         event: Event,
-        judge: &mut impl Judge<Operation = Operation<u8>, Answer = Answer<u8>>,
+        judge: &mut impl HistoryChecker<Operation = Operation<u8>, Answer = Answer<u8>>,
     ) {
         let now = self.events;
         self.events += 1;
@@ -165,7 +165,7 @@ impl History {
 
 /// Visits every history of processes that may write `writes`, up to this number of events: as far as the judge is
 /// satisfied, and one event further. Returns the numbers of histories that have and have not an explanation.
-fn go_through<J: Judge<Operation = Operation<u8>, Answer = Answer<u8>>>(
+fn go_through<J: HistoryChecker<Operation = Operation<u8>, Answer = Answer<u8>>>(
     (history, judge): (History, J),
     writes: &[&[u8]],
     events: usize,
@@ -227,7 +227,7 @@ fn a_judge_remembers_what_matters_only() {
     assert_eq!(judge, Linearizable::new(Register(Some(1))));
 }
 
-fn is_dissatisfied(judge: impl Judge<Operation = Operation<u8>, Answer = Answer<u8>>) {
+fn is_dissatisfied(judge: impl HistoryChecker<Operation = Operation<u8>, Answer = Answer<u8>>) {
     let (mut answered, mut refused) = (judge.clone(), judge);
     answered.answer(call(0, 1), Answer::Written);
     refused.refuse(call(0, 1));

@@ -32,21 +32,24 @@ use std::time::Duration;
 const SOON: Range<Duration> = Duration::from_millis(1)..Duration::from_millis(50);
 
 /// A crash notification: the given process has crashed.
-#[doc(alias = "crash notification")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Rename)]
-pub struct Obituary(pub Id);
+#[serde(rename = "Obituary")]
+pub struct CrashNotification(pub Id);
+
+#[doc(hidden)]
+pub use self::CrashNotification as Obituary;
 
 /// The failure detector of one process, which learns of crashes from the system.
 ///
 /// ```
 /// use synod::check::check;
-/// use synod::detector::oracle::{Obituary, Oracle};
+/// use synod::detector::oracle::{CrashNotification, Oracle};
 /// use synod::stateright::actor::Id;
 /// use synod::system::{Faults, System};
 ///
 /// let system = System::new(vec![Oracle::new(); 2])
 ///     .crash_stop(Faults::at_most(1).among([1]))
-///     .crash_notifications(Obituary)
+///     .crash_notifications(CrashNotification)
 ///     .sometimes("a stop is noticed")
 ///     .processes(|p| p.states().any(|(_, suspected)| suspected.contains(Id::from(1))));
 /// // The states: no crash, process 1 has crashed, process 0 has detected it.
@@ -80,7 +83,7 @@ pub enum Mistake {
 }
 
 impl Actor for Oracle {
-    type Msg = Event<Request, Indication, Obituary>;
+    type Msg = Event<Request, Indication, CrashNotification>;
     /// The suspected processes.
     type State = ProcessSet;
     type Storage = ();
@@ -97,7 +100,7 @@ impl Actor for Oracle {
 
     fn on_msg(&self, id: Id, suspected: &mut Cow<ProcessSet>, _from: Id, event: Self::Msg, out: &mut Out<Self>) {
         match event {
-            Event::Wire(Obituary(process)) => {
+            Event::Wire(CrashNotification(process)) => {
                 out.cancel_timer(Mistake::Make(process));
                 // Without this: mutant the_dead_are_restored.
                 out.cancel_timer(Mistake::TakeBack(process));

@@ -188,7 +188,7 @@ fn only(process: Id) -> ProcessSet {
 mod tests {
     use super::*;
     use crate::by_hand::Cluster;
-    use crate::detector::oracle::{Obituary, Oracle};
+    use crate::detector::oracle::{CrashNotification, Oracle};
     use crate::link::plain::PlainLinks;
     use crate::stack::{Both, Stack};
 
@@ -197,7 +197,7 @@ mod tests {
         let mut cluster = Cluster::new(vec![Stack::new(Ring::new(4), Both::new(Oracle::new(), PlainLinks::new())); 4]);
         assert_eq!(cluster.settle(), 2 * 4);
         for id in 0..3 {
-            cluster.act(id, |process| process.receive(3, Either::First(Obituary(Id::from(3)))));
+            cluster.act(id, |process| process.receive(3, Either::First(CrashNotification(Id::from(3)))));
         }
         assert_eq!(cluster.settle(), 2 * 3);
         assert_eq!(cluster.told[..3], [[3, 2].map(|leader| Leads(Id::from(leader))); 3]);

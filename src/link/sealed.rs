@@ -41,7 +41,7 @@ pub trait Keys<M>: std::marker::Send + Sync + 'static {
     fn is_authentic(&self, from: Id, to: Id, message: &M, code: &Self::Code) -> bool;
 }
 
-/// The authentication layer. It runs on any links that carry `Letter<M, K::Code>`.
+/// The authentication layer. It runs on any links that carry `AuthenticatedMessage<M, K::Code>`.
 #[doc(alias = "AuthenticatedLinks")]
 #[derive(Clone, Debug)]
 pub struct Sealed<M, K> {
@@ -58,18 +58,22 @@ impl<M, K: Keys<M>> Sealed<M, K> {
 
 /// A message with its MAC, as sent on the links below.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Letter<M, C> {
+#[serde(rename = "Letter")]
+pub struct AuthenticatedMessage<M, C> {
     /// The message.
     pub message: M,
     /// The MAC of the message.
     pub code: C,
 }
 
+#[doc(hidden)]
+pub use self::AuthenticatedMessage as Letter;
+
 impl<M: Data, K: Keys<M>> Layer for Sealed<M, K> {
     type Request = Send<M>;
     type Indication = Deliver<M>;
-    type RequestBelow = Send<Letter<M, K::Code>>;
-    type IndicationBelow = Deliver<Letter<M, K::Code>>;
+    type RequestBelow = Send<AuthenticatedMessage<M, K::Code>>;
+    type IndicationBelow = Deliver<AuthenticatedMessage<M, K::Code>>;
     type State = ();
     type Storage = ();
     type Timer = ();
@@ -79,11 +83,11 @@ impl<M: Data, K: Keys<M>> Layer for Sealed<M, K> {
 
     fn on_request(&self, me: Id, _state: &mut (), Send { to, message }: Send<M>, out: &mut Outputs<Self>) {
         let code = self.keys.authenticate(me, to, &message);
-        out.request(Send { to, message: Letter { message, code } });
+        out.request(Send { to, message: AuthenticatedMessage { message, code } });
     }
 
     fn on_indication(&self, me: Id, _state: &mut (), below: Self::IndicationBelow, out: &mut Outputs<Self>) {
-        let Deliver { from, message: Letter { message, code } } = below;
+        let Deliver { from, message: AuthenticatedMessage { message, code } } = below;
         // Without this: mutants believes_everybody, either_way, from_anybody, to_anybody.
         if self.keys.is_authentic(from, me, &message, &code) {
             out.indicate(Deliver { from, message });

@@ -25,7 +25,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event};
-use crate::mutex::{Indication, Request, Visitor};
+use crate::mutex::{Indication, LockClient, Request};
 use crate::rename::Rename;
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -93,7 +93,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
 pub struct State {
     /// The status of the local application.
-    pub visitor: Visitor,
+    pub visitor: LockClient,
     /// On the server: the holder, followed by the waiting processes in request order.
     pub queue: VecDeque<Id>,
     /// On the server: the number of grants so far.

@@ -30,7 +30,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, others};
-use crate::mutex::{Indication, Request, Visitor};
+use crate::mutex::{Indication, LockClient, Request};
 use crate::time::lamport::{Timestamp, tick};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
@@ -69,7 +69,7 @@ pub enum Message {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct State {
     /// The status of the local application.
-    pub visitor: Visitor,
+    pub visitor: LockClient,
     /// The Lamport clock, which counts only requests: the latest time of any request sent or received.
     pub clock: u64,
     /// The known requests that have not been released, in timestamp order.

@@ -20,7 +20,7 @@
 //! the critical section, and have the resource reject any token smaller than the largest it has seen.
 //!
 //! **Invalid requests** (to leave without holding the lock, or to enter while waiting for it or holding it) have no
-//! effect and get no response. [`Visitor::ignored`] counts them.
+//! effect and get no response. [`LockClient::ignored`] counts them.
 //!
 //! Source: Cambridge lecture slides on elections, commit and replication, whose first slides summarize mutual
 //! exclusion.
@@ -72,14 +72,18 @@ pub enum Place {
 
 /// A process's record of its local application, the client of the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, Rename)]
-pub struct Visitor {
+#[serde(rename = "Visitor")]
+pub struct LockClient {
     /// The status of the application.
     pub place: Place,
     /// The number of invalid requests that were ignored.
     pub ignored: u64,
 }
 
-impl Visitor {
+#[doc(hidden)]
+pub use self::LockClient as Visitor;
+
+impl LockClient {
     /// Applies `request` and returns `true` if it is valid in the current status. Otherwise, only counts it as ignored
     /// and returns `false`.
     pub fn takes(&mut self, request: Request) -> bool {
@@ -106,7 +110,7 @@ mod tests {
 
     #[test]
     fn what_makes_no_sense_is_counted_and_changes_nothing() {
-        let mut visitor = Visitor::default();
+        let mut visitor = LockClient::default();
         let mut takes = |request, place, ignored| {
             let taken = visitor.takes(request);
             assert_eq!((visitor.place, visitor.ignored), (place, ignored));

@@ -25,7 +25,7 @@
 #![doc(alias("lock queue"))]
 
 use crate::broadcast::{Broadcast, Deliver};
-use crate::mutex::{Indication, Request, Visitor};
+use crate::mutex::{Indication, LockClient, Request};
 use crate::rename::Rename;
 use crate::stack::{Layer, Outputs};
 use stateright::actor::Id;
@@ -39,7 +39,7 @@ pub struct Queue;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Rename)]
 pub struct State {
     /// The status of the local application.
-    pub visitor: Visitor,
+    pub visitor: LockClient,
     /// The holder, followed by the waiting processes, each with the position of its request in the total order.
     pub queue: VecDeque<(Id, u64)>,
     /// The number of requests delivered.

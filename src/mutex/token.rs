@@ -30,7 +30,7 @@
 
 use crate::crash_stop;
 use crate::event::{Emit, Event, processes};
-use crate::mutex::{Indication, Place, Request, Visitor};
+use crate::mutex::{Indication, LockClient, Place, Request};
 use serde::{Deserialize, Serialize};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
@@ -98,7 +98,7 @@ pub struct Rested;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
     /// The status of the local application.
-    pub visitor: Visitor,
+    pub visitor: LockClient,
     /// The number of entries so far if this process holds the token, or `None` if it does not.
     pub token: Option<u64>,
 }
@@ -114,7 +114,7 @@ impl Actor for Token {
         crash_stop::assume("token", out);
         let count = self.ring.len();
         assert!(self.ring.contains(&id), "process {} is outside the ring of {count} processes", usize::from(id));
-        let mut state = State { visitor: Visitor::default(), token: None };
+        let mut state = State { visitor: LockClient::default(), token: None };
         if self.ring[0] == id {
             self.receive(id, &mut state, 0, out);
         }

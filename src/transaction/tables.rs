@@ -1,5 +1,5 @@
 //! A store whose operation is a whole transaction. `Linearizable<Tables>` is strict serializability, where an abort is
-//! [refused](crate::consistency::Judge::refuse).
+//! [refused](crate::consistency::HistoryChecker::refuse).
 
 use crate::consistency::Object;
 use crate::event::Data;

@@ -18,7 +18,7 @@ type Found = (Report, [Projections; 2]);
 
 fn search(system: Toy) -> Result<Found, Refused> {
     let found = Arc::new(Mutex::new([Projections::new(), Projections::new()]));
-    let collect = |claim: synod::system::Claim<Epochs, u8>, which: usize| {
+    let collect = |claim: synod::system::PropertyBuilder<Epochs, u8>, which: usize| {
         let found = found.clone();
         claim.everything(move |view| {
             let processes = view.processes.iter().map(|(_, process)| process.clone()).collect();

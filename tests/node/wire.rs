@@ -2,7 +2,7 @@
 
 use std::fmt;
 use std::sync::{Arc, Mutex};
-use synod::runtime::transport::{Addresses, Identity, Letter, Outbox, Transport};
+use synod::runtime::transport::{Addresses, Identity, Inbound, Outbox, Transport};
 use synod::stateright::actor::Id;
 use tokio::sync::{mpsc, watch};
 
@@ -13,7 +13,7 @@ pub struct Wire(Arc<Mutex<Seen>>);
 /// What the transport has seen.
 struct Seen {
     sent: Vec<(usize, u64, u64)>,
-    inbox: Option<mpsc::Sender<Letter<u64>>>,
+    inbox: Option<mpsc::Sender<Inbound<u64>>>,
     addresses: Option<watch::Receiver<Addresses>>,
     identity: Option<Identity>,
     /// After so many messages, the next panics.
@@ -76,13 +76,13 @@ impl Wire {
     }
 
     /// The node's inbox.
-    pub fn inbox(&self) -> mpsc::Sender<Letter<u64>> {
+    pub fn inbox(&self) -> mpsc::Sender<Inbound<u64>> {
         self.with(|seen| seen.inbox.clone()).expect("the transport was started")
     }
 
     /// A message arrives, when there is room for it.
     pub async fn arrives(&self, from: usize, message: u64) {
-        let letter = Letter { from: Id::from(from), incarnation: 1, number: 0, message };
+        let letter = Inbound { from: Id::from(from), incarnation: 1, number: 0, message };
         self.inbox().send(letter).await.expect("the node is there");
     }
 
@@ -115,7 +115,7 @@ impl Transport<u64> for Wire {
         self,
         identity: Identity,
         addresses: watch::Receiver<Addresses>,
-        inbox: mpsc::Sender<Letter<u64>>,
+        inbox: mpsc::Sender<Inbound<u64>>,
     ) -> Result<impl Outbox<u64>, Taken> {
         self.with(|seen| {
             if seen.refuses {

@@ -3,7 +3,7 @@
 use crate::systems::{atomic_commit, consensus, linked_broadcast, three_acceptors};
 use std::borrow::Cow;
 use std::time::Duration;
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::event::{Data, Event, Module};
 use synod::runtime::simulation::{Conditions, Disk, Incident, Partitions, Point, Record, Schedule, Simulation};
 use synod::stateright::Model;
@@ -350,7 +350,7 @@ fn obituaries_arrive_as_the_system_has_them() {
         let oracle = Oracle::erring([Id::from(2)]);
         let system = System::new([oracle.clone(), oracle, Oracle::new()])
             .crash_stop(Faults::at_most(2).among([0, 2]))
-            .crash_notifications(Obituary)
+            .crash_notifications(CrashNotification)
             .timing(timing);
         let stop = Schedule::new().at(Duration::from_millis(20), Incident::Stop { process: 2 });
         let simulation = Simulation::new(system).expect("it can be simulated").conditions(rough()).schedule(stop);

@@ -4,7 +4,7 @@
 use stateright::actor::Id;
 use std::collections::BTreeSet;
 use synod::check::check;
-use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register};
+use synod::consistency::{Answer, Call, HistoryChecker, Linearizable, Operation, Register};
 use synod::event::Module;
 use synod::quorum::Majority;
 use synod::register::abd::{Abd, Message, Query, Stubborn};
@@ -99,7 +99,7 @@ where
         .script(1, Script::in_turn([write('b', 1, 2), read('a', 2)], answers))
         .observing([judge(), judge()], |judges: &mut Judges, seen| hear::<Many<char, A>>(judges, seen))
         .always("atomicity, of each key")
-        .history(|judges: &Judges| judges.iter().all(Judge::is_satisfied))
+        .history(|judges: &Judges| judges.iter().all(HistoryChecker::is_satisfied))
 }
 
 #[test]
@@ -122,7 +122,7 @@ fn who_is_not_answered_asks_again() {
     let system = two_keys([stubborn(), stubborn()])
         .network(Network::unordered().fair_loss().copies(1))
         .sometimes("all are answered")
-        .history(|judges: &Judges| judges.iter().all(Judge::is_idle))
+        .history(|judges: &Judges| judges.iter().all(HistoryChecker::is_idle))
         .eventually_always("nobody waits, and no timer is armed")
         .processes(|p| {
             p.iter().all(|(_, process)| process.timers.is_empty())

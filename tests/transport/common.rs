@@ -5,7 +5,7 @@ use std::time::Duration;
 use synod::runtime::transport::counters::{PeerTraffic, Refusal};
 use synod::runtime::transport::tcp::frame::{decode, encode};
 use synod::runtime::transport::tcp::{Settings, Tcp};
-use synod::runtime::transport::{Addresses, Counters, Identity, Letter, Outbox, Traffic, Transport};
+use synod::runtime::transport::{Addresses, Counters, Identity, Inbound, Outbox, Traffic, Transport};
 use synod::stateright::actor::Id;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -34,7 +34,7 @@ pub fn quick() -> Settings {
 pub struct Node {
     pub id: Id,
     pub addresses: watch::Sender<Addresses>,
-    pub letters: mpsc::Receiver<Letter<String>>,
+    pub letters: mpsc::Receiver<Inbound<String>>,
     counters: std::sync::Arc<Counters>,
     pub outbox: Box<dyn Outbox<String>>,
     sent: u64,
@@ -83,7 +83,7 @@ impl Node {
     }
 
     /// Sends one message, until it arrives: links are fair-loss.
-    pub async fn reach(&mut self, other: &mut Node, message: &str) -> Letter<String> {
+    pub async fn reach(&mut self, other: &mut Node, message: &str) -> Inbound<String> {
         let attempts = async {
             loop {
                 self.send_now(usize::from(other.id), message);
@@ -103,7 +103,7 @@ impl Node {
         timeout(PATIENCE, attempts).await.expect("the message arrives")
     }
 
-    pub async fn next(&mut self) -> Letter<String> {
+    pub async fn next(&mut self) -> Inbound<String> {
         timeout(PATIENCE, self.letters.recv()).await.expect("a letter arrives").expect("the transport runs")
     }
 

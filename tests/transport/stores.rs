@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use synod::runtime::store::{History, Moment};
 use synod::runtime::transport::counters::Refusal;
-use synod::runtime::transport::tcp::{Acquaintances, StoreNumber, Tcp};
+use synod::runtime::transport::tcp::{PeerRegistry, StoreNumber, Tcp};
 use synod::stateright::actor::Id;
 
 /// Whom a node knows.
@@ -27,7 +27,7 @@ impl Book {
     }
 }
 
-impl Acquaintances for Book {
+impl PeerRegistry for Book {
     fn store_of(&self, peer: Id) -> Option<StoreNumber> {
         self.stores.lock().unwrap().get(&peer).copied()
     }

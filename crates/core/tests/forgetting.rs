@@ -1,7 +1,7 @@
 //! Garbage collection of the instances of `Many`.
 
 use synod::by_hand::Process;
-use synod::consensus::{Decide, impatient::Impatient};
+use synod::consensus::{Decide, impatient::ProposalRetry};
 use synod::consensus::{Propose, paxos::Paxos};
 use synod::event::{Data, Module};
 use synod::quorum::Majority;
@@ -23,5 +23,5 @@ fn a_forgotten_key_stays_silent_after_a_restart_and_leaves_no_trace() {
 #[allow(dead_code)]
 fn a_retrying_consensus_is_an_instance<V: Data, C: Module<Request = Propose<V>, Indication = Decide<V>>>() {
     fn is_instance<I: Instance>() {}
-    is_instance::<Stack<Impatient<V>, C>>();
+    is_instance::<Stack<ProposalRetry<V>, C>>();
 }

@@ -1,5 +1,5 @@
-//! The ABD backend: one majority-replicated register per key. A request waits in the [`Desk`] queue until the node
-//! responds or the request times out.
+//! The ABD backend: one majority-replicated register per key. A request waits in the [`RequestQueue`] queue until the
+//! node responds or the request times out.
 
 use super::quorum::{NO_MAJORITY, Reach, unhindered};
 use super::{Answer, Backend, CROWDED, Changed, Engine, Failure, REFUSED, SUSPENDED, Standing};
@@ -11,7 +11,8 @@ use synod::runtime::transport::Counters;
 use synod::runtime::{Handle, node};
 use synod::service::key_value::keyspace::{Action, Keyspace, Reply};
 use synod::service::key_value::{
-    Command, Condition, Desk, Entry, Indication, Key, Operation, Outcome, Replica, Request, Ticket, Withdrawn, replica,
+    Command, Condition, Entry, Indication, Key, Operation, Outcome, Replica, Request, RequestQueue, Ticket, Withdrawn,
+    replica,
 };
 use synod::stateright::actor::{Actor, Id};
 use tokio::sync::{oneshot, watch};
@@ -36,7 +37,7 @@ const SINGLE: Failure = Failure::Impossible(
 );
 
 /// The queue, in front of which clients wait.
-type Line = Desk<oneshot::Sender<Outcome>>;
+type Line = RequestQueue<oneshot::Sender<Outcome>>;
 
 impl Backend for Registers {
     const ENGINE: Engine = Engine::Abd;
@@ -63,7 +64,7 @@ impl Backend for Registers {
         timeout: Duration,
     ) -> Self {
         let status = node.status();
-        let queue = Arc::new(Mutex::new(Desk::new(Id::from(status.id), status.incarnation)));
+        let queue = Arc::new(Mutex::new(RequestQueue::new(Id::from(status.id), status.incarnation)));
         tokio::spawn(dispatch(node.clone(), queue.clone()));
         Registers { node, reach: Reach::new(counters, Id::from(status.id)), members, queue, timeout }
     }

@@ -27,7 +27,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use synod::quorum::ProcessSet;
 use synod::runtime::node::config::no_address;
 use synod::runtime::store::Moment;
-use synod::runtime::transport::tcp::{Acquaintances, StoreNumber};
+use synod::runtime::transport::tcp::{PeerRegistry, StoreNumber};
 use synod::stateright::actor::Id;
 
 /// The feature level of this build: which log entries it can decode. A build that adds a kind of entry increments it.
@@ -208,7 +208,7 @@ impl Members {
     }
 }
 
-impl Acquaintances for Members {
+impl PeerRegistry for Members {
     fn store_of(&self, peer: Id) -> Option<StoreNumber> {
         self.book().stores.get(&usize::from(peer)).copied()
     }

@@ -9,7 +9,7 @@ use super::runs::{
 use stateright::actor::Id;
 use synod::commit::three_phase::{Awaited, Message, Record, ThreePhase};
 use synod::commit::{Decision, Vote};
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::link::plain::PlainLinks;
 use synod::quorum::ProcessSet;
 use synod::stack::{Both, Either, Stack};
@@ -78,7 +78,7 @@ fn stopping(system: System<Process, Outcomes>, mortal: usize) -> System<Process,
 
 fn crashing(system: System<Process, Outcomes>, mortal: usize) -> System<Process, Outcomes> {
     let system = checked(system).crash_stop(Faults::at_most(2).among(0..mortal));
-    system.crash_notifications(|stopped| Either::First(Obituary(stopped)))
+    system.crash_notifications(|stopped| Either::First(CrashNotification(stopped)))
 }
 
 /// Adds the invariants that hold with a perfect detector.

@@ -5,7 +5,7 @@ use crate::runs::{ANY, voting};
 use stateright::actor::{Actor, Id, Out};
 use std::borrow::Cow;
 use std::time::Duration;
-use synod::detector::oracle::Obituary;
+use synod::detector::oracle::CrashNotification;
 use synod::event::{Emit, others};
 use synod::stack::{Either, Part, inner};
 use synod_testkit::conformance::value::*;
@@ -70,6 +70,6 @@ impl Actor for Mortal {
 
     fn on_timeout(&self, id: Id, state: &mut Cow<Self::State>, _timer: &Self::Timer, out: &mut Out<Self>) {
         state.to_mut().1 = true;
-        out.wire_all(others(self.processes, id), &Either::First(Obituary(id)));
+        out.wire_all(others(self.processes, id), &Either::First(CrashNotification(id)));
     }
 }

@@ -9,7 +9,7 @@ use synod::consensus::multi_paxos::{Body, Role, State, Timer, Votes};
 use synod::consensus::replicated_log::compaction::restore;
 use synod::consensus::replicated_log::operations::carry_out;
 use synod::consensus::replicated_log::{Clients, Payload, Sessions};
-use synod::consistency::{Judge, Operation};
+use synod::consistency::{HistoryChecker, Operation};
 use synod::quorum::{Configuration, ProcessSet, Quorums};
 use synod::system::{EnvelopeOf, Processes, System};
 use synod_models_common::register::journal::Journal;

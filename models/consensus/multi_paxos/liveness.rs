@@ -4,7 +4,7 @@ use super::server::{Server, each, servers};
 use super::{ONE, decided_by_either, guarantees, majorities, recovery};
 use std::time::Duration;
 use synod::consensus::multi_paxos::{Body, Timer};
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::Configuration;
 use synod::system::{Faults, Network, System, Timing};

@@ -10,7 +10,7 @@ use liveness::{lost_fetch, probed, timely};
 use server::{Server, each, servers};
 use synod::consensus::multi_paxos::{Body, Timer};
 use synod::consensus::replicated_log::Request;
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, ProcessSet};
 use synod::system::{Faults, Network, Parameter, System};

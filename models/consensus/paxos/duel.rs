@@ -8,7 +8,7 @@ use crate::{Decisions, Value};
 use std::sync::Arc;
 use std::time::Duration;
 use synod::consensus::Propose;
-use synod::consensus::impatient::Impatient;
+use synod::consensus::impatient::ProposalRetry;
 use synod::consensus::paxos::{Acceptor, Ballot, Message, Paxos, Phase, Proposal, State};
 use synod::quorum::Majority;
 use synod::stack::Stack;
@@ -17,12 +17,12 @@ use synod::system::{Life, Parts, Script, System, View};
 const PATIENCE: Duration = Duration::from_secs(1);
 
 /// A proposer that retries after every timeout.
-pub type Duellist = Stack<Impatient<Value>, Paxos<Value, Majority>>;
+pub type Duellist = Stack<ProposalRetry<Value>, Paxos<Value, Majority>>;
 
 /// Two such proposers on perfect links, with bounds on the spread of ballots and the messages in flight. A livelock
 /// found within these bounds also exists without them.
 pub fn duel() -> System<Duellist, Decisions> {
-    let duellists = vec![Stack::new(Impatient::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
+    let duellists = vec![Stack::new(ProposalRetry::new(PATIENCE..PATIENCE), Paxos::new(Majority::new(2))); 2];
     crate::system(duellists)
         .script(0, Script::at_any_time([Propose(1)]))
         .script(1, Script::at_any_time([Propose(2)]))

@@ -6,7 +6,7 @@ use crate::{Decisions, system};
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::consensus::Propose;
-use synod::consensus::impatient::{Impatient, State};
+use synod::consensus::impatient::{ProposalRetry, State};
 use synod::consensus::paxos::Paxos;
 use synod::quorum::Majority;
 use synod::stack::Stack;
@@ -16,7 +16,7 @@ const UNIT: Duration = Duration::from_millis(10);
 
 /// Two processes whose messages arrive before they retry, or never.
 fn timely() -> System<Duellist, Decisions> {
-    let process = |timeout| Stack::new(Impatient::new(timeout..timeout), Paxos::new(Majority::new(2)));
+    let process = |timeout| Stack::new(ProposalRetry::new(timeout..timeout), Paxos::new(Majority::new(2)));
     invariants::of_states(system([5 * UNIT, 7 * UNIT].map(process)), Majority::new(2))
         .timing(Timing::Synchronous { unit: UNIT })
         .sometimes("a decision")

@@ -3,7 +3,7 @@
 use super::Server;
 use super::asked::{Asked, Asking, answered_once};
 use synod::consensus::raft::{Indication, Request};
-use synod::consistency::{Call, Judge, Linearizable, Object};
+use synod::consistency::{Call, HistoryChecker, Linearizable, Object};
 use synod::rename::Rename;
 use synod::stateright::actor::Id;
 use synod::system::{Observation, ObservationOf, System};

@@ -2,7 +2,7 @@
 
 use super::{Reigns, in_ticks, one_at_a_time, orderly, succeeded, system, tracked};
 use synod::detector::eventually_perfect::EventuallyPerfect;
-use synod::detector::oracle::{Obituary, Oracle};
+use synod::detector::oracle::{CrashNotification, Oracle};
 use synod::detector::ping::Ping;
 use synod::election::ring::{Message, Ring};
 use synod::link::plain::PlainLinks;
@@ -54,7 +54,10 @@ fn perfect(n: usize) -> Rings<Ping> {
 }
 
 fn told(n: usize) -> Rings<Oracle> {
-    checked(system(group(n, Oracle::new())).crash_notifications(|stopped| Either::First(Obituary(stopped))), |it| *it)
+    checked(
+        system(group(n, Oracle::new())).crash_notifications(|stopped| Either::First(CrashNotification(stopped))),
+        |it| *it,
+    )
 }
 
 fn erring(n: usize) -> Rings<EventuallyPerfect> {

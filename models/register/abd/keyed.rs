@@ -7,7 +7,7 @@ use super::properties::Abdlike;
 use crate::properties::ending_eventually;
 use crate::{Atomic, Operations, Value, numbered};
 use synod::consistency::Operation::{self, Read, Write};
-use synod::consistency::{Judge, Linearizable, Register};
+use synod::consistency::{HistoryChecker, Linearizable, Register};
 use synod::quorum::Majority;
 use synod::register::abd::{Abd, Message, Replica, State, Stubborn};
 use synod::register::{Indication, Request};

@@ -17,7 +17,7 @@ use self::invariants::{checked, checked_with, replicas};
 use super::Value;
 use super::runs::{DESCENDING, Scripts, TWICE, doing};
 use stateright::actor::Id;
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::consistency::Operation::{Read, Write};
 use synod::quorum::{Configuration, Grid, Majority, ProcessSet, Quorums, ReadWrite};
 use synod::register::abd::Abd;

@@ -6,7 +6,7 @@ use stateright::actor::Id;
 use std::time::Duration;
 use synod::consensus::replicated_log::StateMachine;
 use synod::consistency::Operation::{Read, Write};
-use synod::detector::{self, oracle::Obituary, oracle::Oracle};
+use synod::detector::{self, oracle::CrashNotification, oracle::Oracle};
 use synod::register::{Indication, Request};
 use synod::replication::primary_backup::arbitration::{Arbitration, Command, Denial};
 use synod::replication::view::{self, View};
@@ -132,7 +132,7 @@ fn group(plans: Plans, detector: Oracle, scripts: Scripts) -> Group {
 pub fn arbitrated() -> Group {
     group(&[&[], &[], &[]], Oracle::new(), &[&[], &[], &[], &[Write(1), Read]])
         .crash_stop(Faults::at_most(1).among([0]))
-        .crash_notifications(|stopped| First(First(Obituary(stopped))))
+        .crash_notifications(|stopped| First(First(CrashNotification(stopped))))
         .sometimes("a backup loses the race")
         .processes(|processes| processes.states().any(|(_, state)| state.layer.denials > 0))
 }

@@ -4,7 +4,7 @@ mod endless;
 
 use stateright::actor::Id;
 use synod::consistency::Operation::{Read, Write};
-use synod::consistency::{Call, Judge, Linearizable, Object};
+use synod::consistency::{Call, HistoryChecker, Linearizable, Object};
 use synod::event::Module;
 use synod::quorum::Majority;
 use synod::register::abd::Abd;
@@ -149,7 +149,7 @@ fn linearizable<A: Scanning>(
             _ => {}
         })
         .always("atomicity")
-        .history(Judge::is_satisfied)
+        .history(HistoryChecker::is_satisfied)
         .always("a scan ends when a writer has updated twice")
         .processes(move |p| {
             let mut scans = p.states().filter_map(|(_, state)| layer(state).scan.as_ref());
@@ -163,7 +163,7 @@ fn linearizable<A: Scanning>(
             !view.history.is_idle() || view.processes.states().all(|(_, state)| layer(state).request.is_none())
         })
         .finally("operations end")
-        .history(Judge::is_idle)
+        .history(HistoryChecker::is_idle)
         .sometimes("an operation is under way")
         .history(|judge| !judge.is_idle())
 }
@@ -190,7 +190,7 @@ fn writers_scan() -> System<Process, Linearizable<Memory>> {
     checked(asking(group(3), &[&[Write(1), Read], &[Read, Write(2)]]))
         .crash_stop(Faults::at_most(1).among([0]))
         .without_property("operations end")
-        .leads_to(EVENTUALLY, history(|judge: &Linearizable<_>| !judge.is_idle()), history(Judge::is_idle))
+        .leads_to(EVENTUALLY, history(|judge: &Linearizable<_>| !judge.is_idle()), history(HistoryChecker::is_idle))
 }
 
 fn hurried() -> System<Process, Linearizable<Memory>> {

@@ -8,7 +8,7 @@ use super::{Ended, Outcomes, Scripts, Submit, Transaction, serializable, submitt
 use readings::Workload;
 use stateright::actor::Id;
 use std::time::Duration;
-use synod::consistency::Judge;
+use synod::consistency::HistoryChecker;
 use synod::event::Data;
 use synod::stack::{Either, Layer, Outputs, Stack};
 use synod::system::{Observation, Processes, System, Timing};

@@ -4,7 +4,7 @@ use crate::runs::{KEYS, below, commit, placement};
 use crate::{Outcomes, Scripts, Transacting, Transaction, serializable, terminating};
 use stateright::actor::{Actor, Id, Out};
 use synod::commit::two_phase::{self, TwoPhase};
-use synod::consistency::{Call, Judge};
+use synod::consistency::{Call, HistoryChecker};
 use synod::event::{Data, Module};
 use synod::link::plain::PlainLinks;
 use synod::stack::{Both, Stack};

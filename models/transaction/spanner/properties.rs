@@ -4,7 +4,7 @@ use super::environment::{Application, Ended, IdealLog, Kind, Run, ServerClock, t
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use synod::consistency::{Call, Judge, Linearizable};
+use synod::consistency::{Call, HistoryChecker, Linearizable};
 use synod::stack::{Either, Role, Stack};
 use synod::system::{self, Observation, ObservationOf, Processes, System};
 use synod::transaction::Tables;

@@ -28,7 +28,7 @@
 //! ```
 
 use std::collections::BTreeSet;
-use synod::consistency::{Answer, Call, Judge, Linearizable, Operation, Register, Regular, Safe};
+use synod::consistency::{Answer, Call, HistoryChecker, Linearizable, Operation, Register, Regular, Safe};
 use synod::event::Module;
 use synod::register::{Indication, Request};
 use synod::rename::Rename;
@@ -62,8 +62,8 @@ pub trait RegisterActor: Module<Request = Request<Value>, Indication = Indicatio
 impl<A: Module<Request = Request<Value>, Indication = Indication<Value>>> RegisterActor for A {}
 
 /// A consistency checker for register operations.
-pub trait RegisterChecker: Judge<Operation = Operation<Value>, Answer = Answer<Value>> {}
-impl<J: Judge<Operation = Operation<Value>, Answer = Answer<Value>>> RegisterChecker for J {}
+pub trait RegisterChecker: HistoryChecker<Operation = Operation<Value>, Answer = Answer<Value>> {}
+impl<J: HistoryChecker<Operation = Operation<Value>, Answer = Answer<Value>>> RegisterChecker for J {}
 
 /// The history of a run, as the register properties need it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]

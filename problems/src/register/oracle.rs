@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use std::fmt::Debug;
 use std::hash::Hash;
 use synod::consistency::recorded::{Access, Judgement, Outcome, Recorder};
-use synod::consistency::{Answer, Call, Judge, Operation, Regular, Safe, linearizable};
+use synod::consistency::{Answer, Call, HistoryChecker, Operation, Regular, Safe, linearizable};
 use synod::register::{Indication, Request};
 use synod::runtime::replay::Observed;
 use synod_testkit::replay::{self, Entry, OracleError, require};
@@ -105,7 +105,7 @@ impl Oracle {
 
 /// Checks a single-writer register incrementally.
 fn check_with<V: Debug>(
-    mut checker: impl Judge<Operation = Operation<usize>, Answer = Answer<usize>>,
+    mut checker: impl HistoryChecker<Operation = Operation<usize>, Answer = Answer<usize>>,
     property: &str,
     steps: &[(Step, &Event<V>)],
 ) -> Result<(), OracleError> {
@@ -135,7 +135,8 @@ fn check_with<V: Debug>(
     Ok(())
 }
 
-/// Unlike a [`Judge`], the checker of recorded histories stays fast when crashes have left many writes pending.
+/// Unlike a [`HistoryChecker`], the checker of recorded histories stays fast when crashes have left many writes
+/// pending.
 fn check_atomicity<V: Debug>(steps: &[(Step, &Event<V>)]) -> Result<(), OracleError> {
     let (mut recorder, mut tickets) = (Recorder::<(), usize>::default(), HashMap::new());
     // The last event of each operation, in the order of the records.

@@ -1,8 +1,8 @@
 //! Linearizability checking for histories recorded from a running key-value store.
 //!
-//! A [`Judge`](super::Judge) checks a few operations incrementally during model checking. [`linearizable`] is for real
-//! clients: a hundred thousand operations, including timeouts with unknown outcomes. Model a register as a store with
-//! one key that is never deleted.
+//! A [`HistoryChecker`](super::HistoryChecker) checks a few operations incrementally during model checking.
+//! [`linearizable`] is for real clients: a hundred thousand operations, including timeouts with unknown outcomes. Model
+//! a register as a store with one key that is never deleted.
 //!
 //! | item | purpose |
 //! | --- | --- |

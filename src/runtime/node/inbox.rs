@@ -1,18 +1,18 @@
 //! Messages received from the transport. They are dequeued in batches, because a dequeue costs about as much as
 //! handling a small message.
 
-use crate::runtime::transport::Letter;
+use crate::runtime::transport::Inbound;
 use tokio::sync::mpsc;
 
 /// The messages that have arrived and are not handled yet.
 pub(super) struct Inbox<W> {
-    queue: mpsc::Receiver<Letter<W>>,
+    queue: mpsc::Receiver<Inbound<W>>,
     /// The messages that were taken, the oldest last.
-    taken: Vec<Letter<W>>,
+    taken: Vec<Inbound<W>>,
 }
 
 impl<W> Inbox<W> {
-    pub fn new(queue: mpsc::Receiver<Letter<W>>) -> Self {
+    pub fn new(queue: mpsc::Receiver<Inbound<W>>) -> Self {
         Inbox { queue, taken: Vec::new() }
     }
 
@@ -26,7 +26,7 @@ impl<W> Inbox<W> {
     }
 
     /// Returns the oldest message, if there is one.
-    pub fn next(&mut self) -> Option<Letter<W>> {
+    pub fn next(&mut self) -> Option<Inbound<W>> {
         self.taken.pop().or_else(|| self.queue.try_recv().ok())
     }
 
@@ -54,7 +54,7 @@ mod tests {
     async fn messages_stay_in_order_however_many_are_taken_at_a_time() {
         let (sender, queue) = mpsc::channel(10);
         let mut inbox = Inbox::new(queue);
-        let send = |number| sender.try_send(Letter { from: 0.into(), incarnation: 1, number, message: () });
+        let send = |number| sender.try_send(Inbound { from: 0.into(), incarnation: 1, number, message: () });
         (0..5).for_each(|number| send(number).expect("there is room"));
         assert!(inbox.arrives(3).await);
         assert_eq!((inbox.taken(), inbox.len()), (3, 5));

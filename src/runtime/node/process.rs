@@ -5,7 +5,7 @@ use super::timers::{Durations, Timers};
 use crate::event::Module;
 use crate::random::Random;
 use crate::runtime::record::Tape;
-use crate::runtime::transport::Letter;
+use crate::runtime::transport::Inbound;
 use crate::runtime::{Batch, Core};
 use crate::step::{Change, Effects, Input, InputOf, MayPrecedeSave, Misuse};
 use stateright::actor::Actor;
@@ -102,11 +102,11 @@ impl<A: Module> Process<A> {
     }
 
     /// Handles a message.
-    pub fn receive(&mut self, letter: Letter<A::Wire>) -> Result<(), Misuse> {
+    pub fn receive(&mut self, letter: Inbound<A::Wire>) -> Result<(), Misuse> {
         if let Some(tape) = &mut self.tape {
             tape.letter(&letter);
         }
-        let Letter { from, message, .. } = letter;
+        let Inbound { from, message, .. } = letter;
         self.handle(Input::Wire { from, message })
     }
 

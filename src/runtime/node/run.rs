@@ -15,7 +15,7 @@ use super::status::Told;
 use super::suspension::{self, Suspended, Trouble};
 use super::timers;
 use crate::event::Module;
-use crate::runtime::transport::{Counters, Letter, Outbox};
+use crate::runtime::transport::{Counters, Inbound, Outbox};
 use crate::runtime::{Batch, Departure};
 use crate::step::{Input, Misuse};
 use stateright::actor::Id;
@@ -124,7 +124,7 @@ enum Moment {
 /// The event that has woken a node.
 enum Woken<A: Module> {
     /// A message has arrived.
-    Letter,
+    Inbound,
     Ask(Ask<A::Request, A::Indication>),
     /// A timer or a choice is due, or the transport may have room again.
     Due,
@@ -177,7 +177,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         tokio::select! {
             biased;
             () = stopped(&mut self.stop) => Ok(Woken::Stop),
-            arrives = self.inbox.arrives(self.limit) => arrives.then_some(Woken::Letter).ok_or(Error::TransportEnded),
+            arrives = self.inbox.arrives(self.limit) => arrives.then_some(Woken::Inbound).ok_or(Error::TransportEnded),
             ask = self.requests.recv(), if !is_congested => Ok(ask.map_or(Woken::Stop, Woken::Ask)),
             () = async { sleep(CONGESTED).await }, if is_congested => Ok(Woken::Due),
             () = async { timers::passed(deadline.expect("guarded by is_some")).await }, if deadline.is_some() => {
@@ -211,7 +211,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         self.requested = 0;
         let takes_requests = !self.counters.is_congested();
         match woken {
-            Woken::Letter => self.inbox.next().map_or(Ok(()), |letter| self.letter(letter))?,
+            Woken::Inbound => self.inbox.next().map_or(Ok(()), |letter| self.letter(letter))?,
             Woken::Ask(ask) => self.ask(ask)?,
             Woken::Due | Woken::Stop => {}
         }
@@ -236,7 +236,7 @@ impl<A: Module, O: Outbox<A::Wire>> Run<A, O> {
         Ok(())
     }
 
-    fn letter(&mut self, letter: Letter<A::Wire>) -> Result<(), Misuse> {
+    fn letter(&mut self, letter: Inbound<A::Wire>) -> Result<(), Misuse> {
         let from = letter.from;
         *self.progress.letters.entry(from).or_default() += 1;
         if from == self.process.core.id() || !self.present.contains(from) {

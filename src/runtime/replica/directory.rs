@@ -11,7 +11,7 @@ use super::{Error, Options};
 use crate::quorum::{ProcessSet, majority};
 use crate::runtime::store::Moment;
 use crate::runtime::store::disk::private_file;
-use crate::runtime::transport::tcp::{Acquaintances, StoreNumber};
+use crate::runtime::transport::tcp::{PeerRegistry, StoreNumber};
 use serde::{Deserialize, Serialize};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
@@ -222,7 +222,7 @@ impl Directory {
     }
 }
 
-impl Acquaintances for Directory {
+impl PeerRegistry for Directory {
     fn store_of(&self, peer: Id) -> Option<StoreNumber> {
         self.content().stores.get(&peer.into()).copied()
     }

@@ -5,7 +5,7 @@
 //! its previous incarnation.
 
 use super::counters::Line;
-use super::{Addresses, Counters, Identity, Letter, Outbox, Transport};
+use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
 use stateright::actor::Id;
 use std::collections::{BTreeMap, VecDeque};
 use std::error;
@@ -104,7 +104,7 @@ impl<W: Send + 'static> Transport<W> for Memory<W> {
         self,
         identity: Identity,
         addresses: watch::Receiver<Addresses>,
-        inbox: mpsc::Sender<Letter<W>>,
+        inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Taken> {
         let mailbox = Arc::new(Mailbox {
             incarnation: identity.incarnation,
@@ -150,7 +150,7 @@ struct Mailbox<W> {
 /// The messages of each sender, and whose turn it was last.
 #[derive(Debug)]
 struct Waiting<W> {
-    queues: BTreeMap<Id, VecDeque<(Letter<W>, Arc<Line>)>>,
+    queues: BTreeMap<Id, VecDeque<(Inbound<W>, Arc<Line>)>>,
     last: Option<Id>,
 }
 
@@ -162,7 +162,7 @@ impl<W> Default for Waiting<W> {
 
 impl<W> Mailbox<W> {
     /// Hands over what waits, as long as the node has room.
-    async fn deliver(&self, inbox: mpsc::Sender<Letter<W>>) {
+    async fn deliver(&self, inbox: mpsc::Sender<Inbound<W>>) {
         while let Ok(place) = inbox.reserve().await {
             let letter = loop {
                 let next = lock(&self.waiting).next();
@@ -177,7 +177,7 @@ impl<W> Mailbox<W> {
     }
 
     /// Takes a letter, whose sender counts on `line`.
-    fn put(&self, letter: Letter<W>, line: Arc<Line>) {
+    fn put(&self, letter: Inbound<W>, line: Arc<Line>) {
         let mut waiting = lock(&self.waiting);
         let queue = waiting.queues.entry(letter.from).or_default();
         if queue.len() >= self.queue {
@@ -191,7 +191,7 @@ impl<W> Mailbox<W> {
 
 impl<W> Waiting<W> {
     /// The oldest letter of the sender whose turn it is.
-    fn next(&mut self) -> Option<Letter<W>> {
+    fn next(&mut self) -> Option<Inbound<W>> {
         let after = self.last.map_or(0, |last| usize::from(last) + 1);
         let turn = |(&id, queue): (&Id, &VecDeque<_>)| (!queue.is_empty()).then_some(id);
         let id = self.queues.range(Id::from(after)..).find_map(turn).or_else(|| self.queues.iter().find_map(turn))?;
@@ -227,7 +227,7 @@ impl<W: Send + 'static> Outbox<W> for MemoryOutbox<W> {
         match recipient.filter(welcome) {
             Some(recipient) => {
                 line.sent.add(1, 0);
-                recipient.put(Letter { from: *from, incarnation: *incarnation, number, message }, line);
+                recipient.put(Inbound { from: *from, incarnation: *incarnation, number, message }, line);
                 recipient.arrived.notify_one();
             }
             None => {

@@ -33,7 +33,7 @@ pub struct Identity {
 /// A received message with its envelope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "envelope")]
-pub struct Letter<W> {
+pub struct Inbound<W> {
     /// The sender.
     pub from: Id,
     /// The sender's incarnation number.
@@ -43,6 +43,9 @@ pub struct Letter<W> {
     /// The message.
     pub message: W,
 }
+
+#[doc(hidden)]
+pub use self::Inbound as Letter;
 
 /// The peers' addresses, as `host:port` with a host name or an IPv4 or IPv6 address. Removed peers are omitted.
 pub type Addresses = BTreeMap<Id, String>;
@@ -68,7 +71,7 @@ pub trait Transport<W>: Send + 'static {
         self,
         identity: Identity,
         addresses: watch::Receiver<Addresses>,
-        inbox: mpsc::Sender<Letter<W>>,
+        inbox: mpsc::Sender<Inbound<W>>,
     ) -> impl Future<Output = Result<impl Outbox<W>, Self::Error>> + Send;
 
     /// Returns the counters, which stay valid before and after the start. By default they are all zero.

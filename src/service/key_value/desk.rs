@@ -60,9 +60,8 @@ pub enum Withdrawn {
 }
 
 /// The request queue in front of one replica. `C` identifies a caller.
-#[doc(alias = "RequestQueue")]
 #[derive(Clone, Debug)]
-pub struct Desk<C> {
+pub struct RequestQueue<C> {
     writer: Id,
     incarnation: u64,
     /// The number of operations that were submitted.
@@ -94,11 +93,11 @@ struct Waiting<C> {
     caller: C,
 }
 
-impl<C> Desk<C> {
+impl<C> RequestQueue<C> {
     /// Creates an empty queue. The pair of `writer` and `incarnation` identifies its writes, and must not be used by
     /// any other queue.
     pub fn new(writer: Id, incarnation: u64) -> Self {
-        Desk { writer, incarnation, submitted: 0, requests: 0, pending: 0, lines: BTreeMap::new() }
+        RequestQueue { writer, incarnation, submitted: 0, requests: 0, pending: 0, lines: BTreeMap::new() }
     }
 
     /// Returns the number of operations that have not been answered or withdrawn.

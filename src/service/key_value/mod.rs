@@ -9,8 +9,8 @@
 //! **On registers**: each key is a separate atomic register. There is no leader, so a node failure causes no failover
 //! delay. There is also no compare-and-set, which requires consensus. The store as a whole is linearizable because
 //! linearizability is a local property. Each key holds an [`Entry`]: a value or a tombstone, with a [`Version`] that
-//! identifies the write. [`replica`] creates the actor that stores the entries, and a [`Desk`] queues the client
-//! requests of one process.
+//! identifies the write. [`replica`] creates the actor that stores the entries, and a [`RequestQueue`] queues the
+//! client requests of one process.
 
 mod desk;
 mod held;
@@ -24,7 +24,9 @@ mod spared;
 mod version;
 
 pub use crate::bytes::Bytes;
-pub use desk::{Answer, Desk, Operation, Outcome, Ticket, Withdrawn};
+#[doc(hidden)]
+pub use desk::RequestQueue as Desk;
+pub use desk::{Answer, Operation, Outcome, RequestQueue, Ticket, Withdrawn};
 pub use held::Held;
 pub use machine::{Command, Condition, KeyValue, Output};
 pub use parts::{PART, Part};
@@ -65,7 +67,7 @@ pub type Indication = Keyed<Key, crate::register::Indication<Entry>>;
 ///
 /// ```
 /// use synod::quorum::Majority;
-/// use synod::service::key_value::{Bytes, Desk, Operation, Outcome, replica};
+/// use synod::service::key_value::{Bytes, RequestQueue, Operation, Outcome, replica};
 /// use synod::stateright::actor::Id;
 /// use synod::step::{Input, react, start};
 ///
@@ -73,7 +75,7 @@ pub type Indication = Keyed<Key, crate::register::Indication<Entry>>;
 /// // A cluster of one, driven by hand.
 /// let process = replica(Majority::new(1));
 /// let (state, _) = start(&process, Id::from(0), 1, &None)?;
-/// let mut desk = Desk::new(Id::from(0), 1);
+/// let mut desk = RequestQueue::new(Id::from(0), 1);
 /// let (_, request) = desk.submit("milk".into(), Operation::Write(Some(Bytes::from("2 pints"))), "Ann");
 /// let input = Input::Request(request.expect("no other request is queued"));
 /// let (_, effects) = react(&process, Id::from(0), 1, &state, input)?;

@@ -7,7 +7,7 @@ use crate::soon;
 use synod::event::Module;
 use synod::runtime::transport::tcp::Tcp;
 use synod::runtime::transport::tcp::frame::{self, HEADER, SIGN_OF_LIFE};
-use synod::runtime::transport::{Identity, Letter, Outbox, Transport};
+use synod::runtime::transport::{Identity, Inbound, Outbox, Transport};
 use synod::service::key_value::Replica;
 use synod::stateright::actor::Id;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -35,7 +35,7 @@ fn ask() -> Wire {
 }
 
 /// Today's node `id`, whose peer is at this address.
-async fn node(id: usize, tcp: Tcp, peer: String) -> (impl Outbox<Wire>, mpsc::Receiver<Letter<Wire>>) {
+async fn node(id: usize, tcp: Tcp, peer: String) -> (impl Outbox<Wire>, mpsc::Receiver<Inbound<Wire>>) {
     let addresses = [(Id::from(id), tcp.address().to_string()), (Id::from(1 - id), peer)].into();
     let (inbox, letters) = mpsc::channel(10);
     let identity = Identity { cluster: "kitchen".to_string(), node: Id::from(id), incarnation: 1 };
@@ -80,5 +80,5 @@ async fn a_node_understands_what_was_said() {
     assert_eq!(read(PADDED_WELCOME), read(WELCOME));
     connection.write_all(ASK).await.unwrap();
     let letter = soon(letters.recv()).await.unwrap();
-    assert_eq!(letter, Letter { from: Id::from(0), incarnation: 1, number: 0, message: ask() });
+    assert_eq!(letter, Inbound { from: Id::from(0), incarnation: 1, number: 0, message: ask() });
 }

@@ -4,7 +4,7 @@ use super::*;
 use synod::runtime::record::Saving;
 use synod::runtime::replay::{history_with, replay};
 use synod::runtime::store::Memory;
-use synod::service::key_value::{Bytes, Desk, Operation, Replica, replica};
+use synod::service::key_value::{Bytes, Operation, Replica, RequestQueue, replica};
 use synod::stateright::actor::Id;
 
 fn alone(_: usize) -> Replica {
@@ -15,7 +15,7 @@ fn alone(_: usize) -> Replica {
 async fn written(keys: &[&str], folder: &Path) {
     let node = Node::builder(alone(1)).processes(1).transport(Hub::default().transport()).store(Memory::new());
     let node = node.recorded_with("key_value", Saving::changes()).record_in(folder).start().await.unwrap();
-    let mut desk = Desk::new(Id::from(0), 1);
+    let mut desk = RequestQueue::new(Id::from(0), 1);
     for &key in keys {
         let (_, request) = desk.submit(key.into(), Operation::Write(Some(Bytes::from("2 pints"))), key);
         node.request(request.unwrap()).await.unwrap();

@@ -7,8 +7,7 @@ use crate::event::{Data, Module};
 /// A property builder, returned by [`System::always`] and similar methods. Supply the condition with the method for the
 /// part of the state that it reads. The less a property reads, the less often it is evaluated.
 #[must_use = "a property needs a condition: call `that`, `history`, `processes`, `messages` or `everything`"]
-#[doc(alias = "PropertyBuilder")]
-pub struct Claim<A: Module, H: Data> {
+pub struct PropertyBuilder<A: Module, H: Data> {
     system: System<A, H>,
     name: &'static str,
     /// `None` for a cut.
@@ -16,9 +15,9 @@ pub struct Claim<A: Module, H: Data> {
     premise: Option<Predicate<A, H>>,
 }
 
-impl<A: Module, H: Data> Claim<A, H> {
+impl<A: Module, H: Data> PropertyBuilder<A, H> {
     pub(super) fn new(system: System<A, H>, name: &'static str, kind: Option<Kind>) -> Self {
-        Claim { system, name, kind, premise: None }
+        PropertyBuilder { system, name, kind, premise: None }
     }
 
     /// Restricts an `always` property to the states that satisfy `premise`, and requires that such a state exists. If
@@ -51,7 +50,7 @@ impl<A: Module, H: Data> Claim<A, H> {
     /// assert!(report.to_string().contains("what is delivered is a 7: vacuous, because its premise never holds"));
     /// ```
     pub fn given(self, premise: Predicate<A, H>) -> Self {
-        Claim { premise: Some(premise), ..self }
+        PropertyBuilder { premise: Some(premise), ..self }
     }
 
     /// Sets a condition that reads only the history. This is the cheapest kind.
@@ -81,7 +80,7 @@ impl<A: Module, H: Data> Claim<A, H> {
     /// Panics if the system already has a property with this name, or if a premise was given for a kind other than
     /// `always`.
     pub fn that(self, predicate: Predicate<A, H>) -> System<A, H> {
-        let Claim { system, name, kind, premise } = self;
+        let PropertyBuilder { system, name, kind, premise } = self;
         match kind {
             Some(kind) => system.property(Property { premise, ..Property::new(name, kind, predicate) }),
             None => {

@@ -1,7 +1,7 @@
 //! The methods that add safety and liveness properties to a system.
 
 use super::System;
-use super::claim::Claim;
+use super::claim::PropertyBuilder;
 use super::model::NO_PANIC;
 use super::probability::Probability;
 use super::property::{Kind, Predicate, Property};
@@ -9,10 +9,10 @@ use crate::event::{Data, Module};
 
 impl<A: Module, H: Data> System<A, H> {
     /// Adds an invariant: the condition must hold in every reachable state. Supply the condition through the returned
-    /// [`Claim`], and optionally a premise with [`Claim::given`].
+    /// [`PropertyBuilder`], and optionally a premise with [`PropertyBuilder::given`].
     #[doc(alias = "invariant", alias = "safety")]
-    pub fn always(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::Always))
+    pub fn always(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::Always))
     }
 
     /// Adds the invariant "the durable state is saved": `is_saved` holds for the state and the storage of every running
@@ -39,8 +39,8 @@ impl<A: Module, H: Data> System<A, H> {
 
     /// Adds a reachability property: some reachable state must satisfy the condition. Use it to show that other
     /// properties are not vacuous.
-    pub fn sometimes(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::Sometimes))
+    pub fn sometimes(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::Sometimes))
     }
 
     /// Adds a property that must hold in every quiescent state. At least one such state must exist, or the property
@@ -50,8 +50,8 @@ impl<A: Module, H: Data> System<A, H> {
     /// A state is quiescent if no step changes it, apart from faults, recoveries that are not fair, and deliveries that
     /// are not guaranteed. On [fair-loss](super::Network::fair_loss) links, delivery is guaranteed for messages that
     /// are retransmitted forever.
-    pub fn finally(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::Finally))
+    pub fn finally(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::Finally))
     }
 
     /// Adds a liveness property: in every fair run, the condition must eventually hold. See [`System::fairness`].
@@ -79,19 +79,19 @@ impl<A: Module, H: Data> System<A, H> {
     /// check(&silent).violates("delivered everywhere", 0);
     /// ```
     #[doc(alias = "liveness")]
-    pub fn eventually(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::Eventually))
+    pub fn eventually(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::Eventually))
     }
 
     /// Adds a liveness property: in every fair run, the condition must hold from some point on.
-    pub fn eventually_always(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::EventuallyAlways))
+    pub fn eventually_always(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::EventuallyAlways))
     }
 
     /// Adds a property that, from every reachable state, some state that satisfies the condition is reachable. Fairness
     /// plays no role: optional steps count too, such as delivering a message from a crashed process.
-    pub fn always_possibly(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::AlwaysPossibly))
+    pub fn always_possibly(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::AlwaysPossibly))
     }
 
     /// Adds a property that the condition eventually holds with probability at least `least`, under every scheduler.
@@ -143,8 +143,8 @@ impl<A: Module, H: Data> System<A, H> {
     /// // A shortest failing run: both show tails.
     /// check(&claimed((4, 5))).violates("one shows heads", 2);
     /// ```
-    pub fn with_probability(self, name: &'static str, least: impl Into<Probability>) -> Claim<A, H> {
-        Claim::new(self, name, Some(Kind::WithProbability(least.into())))
+    pub fn with_probability(self, name: &'static str, least: impl Into<Probability>) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, Some(Kind::WithProbability(least.into())))
     }
 
     /// Adds a liveness property: in every fair run, whenever `premise` holds, `conclusion` must hold then or later.
@@ -212,8 +212,8 @@ impl<A: Module, H: Data> System<A, H> {
     /// Unlike in TLC, a state that fails the constraint cannot violate a property. The report of a complete search
     /// counts the steps to such states, and names the invariants that are false there.
     #[doc(alias = "constraint")]
-    pub fn explore_while(self, name: &'static str) -> Claim<A, H> {
-        Claim::new(self, name, None)
+    pub fn explore_while(self, name: &'static str) -> PropertyBuilder<A, H> {
+        PropertyBuilder::new(self, name, None)
     }
 
     pub(super) fn cut(mut self, name: &'static str, predicate: Predicate<A, H>) -> Self {

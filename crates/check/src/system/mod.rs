@@ -74,7 +74,9 @@ pub(crate) mod words;
 #[cfg(feature = "runtime")]
 pub use any::{AnyActor, AnyData};
 pub use any::{AnyState, AnyStep, AnySystem, Parameter, ResizeError, StaterightChecker};
-pub use claim::Claim;
+pub use claim::PropertyBuilder;
+#[doc(hidden)]
+pub use claim::PropertyBuilder as Claim;
 pub use diagram::svg;
 pub use fairness::{Fair, Fairness};
 pub use fault::{CrashKind, Death, Faults, Lies, Spent};
@@ -254,8 +256,8 @@ impl<A: Module, H: Data> System<A, H> {
     /// itself. The message may be delayed arbitrarily, and is lost only if the network loses messages. The failure
     /// detector `Oracle` consumes these messages.
     ///
-    /// `notification` builds the message from the ID of the crashed process: pass `Obituary`, or `|stopped|
-    /// Either::First(Obituary(stopped))` if links run beside the detector.
+    /// `notification` builds the message from the ID of the crashed process: pass `CrashNotification`, or `|stopped|
+    /// Either::First(CrashNotification(stopped))` if links run beside the detector.
     pub fn crash_notifications(self, notification: impl Fn(Id) -> A::Wire + Send + Sync + 'static) -> Self {
         System { obituaries: Some(Arc::new(notification)), ..self }
     }

@@ -101,7 +101,7 @@ pub fn history<A: Module, H>(test: impl Fn(&H) -> bool + Send + Sync + 'static) 
 /// Returns a predicate that reads only the processes.
 ///
 /// If the closure calls methods of the actor's state, annotate its argument, as in `|p: Processes<'_, Office>|`: the
-/// compiler cannot infer the actor yet. The methods of [`Claim`](super::Claim) need no annotation.
+/// compiler cannot infer the actor yet. The methods of [`PropertyBuilder`](super::PropertyBuilder) need no annotation.
 pub fn processes<A: Module, H>(test: impl Fn(Processes<'_, A>) -> bool + Send + Sync + 'static) -> Predicate<A, H> {
     Predicate { test: Test::Processes(Arc::new(test)) }
 }

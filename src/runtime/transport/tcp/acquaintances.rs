@@ -26,8 +26,7 @@ use tokio::time::timeout;
 pub type StoreNumber = NonZeroU32;
 
 /// A durable registry of the peers' storage IDs, used to detect a peer whose storage was lost or rolled back.
-#[doc(alias = "peer registry")]
-pub trait Acquaintances: Debug + Send + Sync + 'static {
+pub trait PeerRegistry: Debug + Send + Sync + 'static {
     /// Returns the recorded storage ID of `peer`, if any.
     fn store_of(&self, peer: Id) -> Option<StoreNumber>;
 
@@ -68,7 +67,7 @@ pub trait Acquaintances: Debug + Send + Sync + 'static {
 pub(super) struct Known {
     pub(super) store: StoreNumber,
     pub(super) history: History,
-    pub(super) others: Arc<dyn Acquaintances>,
+    pub(super) others: Arc<dyn PeerRegistry>,
     pub(super) fingerprints: Fingerprints,
     /// Whether anybody refuses this node.
     is_refused: watch::Sender<bool>,
@@ -90,7 +89,7 @@ pub(super) fn store(number: u64) -> Option<StoreNumber> {
 }
 
 impl Known {
-    fn new(store: StoreNumber, history: History, others: Arc<dyn Acquaintances>) -> Self {
+    fn new(store: StoreNumber, history: History, others: Arc<dyn PeerRegistry>) -> Self {
         Known { store, history, others, fingerprints: Fingerprints::default(), is_refused: watch::Sender::new(false) }
     }
 
@@ -134,7 +133,7 @@ impl Tcp {
     /// Sets this node's storage ID and history, and the registry of its peers' storage. The node then rejects any peer
     /// whose storage was replaced or rolled back.
     #[must_use]
-    pub fn with_store(mut self, store: StoreNumber, history: History, others: Arc<dyn Acquaintances>) -> Self {
+    pub fn with_store(mut self, store: StoreNumber, history: History, others: Arc<dyn PeerRegistry>) -> Self {
         self.known = Some(Known::new(store, history, others));
         self
     }
@@ -172,7 +171,7 @@ mod tests {
     #[derive(Debug, Default)]
     struct Book(Mutex<BTreeMap<Id, StoreNumber>>);
 
-    impl Acquaintances for Book {
+    impl PeerRegistry for Book {
         fn store_of(&self, peer: Id) -> Option<StoreNumber> {
             self.0.lock().expect("nobody panics").get(&peer).copied()
         }

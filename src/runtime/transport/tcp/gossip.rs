@@ -3,7 +3,7 @@
 //! A node that was down while the membership changed rejects a new member, and dials a moved one at its old address. If
 //! those are the only other running members, it cannot learn of the change from them. A removed node is rejected by
 //! everyone, and cannot learn why. So a node that has no [common](super::connection) connection to a peer periodically
-//! opens a short connection, on which both send their [view of the membership](super::Acquaintances::membership).
+//! opens a short connection, on which both send their [view of the membership](super::PeerRegistry::membership).
 //!
 //! The connection begins like a query for a storage ID, with incarnation 0, which earlier releases answer and close.
 //! Each view is sent as its length (four bytes, big-endian) and its bytes.

@@ -26,14 +26,14 @@
 //! [`Settings::half_open`] incoming handshakes, and two connections per peer.
 //!
 //! A node that is given its [storage ID](Tcp::with_store) is rejected by its peers if its storage is later replaced or
-//! rolled back. Such nodes can also [exchange their views of the membership](Acquaintances::membership) while they are
+//! rolled back. Such nodes can also [exchange their views of the membership](PeerRegistry::membership) while they are
 //! not connected.
 //!
 //! Without TLS, anyone who can reach the port and knows the cluster name and IDs can impersonate any node and read its
 //! messages. Expose the port only to a trusted network.
 //!
 //! ```
-//! use synod::runtime::transport::{Identity, Letter, Outbox, Transport, tcp::Tcp};
+//! use synod::runtime::transport::{Identity, Inbound, Outbox, Transport, tcp::Tcp};
 //! use synod::stateright::actor::Id;
 //! use tokio::sync::{mpsc, watch};
 //!
@@ -45,7 +45,7 @@
 //! let mut nodes = Vec::new();
 //! for (node, transport) in (0..).map(Id::from).zip(transports) {
 //!     let identity = Identity { cluster: "dairy".into(), node, incarnation: 1 };
-//!     let (inbox, letters) = mpsc::channel::<Letter<String>>(100);
+//!     let (inbox, letters) = mpsc::channel::<Inbound<String>>(100);
 //!     nodes.push((transport.start(identity, addresses.subscribe(), inbox).await?, letters));
 //! }
 //! let (mut outbox, _) = nodes.remove(0);
@@ -90,13 +90,15 @@ mod settings;
 #[cfg(feature = "nodes-tls")]
 pub mod tls;
 
-pub use acquaintances::{Acquaintances, StoreNumber};
+#[doc(hidden)]
+pub use acquaintances::PeerRegistry as Acquaintances;
+pub use acquaintances::{PeerRegistry, StoreNumber};
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub use settings::{Settings, TlsFiles};
 
-use super::{Addresses, Counters, Identity, Letter, Outbox, Transport};
+use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
 use acquaintances::Known;
 use channel::Protection;
 use outbox::TcpOutbox;
@@ -195,7 +197,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         self,
         mut identity: Identity,
         mut addresses: watch::Receiver<Addresses>,
-        inbox: mpsc::Sender<Letter<W>>,
+        inbox: mpsc::Sender<Inbound<W>>,
     ) -> Result<impl Outbox<W>, Error> {
         self.settings.check()?;
         if identity.cluster.is_empty() || identity.cluster.len() > handshake::NAME_LIMIT {

@@ -7,7 +7,7 @@ use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
-use crate::runtime::transport::{Addresses, Counters, Identity, Letter};
+use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
 use stateright::actor::Id;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -25,7 +25,7 @@ pub(super) struct Shared<W> {
     pub(super) protection: Protection,
     pub(super) counters: Arc<Counters>,
     /// Where the messages of the peers go.
-    pub(super) inbox: mpsc::Sender<Letter<W>>,
+    pub(super) inbox: mpsc::Sender<Inbound<W>>,
     /// Whether the node reports what it has [handled](crate::runtime::transport::Outbox::handled). Otherwise a message
     /// counts as handled once it is in the inbox.
     pub(super) is_reported: AtomicBool,
@@ -67,7 +67,7 @@ impl<W> Shared<W> {
         settings: Settings,
         protection: Protection,
         counters: Arc<Counters>,
-        inbox: mpsc::Sender<Letter<W>>,
+        inbox: mpsc::Sender<Inbound<W>>,
         end: CancellationToken,
     ) -> Arc<Self> {
         let (peers, newest) = (Mutex::default(), Mutex::default());

@@ -7,7 +7,7 @@ use super::frame::{self, Frames, HEADER};
 use super::handshake::life;
 use super::intake::Mark;
 use super::peers::{Peer, Shared};
-use crate::runtime::transport::Letter;
+use crate::runtime::transport::Inbound;
 use crate::runtime::transport::counters::Refusal;
 use serde::de::DeserializeOwned;
 use std::pin::pin;
@@ -84,7 +84,7 @@ pub(super) async fn messages<W: DeserializeOwned + Send>(
                     Err(_) => return Ended::Closed,
                 },
             };
-            place.send(Letter { from: peer.id, incarnation, number, message });
+            place.send(Inbound { from: peer.id, incarnation, number, message });
             peer.line.received.add(1, bytes);
             unmarked += bytes;
         }

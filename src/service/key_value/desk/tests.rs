@@ -4,8 +4,8 @@ use super::*;
 use register::Indication as Told;
 use register::Request as Asked;
 
-fn desk() -> Desk<&'static str> {
-    Desk::new(Id::from(2), 7)
+fn desk() -> RequestQueue<&'static str> {
+    RequestQueue::new(Id::from(2), 7)
 }
 
 fn write(text: &str) -> Operation {
