@@ -38,7 +38,7 @@ fn has_it(reply: Option<&Reply>) -> bool {
 #[test]
 fn a_request_that_is_sent_to_two_servers_is_executed_once() {
     let voters = Configuration::new(ProcessSet::all(2)).expect("there are voters");
-    let servers = vec![Raft::new(voters, Keyspace::default()).batch(2).flight(1); 2];
+    let servers = vec![Raft::new(voters, Keyspace::default()).max_message_entries(2).max_inflight_messages(1); 2];
     let system = System::new(servers)
         .observing(Replies::new(), |replies: &mut Replies, seen| {
             if let Observation::Indication { indication: Indication::Applied { number, output, .. }, .. } = seen {

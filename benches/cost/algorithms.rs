@@ -173,10 +173,20 @@ fn replication() -> Vec<Algorithm> {
     vec![
         Algorithm::new("raft", |load| {
             let raft = Raft::new(Configuration::new(ProcessSet::all(N)).expect("there are voters"), Sum(0));
-            run(|_| raft.clone().window(WINDOW).snapshots(SNAPSHOTS.after, SNAPSHOTS.keep), PROPOSALS, changes, load)
+            run(
+                |_| raft.clone().max_pending_requests(WINDOW).snapshots(SNAPSHOTS.after, SNAPSHOTS.keep),
+                PROPOSALS,
+                changes,
+                load,
+            )
         }),
         Algorithm::new("multi_paxos", |load| {
-            run(|_| MultiPaxos::new(majority(), Sum(0)).window(WINDOW).snapshots(SNAPSHOTS), PROPOSALS, changes, load)
+            run(
+                |_| MultiPaxos::new(majority(), Sum(0)).max_pending_requests(WINDOW).snapshots(SNAPSHOTS),
+                PROPOSALS,
+                changes,
+                load,
+            )
         }),
         Algorithm::new("primary_backup", |load| {
             let layer = || PrimaryBackup::new(N, view(load), Sum(0)).expect("the view is valid");
@@ -202,7 +212,7 @@ fn replication() -> Vec<Algorithm> {
             const ADDITIONS: Requests<Value, group::Indication<Value, u64>> =
                 Requests { request: Value, finishes: |id, sum| u64::from(id == 0 && sum.inner().is_some()) };
             let group = |id: usize| Group::raft(Adder, &Layout::new().group(N), id.into());
-            run(|id| group(id).configure(|raft| raft.window(WINDOW)), ADDITIONS, changes, load)
+            run(|id| group(id).configure(|raft| raft.max_pending_requests(WINDOW)), ADDITIONS, changes, load)
         }),
         Algorithm::new("active", |load| {
             let layer = || Active::new((), |(), command: &Value| command.clone());

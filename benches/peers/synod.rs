@@ -59,7 +59,10 @@ impl Consensus for Raft<Count> {
 
     fn server() -> Self {
         let configuration = Configuration::new(ProcessSet::all(SERVERS)).expect("there are voters");
-        Raft::new(configuration, Count::default()).flight(1).batch(1 << 13).window(1 << 13)
+        Raft::new(configuration, Count::default())
+            .max_inflight_messages(1)
+            .max_message_entries(1 << 13)
+            .max_pending_requests(1 << 13)
     }
 
     fn durable(stored: &Self::Storage) -> &DurableOf<Count> {
@@ -72,7 +75,9 @@ impl Consensus for MultiPaxos<Count, Majority> {
     const FIRST: u64 = 1;
 
     fn server() -> Self {
-        MultiPaxos::new(Majority::new(SERVERS), Count::default()).batch_weight(1 << 13).window(1 << 13)
+        MultiPaxos::new(Majority::new(SERVERS), Count::default())
+            .max_message_weight(1 << 13)
+            .max_pending_requests(1 << 13)
     }
 
     fn durable(stored: &Self::Storage) -> &DurableOf<Count> {

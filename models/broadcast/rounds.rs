@@ -107,7 +107,7 @@ fn on_an_arbiter(layer: Rounds<Payload>, n: usize) -> Vec<On<Payload, Arbiter<Ba
 }
 
 fn small_batches() -> System<On<Payload, Arbiter<Batch<Payload>>>, Deliveries> {
-    let actors = on_an_arbiter(Rounds::new(2).batch_bytes(0), 2);
+    let actors = on_an_arbiter(Rounds::new(2).max_proposal_bytes(0), 2);
     three_messages(fifo_order(guarantees(actors)))
         .network(Network::fifo())
         .always("a proposal has one message")

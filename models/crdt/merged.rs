@@ -143,7 +143,7 @@ type Exchanging = System<MerkleExchange<Padded>, Copies>;
 fn exchanging(padding: u8, words: &[&str]) -> Exchanging {
     let first =
         Padded::from_entries((2..2 + padding).map(|key| (key, Siblings::from([(Dot::default(), '.')]))).collect());
-    let actor = Merged::new(words.len(), first, INTERVAL).merkle().message_bytes(0);
+    let actor = Merged::new(words.len(), first, INTERVAL).merkle().max_message_bytes(0);
     // Each interval takes a snapshot that the next reply drops, so no state is quiescent.
     let system = lossless(map(vec![actor; words.len()], putting(words))).without_property("all have seen the same");
     mirrored(system, |state| state.copy(), |map| [map.0.get(&1), map.0.get(&0)].concat())

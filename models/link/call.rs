@@ -159,7 +159,7 @@ fn system(actors: Vec<Process>) -> System<Process, Seen> {
 
 /// Builds a system whose processes have this window, and apply no command twice.
 fn windowed(actors: Vec<Process>, window: usize) -> System<Process, Seen> {
-    once(with_window(actors.into_iter().map(|process| process.window(window)).collect(), window))
+    once(with_window(actors.into_iter().map(|process| process.max_inflight_calls(window)).collect(), window))
 }
 
 fn with_window(actors: Vec<Process>, window: usize) -> System<Process, Seen> {

@@ -64,7 +64,7 @@ fn pair() -> [OrderedLinks<Payload>; 2] {
 }
 
 fn windowed(messages: u64) -> OrderedLinks<Payload> {
-    OrderedLinks::new(links().window(messages))
+    OrderedLinks::new(links().max_inflight_messages(messages))
 }
 
 /// What links that keep the order guarantee.

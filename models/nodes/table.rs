@@ -168,7 +168,7 @@ pub fn deployments() -> Vec<Deployment> {
         eager_release: Problem::ReleaseConsistency, Perfect, BLOCKS => EagerRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS => LazyRelease::<P>::new(Config::new(n));
         lazy_release: Problem::ReleaseConsistency, Perfect, BLOCKS =>
-            LazyRelease::<P>::new(Config::new(n).message_bytes(0)).collect_after(100);
+            LazyRelease::<P>::new(Config::new(n).max_message_bytes(0)).collect_after(100);
 
         two_phase: Commit, Transport, WAITS => two_phase();
         two_phase: Commit, Transport, WAITS => two_phase().scalable();

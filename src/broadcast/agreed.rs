@@ -152,7 +152,9 @@ impl<P: Data> Agreed<P, Indication<P>> {
 /// Raft, which takes any number of messages and sends so many at a time.
 fn raft<P: Data>(processes: usize) -> Raft<Order<P>> {
     let configuration = Configuration::new(ProcessSet::all(processes)).expect("processes must be at least 1");
-    Raft::new(configuration, Order { committed: 0, news: Vec::new() }).window(usize::MAX).batch_weight(BATCH)
+    Raft::new(configuration, Order { committed: 0, news: Vec::new() })
+        .max_pending_requests(usize::MAX)
+        .max_message_weight(BATCH)
 }
 
 impl<P, I> Agreed<P, I> {

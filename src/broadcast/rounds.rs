@@ -68,12 +68,12 @@ impl<P> Rounds<P> {
     }
 
     /// Sets the largest size of a proposal, as estimated by [`size::of`]. A proposal always has at least one message.
-    pub fn batch_bytes(self, batch_bytes: u64) -> Self {
+    pub fn max_proposal_bytes(self, batch_bytes: u64) -> Self {
         Rounds { batch_bytes, ..self }
     }
 }
 
-/// The default of [`Rounds::batch_bytes`].
+/// The default of [`Rounds::max_proposal_bytes`].
 pub const BATCH_BYTES: u64 = 256 << 10;
 
 /// The default of [`Rounds::period`].

@@ -25,9 +25,9 @@
 //!
 //! **Bounds.** The callee caches replies from the caller's oldest pending call to it onward; each call carries that
 //! call's number. Calls to other processes have no effect on this cache. Of the calls that are retransmitted, one
-//! [window](Calls::window) is in flight to each process and the rest wait at the caller, so neither a step nor a save
-//! grows with the number of pending calls. [`Saved`] implements [`Patch`] if the state machine does, which lets a store
-//! write only what a call has changed.
+//! [window](Calls::max_inflight_calls) is in flight to each process and the rest wait at the caller, so neither a step
+//! nor a save grows with the number of pending calls. [`Saved`] implements [`Patch`] if the state machine does, which
+//! lets a store write only what a call has changed.
 //!
 //! **Deviations.** The source leaves call identifiers to the reader. Here each call carries the caller's incarnation
 //! (its number of restarts) and a sequence number, so calls from different incarnations are never confused.
@@ -53,7 +53,7 @@ use std::time::Duration;
 /// The default of [`Calls::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
 
-/// The default of [`Calls::window`].
+/// The default of [`Calls::max_inflight_calls`].
 pub const WINDOW: usize = 32;
 
 /// The low bits of a key of [`State::open`], which hold the number of the call.
@@ -132,7 +132,7 @@ impl<S, C, O> Calls<S, C, O> {
     /// # Panics
     ///
     /// Panics if `calls` is 0.
-    pub fn window(self, calls: usize) -> Self {
+    pub fn max_inflight_calls(self, calls: usize) -> Self {
         assert!(calls > 0, "the window must be at least 1 call");
         Calls { window: calls, ..self }
     }
@@ -476,8 +476,11 @@ mod tests {
 
     #[test]
     fn a_call_that_is_given_up_makes_room_for_the_next() {
-        let mut cluster =
-            Cluster::new(vec![Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by)).window(1); 2]);
+        let mut cluster = Cluster::new(vec![
+            Calls::at_most_once(0, |sum: &mut u64, by: &u64| add(sum, *by))
+                .max_inflight_calls(1);
+            2
+        ]);
         (1..=2).for_each(|number| cluster.request(1, Call { to: Id::from(0), number, command: number }));
         cluster.settle_but(|_, _| true);
         cluster.timeout(1, Unanswered(0));

@@ -201,7 +201,7 @@ mod tests {
     #[test]
     fn what_is_beyond_the_window_is_not_kept() {
         let messages = [(0, 0, 2, 'c'), (0, 0, 1, 'b'), (0, 0, 0, 'a')];
-        assert_eq!(hear(PerfectLinks::new().window(2), &messages)[2], told(&[0, 1], "ab"));
-        assert_eq!(hear(PerfectLinks::new().window(u64::MAX), &messages)[2], told(&[0, 1, 2], "abc"));
+        assert_eq!(hear(PerfectLinks::new().max_inflight_messages(2), &messages)[2], told(&[0, 1], "ab"));
+        assert_eq!(hear(PerfectLinks::new().max_inflight_messages(u64::MAX), &messages)[2], told(&[0, 1, 2], "abc"));
     }
 }

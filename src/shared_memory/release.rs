@@ -145,7 +145,7 @@ impl Config {
 
     /// Sets the size at which diffs are split into several messages, as estimated by [`size::of`](crate::size::of). A
     /// message carries at least one word. Sizes above [`VALUE_BYTES`] count as that limit.
-    pub fn message_bytes(self, bytes: u64) -> Self {
+    pub fn max_message_bytes(self, bytes: u64) -> Self {
         Config { message_bytes: bytes.min(VALUE_BYTES), ..self }
     }
 

@@ -122,7 +122,7 @@ fn check<A: Module<Request = Request<String>> + Clone>(subject: Subject<A>) {
 fn raft_sends_one_snapshot_and_bounds_its_log() {
     let voters = Configuration::new(ProcessSet::all(3)).expect("there are voters");
     check(Subject {
-        server: Raft::new(voters, Count(0)).batch_weight(1).snapshots(16, 16).snapshots_ahead(16),
+        server: Raft::new(voters, Count(0)).max_message_weight(1).snapshots(16, 16).snapshots_ahead(16),
         timers: [raft::Timer::Election, raft::Timer::Heartbeat],
         progress: |state| (state.machine.0, state.durable.log.len() as u64),
         load: |message| match &message.body {
@@ -137,7 +137,7 @@ fn raft_sends_one_snapshot_and_bounds_its_log() {
 fn multi_paxos_sends_one_snapshot_and_bounds_its_log() {
     let compaction = Compaction { after: 16, keep: 16, ahead: 16 };
     check(Subject {
-        server: MultiPaxos::new(Majority::new(3), Count(0)).batch_weight(1).snapshots(compaction),
+        server: MultiPaxos::new(Majority::new(3), Count(0)).max_message_weight(1).snapshots(compaction),
         timers: [multi_paxos::Timer::Election, multi_paxos::Timer::Heartbeat],
         progress: |state| (state.machine.0, state.acceptor.durable.log.len() as u64),
         load: |message| match &message.body {

@@ -20,7 +20,7 @@ systems! {
 }
 
 fn scalable() -> Vec<Scalable> {
-    vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().window(1); 2]
+    vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().max_inflight_decisions(1); 2]
 }
 
 fn crossed<A: Committing>(actors: Vec<A>) -> System<A, Outcomes> {

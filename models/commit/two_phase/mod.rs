@@ -314,7 +314,11 @@ fn scalable_commit() -> System<Scalable, Outcomes> {
 
 /// A decision beyond the window has no timer, so it depends on the acknowledgement of the earlier one.
 fn window() -> System<Scalable, Outcomes> {
-    let system = checked_scalable(super::system(vec![TwoPhase::new(PATIENCE, INTERVAL).scalable().window(1); 2]))
+    let system =
+        checked_scalable(super::system(vec![
+            TwoPhase::new(PATIENCE, INTERVAL).scalable().max_inflight_decisions(1);
+            2
+        ]))
         .network(Network::unordered().fair_loss().copies(1))
         .script(0, Script::at_any_time([commit_of(0, [1]), commit_of(1, [1])]))
         .script(1, Script::at_any_time([vote(first(), Vote::Yes)]));

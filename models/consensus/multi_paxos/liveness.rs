@@ -42,7 +42,7 @@ pub(super) fn timely(quorums: Configuration) -> System<Server, Atomic> {
 fn limited(timeouts: [u32; 2], compacts: bool, scripts: Scripts, rounds: u64) -> System<Server, Atomic> {
     let servers = servers(decided_by_either(), 0).into_iter().zip(timeouts).map(|(server, heartbeats)| {
         let server = timed(if compacts { server.compacting(1, 0) } else { server }, 2, 2 * heartbeats);
-        Server { paxos: server.paxos.batch_bytes(40).flight_bytes(1), batch: 1, ..server }
+        Server { paxos: server.paxos.max_message_bytes(40).max_inflight_bytes(1), batch: 1, ..server }
     });
     synchronous(servers.collect(), scripts, rounds)
         .eventually("both servers apply the command")

@@ -202,7 +202,8 @@ fn pipelined() -> System<Server, Atomic> {
 }
 
 fn full_window() -> System<Server, Atomic> {
-    let servers = each(servers(majorities(2), 1), |server| Server { paxos: server.paxos.window(1), ..server });
+    let servers =
+        each(servers(majorities(2), 1), |server| Server { paxos: server.paxos.max_pending_requests(1), ..server });
     settles(overlapping(servers, &[&[], &[Write(1), Write(2), Read, Read]]))
         .without_property("nothing is refused")
         .always("no more requests are pending than the window allows")

@@ -53,12 +53,12 @@ impl Server {
 
     /// Limits messages to one command, by weight.
     pub fn one_by_one(self) -> Self {
-        Server { paxos: self.paxos.batch_weight(1), batch: 1, ..self }
+        Server { paxos: self.paxos.max_message_weight(1), batch: 1, ..self }
     }
 
     /// Makes every command exceed the size of a message, and allows two commands in flight.
     pub fn oversized(self) -> Self {
-        Server { paxos: self.paxos.batch_bytes(1).flight_bytes(60), batch: 1, ..self }
+        Server { paxos: self.paxos.max_message_bytes(1).max_inflight_bytes(60), batch: 1, ..self }
     }
 
     /// Takes a snapshot after every `after` slots, and retains `keep` slots in the log.

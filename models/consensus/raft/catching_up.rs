@@ -38,7 +38,7 @@ fn compacting_each_entry() -> Vec<Server> {
 pub(super) fn beside_a_learner() -> Vec<Server> {
     let only = |id: usize| [Id::from(id)].into_iter().collect::<ProcessSet>();
     let configuration = Configuration::with_learners(only(0), only(1)).expect("the learner does not vote");
-    vec![Raft::new(configuration, Journal::default()).batch(2).flight(1); 2]
+    vec![Raft::new(configuration, Journal::default()).max_message_entries(2).max_inflight_messages(1); 2]
 }
 
 /// A command is proposed to the leader; it crashes and recovers, or the learner does.

@@ -81,7 +81,7 @@ fn of(voters: &[usize], learners: &[usize]) -> Configuration {
 
 /// A voter, a learner, and one that is neither.
 fn one_of_three() -> Vec<Server> {
-    vec![Raft::new(of(&[0], &[1]), Journal::default()).batch(2).flight(2); 3]
+    vec![Raft::new(of(&[0], &[1]), Journal::default()).max_message_entries(2).max_inflight_messages(2); 3]
 }
 
 /// The first server is asked for another configuration.

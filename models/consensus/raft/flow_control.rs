@@ -19,16 +19,18 @@ systems! {
     /// synchronous; a learner forwards one command at a time, and a message is lost (candidates: 0)
     proposals_are_held_back: verified(410, proposals_are_held_back());
     /// synchronous; a forwarded command is heavier than a message may be, and a message is lost (candidates: 0)
-    a_command_exceeds_the_weight: verified(883, oversized(|server| server.batch_weight(2)));
+    a_command_exceeds_the_weight: verified(883, oversized(|server| server.max_message_weight(2)));
     /// synchronous; every entry is larger than a message may be, and a message is lost (candidates: 0)
-    commands_exceed_the_size: verified(1_006, oversized(|server| server.batch_bytes(16).flight_bytes(16)));
+    commands_exceed_the_size: verified(1_006, oversized(|server| server.max_message_bytes(16).max_inflight_bytes(16)));
     /// two messages with entries are in flight, on a network that reorders and duplicates them (candidates: 0)
     pipelining: verified(340, pipelining());
 }
 
 /// A leader that needs nobody to commit, and a learner.
 fn limited(flight_bytes: u64) -> Vec<Server> {
-    let limit = |server: Server| server.flight(8).batch_bytes(BATCH_BYTES).flight_bytes(flight_bytes);
+    let limit = |server: Server| {
+        server.max_inflight_messages(8).max_message_bytes(BATCH_BYTES).max_inflight_bytes(flight_bytes)
+    };
     beside_a_learner().into_iter().map(limit).collect()
 }
 
@@ -101,7 +103,7 @@ fn oversized(limit: fn(Server) -> Server) -> System<Server, Answers> {
 }
 
 fn pipelining() -> System<Server, Answers> {
-    let servers = servers(2).into_iter().map(|server| server.batch(1).flight(2)).collect();
+    let servers = servers(2).into_iter().map(|server| server.max_message_entries(1).max_inflight_messages(2)).collect();
     let system = contested(answered(servers).script(0, at_once(&[1, 2, 3])).firings(1), FIRST);
     properties::answers(system)
         .sometimes("an entry overtakes another")

@@ -100,12 +100,12 @@ fn rejoining(limit: fn(Server) -> Server) -> System<Server> {
 
 /// Heartbeats have no entries, because no entry is small.
 fn a_deposed_leader_rejoins() -> System<Server> {
-    rejoining(|server| server.batch_bytes(40)).sometimes("a follower's log conflicts with a committed entry").processes(
-        |p| {
+    rejoining(|server| server.max_message_bytes(40))
+        .sometimes("a follower's log conflicts with a committed entry")
+        .processes(|p| {
             let has_its_entry = |state: &Known| state.leader == Some(Id::from(1)) && state.durable.log.last().term == 1;
             state(p, 0).is_some_and(has_its_entry) && state(p, 1).is_some_and(|leader| leader.commit > 0)
-        },
-    )
+        })
 }
 
 fn a_deposed_leader_gets_a_snapshot() -> System<Server> {

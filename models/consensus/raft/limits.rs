@@ -31,7 +31,13 @@ systems! {
 
 /// A leader that needs nobody to commit something, and a learner.
 fn limited() -> Vec<Server> {
-    let limited = |server: Server| server.batch(BATCH).batch_weight(WEIGHT).flight(FLIGHT).window(WINDOW);
+    let limited = |server: Server| {
+        server
+            .max_message_entries(BATCH)
+            .max_message_weight(WEIGHT)
+            .max_inflight_messages(FLIGHT)
+            .max_pending_requests(WINDOW)
+    };
     beside_a_learner().into_iter().map(|server| limited(server).snapshots(AFTER, KEEP)).collect()
 }
 
@@ -68,7 +74,7 @@ fn limits(servers: Vec<Server>) -> System<Server, Outcomes> {
 
 /// A leader and a learner, where one request waits at a time.
 fn one_waits() -> Vec<Server> {
-    beside_a_learner().into_iter().map(|server| server.window(1)).collect()
+    beside_a_learner().into_iter().map(|server| server.max_pending_requests(1)).collect()
 }
 
 /// The learner is asked for two reads.

@@ -61,7 +61,7 @@ pub(super) fn voters(voters: &[usize]) -> Configuration {
 
 /// So many servers, of which these are the first voters.
 pub(super) fn members(servers: usize, first: &[usize]) -> Vec<Server> {
-    vec![Raft::new(voters(first), Journal::default()).batch(2).flight(1); servers]
+    vec![Raft::new(voters(first), Journal::default()).max_message_entries(2).max_inflight_messages(1); servers]
 }
 
 /// One of the servers is asked for other voters.

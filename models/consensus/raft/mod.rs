@@ -311,7 +311,7 @@ pub fn systems() -> Vec<Case> {
 /// Servers that send two entries at a time, in one message after the other.
 fn servers(count: usize) -> Vec<Server> {
     let configuration = Configuration::new(ProcessSet::all(count)).expect("there are voters");
-    vec![Raft::new(configuration, Journal::default()).batch(2).flight(1); count]
+    vec![Raft::new(configuration, Journal::default()).max_message_entries(2).max_inflight_messages(1); count]
 }
 
 /// On any network, these servers stand in these terms, and all of what Raft promises always is claimed.
@@ -391,7 +391,7 @@ fn leaders_with_a_crash(servers: Vec<Server>) -> System<Server> {
 
 /// Servers that send one entry at a time.
 fn one_at_a_time() -> Vec<Server> {
-    servers(3).into_iter().map(|server| server.batch(1)).collect()
+    servers(3).into_iter().map(|server| server.max_message_entries(1)).collect()
 }
 
 /// Two servers lead in turn, and both depend on the third.

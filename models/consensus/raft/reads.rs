@@ -135,7 +135,9 @@ fn reads_after_a_snapshot() -> System<Server, Judged> {
 /// a command is committed.
 fn deposed(count: usize) -> System<Server, Judged> {
     let configuration = Configuration::with_learners(ProcessSet::all(3), (3..count).map(Id::from).collect());
-    let server = Raft::new(configuration.expect("the learner does not vote"), Journal::default()).batch(2).flight(1);
+    let server = Raft::new(configuration.expect("the learner does not vote"), Journal::default())
+        .max_message_entries(2)
+        .max_inflight_messages(1);
     let system = following(contested(judged(vec![server; count]), IN_TURN), &[&[], &[0], &[1], &[0]]);
     without_retransmission(decided_by_others(system))
         .explore_while("only the second and third server enter the second term")

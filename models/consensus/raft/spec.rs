@@ -121,7 +121,7 @@ fn voters(voters: std::ops::Range<usize>) -> Configuration {
 }
 
 fn beginning_with(initial: Configuration, count: usize) -> Vec<Server> {
-    vec![Raft::new(initial, Journal::default()).batch(2).flight(1); count]
+    vec![Raft::new(initial, Journal::default()).max_message_entries(2).max_inflight_messages(1); count]
 }
 
 fn checking_quorum(count: usize) -> Vec<Server> {

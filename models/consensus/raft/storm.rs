@@ -143,7 +143,9 @@ fn any_configuration(random: &mut Random) -> Configuration {
 }
 
 fn servers() -> Vec<Server> {
-    let servers = members(SERVERS, &[0, 1, 2]).into_iter().map(|server| server.flight(2).window(64).snapshots(5, 2));
+    let servers = members(SERVERS, &[0, 1, 2])
+        .into_iter()
+        .map(|server| server.max_inflight_messages(2).max_pending_requests(64).snapshots(5, 2));
     // Those that look for a quorum notice that they are alone; the others lead on, and must not believe it.
     servers.enumerate().map(|(id, server)| if id % 2 == 0 { server } else { server.check_quorum() }).collect()
 }

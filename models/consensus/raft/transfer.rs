@@ -53,7 +53,7 @@ fn transfer_with_a_command() -> System<Server, Answers> {
 fn two_and_a_learner() -> Vec<Server> {
     let configuration = Configuration::with_learners(ProcessSet::all(2), [Id::from(2)].into_iter().collect());
     let configuration = configuration.expect("the learner does not vote");
-    in_turn(vec![Raft::new(configuration, Journal::default()).batch(2).flight(1); 3])
+    in_turn(vec![Raft::new(configuration, Journal::default()).max_message_entries(2).max_inflight_messages(1); 3])
 }
 
 /// Time passes in step. The leader is to hand over to the learner, to itself, and twice to the other voter, who is

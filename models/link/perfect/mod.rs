@@ -120,12 +120,12 @@ systems! {
 }
 
 fn links(window: u64) -> Links {
-    PerfectLinks::new().window(window)
+    PerfectLinks::new().max_inflight_messages(window)
 }
 
 /// Links whose window of bytes holds three messages, and whose probe is one.
 fn narrow() -> Links {
-    links(4).window_bytes(70)
+    links(4).max_inflight_bytes(70)
 }
 
 fn pair(window: u64) -> [Links; 2] {
@@ -206,7 +206,7 @@ pub fn probing(actors: [Links; 2]) -> System<Links, Traffic> {
 
 /// A message weighs 33 bytes, and a probe is 1/512 of the window.
 fn probe_of_two() -> System<Links, Traffic> {
-    let actors = vec![links(4).window_bytes(512 * 2 * 33); 2];
+    let actors = vec![links(4).max_inflight_bytes(512 * 2 * 33); 2];
     let system = sending(guarantees(actors, 4).network(any_links()), 0, [(1, 1), (1, 2), (1, 3), (1, 4)]);
     happens::held_back(link::everything_arrives(system, 4))
         .always("a message is held back only behind a full probe")

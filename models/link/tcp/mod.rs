@@ -63,7 +63,7 @@ fn system(window: usize, network: Network) -> Processes {
 }
 
 fn among(processes: usize, window: usize, network: Network) -> Processes {
-    System::new(vec![Tcp::new().window(window).timeout(TIMEOUT, TIMEOUT); processes])
+    System::new(vec![Tcp::new().max_inflight_segments(window).timeout(TIMEOUT, TIMEOUT); processes])
         .network(network)
         .observing(Connections::default(), Connections::observe)
         .durable(|state, saved| state.handshake().numbers == saved.copied().unwrap_or(0))

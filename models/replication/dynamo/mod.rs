@@ -134,7 +134,7 @@ systems! {
     /// one client has open writes to two keys, and another reads one of them; no timeout expires
     pipelined: verified(82, pipelined(nodes(2, 0..2, (2, 1, 2), 1)));
     /// as `pipelined`, but the second write waits for room in the window
-    window: verified(46, pipelined(nodes(2, 0..2, (2, 1, 2), 1).window(NonZeroUsize::MIN, u64::MAX)));
+    window: verified(46, pipelined(nodes(2, 0..2, (2, 1, 2), 1).max_inflight(NonZeroUsize::MIN, u64::MAX)));
     /// a key may have one sibling; a client replaces the value that it has read, and no request fails
     sibling_limit: verified(
         18,
@@ -228,7 +228,7 @@ fn nodes(processes: usize, founders: Range<usize>, nrw: (usize, usize, usize), a
         .timeout(UNIT, NonZeroUsize::new(attempts).expect("there is an attempt"))
         .gossip(None)
         .anti_entropy(None)
-        .batch_bytes(0)
+        .max_message_bytes(0)
 }
 
 /// Returns a node for each script.

@@ -188,7 +188,7 @@ fn timed_compacting(group: Group<Probe>, node: Id) -> Group<Probe> {
 }
 
 fn narrow(group: Group<Probe>, node: Id) -> Group<Probe> {
-    timed(group, node).backlog(2).configure(|raft| raft.window(1))
+    timed(group, node).backlog(2).configure(|raft| raft.max_pending_requests(1))
 }
 
 fn with_a_learner(scripts: &[&[Request]]) -> Probed<Raft<Machine<Probe>>> {

@@ -87,5 +87,5 @@ fn process(processes: usize, view: View) -> Process {
 
 fn over_links() -> Stack<PrimaryBackup<Journal>, OrderedLinks<MessageOf<Journal>>> {
     let layer = PrimaryBackup::new(2, View::new(0, [0, 1]), Journal::default()).expect("the members are processes");
-    Stack::new(layer, PerfectLinks::new().window(1).in_order())
+    Stack::new(layer, PerfectLinks::new().max_inflight_messages(1).in_order())
 }

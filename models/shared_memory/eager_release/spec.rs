@@ -11,7 +11,7 @@ use synod_testkit::conformance::{Conformance, Suite};
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let split = |programs| instance("MCReleaseEagerSplit", Config::new(3).message_bytes(0), programs);
+    let split = |programs| instance("MCReleaseEagerSplit", Config::new(3).max_message_bytes(0), programs);
     Suite {
         instances: vec![
             instance("MCReleaseEager", Config::new(2), runs::TWO_LOCKS).taking(458),

@@ -51,10 +51,10 @@ systems! {
     /// the programs of `false_sharing`, with a garbage collection after each diff
     collects: verified(21_065, checked(collected(runs::false_sharing(collecting))));
     /// a process collects twice while a second takes the lock, and a third has only the collections
-    collects_three: verified(2_411, checked(collected(race_free(collecting(Config::new(3).message_bytes(0)), TWICE))));
+    collects_three: verified(2_411, checked(collected(race_free(collecting(Config::new(3).max_message_bytes(0)), TWICE))));
     /// two processes collect at the same time, and a third fetches the diffs of both, one word at a time
     two_collectors: verified(
-        4_454, checked(collected(race_free(collecting(Config::new(3).message_bytes(0)), TWO_AUTHORS))),
+        4_454, checked(collected(race_free(collecting(Config::new(3).max_message_bytes(0)), TWO_AUTHORS))),
     );
     /// any one of three processes may crash: completed operations are release consistent
     stops: verified(1_344, checked(runs::stops(Lazy::new)));

@@ -19,7 +19,7 @@ const ADDRESSES: Address = 3;
 
 /// Returns the checks of conformance to the TLA+ specification.
 pub fn suite() -> Suite {
-    let split = |programs| instance("MCReleaseCollects", Config::new(3).message_bytes(0), collecting, programs);
+    let split = |programs| instance("MCReleaseCollects", Config::new(3).max_message_bytes(0), collecting, programs);
     Suite {
         instances: vec![
             instance("MCReleaseLazy", Config::new(2), Lazy::new, runs::TWO_LOCKS).taking(271),

@@ -76,7 +76,7 @@ pub fn own_words<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
 
 /// Runs [`TWO_WORDS`] with one word in each message.
 pub fn small_messages<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, Run> {
-    race_free(new(Config::new(3).message_bytes(0)), TWO_WORDS)
+    race_free(new(Config::new(3).max_message_bytes(0)), TWO_WORDS)
 }
 
 /// Two processes overwrite and restore words on both sides of two page boundaries. A message carries two words, and a
@@ -99,7 +99,7 @@ pub fn page_boundaries<A: Releasing + Clone>(new: fn(Config) -> A) -> System<A, 
         &[Acquire(1), Read(2), Read(4), Read(5), Read(6), Write(5, 4), Write(3, 3), Write(3, 8), Release(1)],
     ];
     let config = Config::new(2).page_words(NonZeroU64::new(3).expect("3 is not 0"));
-    race_free(new(config.message_bytes(2 * size::of(&(0_u64, 0_usize)))), PROGRAMS)
+    race_free(new(config.max_message_bytes(2 * size::of(&(0_u64, 0_usize)))), PROGRAMS)
 }
 
 /// Three processes each take two locks, so that both are handed over while other requests are queued.

@@ -17,7 +17,7 @@ use stateright::actor::{Actor, Command, Id, Out};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// The default of [`Scalable::window`].
+/// The default of [`Scalable::max_inflight_decisions`].
 pub const WINDOW: usize = 64;
 
 /// A two-phase commit process whose steps take time logarithmic in the number of open transactions.
@@ -29,7 +29,8 @@ pub struct Scalable {
 
 impl TwoPhase {
     /// Returns a variant of this process in which a step and its save take time logarithmic in the number of open
-    /// transactions, and retransmission to an unreachable participant is bounded by a [window](Scalable::window).
+    /// transactions, and retransmission to an unreachable participant is bounded by a
+    /// [window](Scalable::max_inflight_decisions).
     ///
     /// Requests, indications and messages are unchanged, and it opens the stores of [`TwoPhase`], so a node can switch
     /// to it at any restart. It saves [changes](crate::patch) where the store supports them; `TwoPhase` cannot read
@@ -46,7 +47,7 @@ impl Scalable {
     /// # Panics
     ///
     /// Panics if `decisions` is 0.
-    pub fn window(self, decisions: usize) -> Self {
+    pub fn max_inflight_decisions(self, decisions: usize) -> Self {
         assert!(decisions > 0, "the retransmission window must be at least 1");
         Scalable { window: decisions, ..self }
     }

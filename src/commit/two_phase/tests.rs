@@ -14,7 +14,7 @@ fn cluster() -> Cluster<TwoPhase> {
 }
 
 fn scalable(window: usize) -> Cluster<Scalable> {
-    Cluster::new(vec![TwoPhase::new(Duration::ZERO, Duration::ZERO).scalable().window(window); 4])
+    Cluster::new(vec![TwoPhase::new(Duration::ZERO, Duration::ZERO).scalable().max_inflight_decisions(window); 4])
 }
 
 fn named(number: u64) -> Transaction {

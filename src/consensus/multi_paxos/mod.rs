@@ -120,30 +120,30 @@ impl<M, Q: Quorums> MultiPaxos<M, Q> {
     }
 
     /// Sets the maximum total [weight](StateMachine::weight) of the commands in a message. A single heavier command is
-    /// still sent. By default, only their [size](Self::batch_bytes) is limited.
-    pub fn batch_weight(self, batch_weight: u64) -> Self {
+    /// still sent. By default, only their [size](Self::max_message_bytes) is limited.
+    pub fn max_message_weight(self, batch_weight: u64) -> Self {
         MultiPaxos { limits: Limits { batch_weight, ..self.limits }, ..self }
     }
 
     /// Limits the size of a message with several commands, as
-    /// [`Raft::batch_bytes`](crate::consensus::raft::Raft::batch_bytes) does.
-    pub fn batch_bytes(self, batch_bytes: u64) -> Self {
+    /// [`Raft::max_message_bytes`](crate::consensus::raft::Raft::max_message_bytes) does.
+    pub fn max_message_bytes(self, batch_bytes: u64) -> Self {
         MultiPaxos { limits: Limits { batch_bytes, ..self.limits }, ..self }
     }
 
     /// Limits the unacknowledged bytes to a peer, as
-    /// [`Raft::flight_bytes`](crate::consensus::raft::Raft::flight_bytes) does.
+    /// [`Raft::max_inflight_bytes`](crate::consensus::raft::Raft::max_inflight_bytes) does.
     ///
     /// # Panics
     ///
     /// Panics if `flight_bytes` is 0.
-    pub fn flight_bytes(self, flight_bytes: u64) -> Self {
-        assert!(flight_bytes > 0, "flight_bytes must be at least 1");
+    pub fn max_inflight_bytes(self, flight_bytes: u64) -> Self {
+        assert!(flight_bytes > 0, "max_inflight_bytes must be at least 1");
         MultiPaxos { limits: Limits { flight_bytes, ..self.limits }, ..self }
     }
 
     /// Limits the number of pending proposals, and of pending reads, at a server. The default is [`WINDOW`].
-    pub fn window(self, window: usize) -> Self {
+    pub fn max_pending_requests(self, window: usize) -> Self {
         MultiPaxos { window, ..self }
     }
 

@@ -7,7 +7,8 @@
 //! # Features
 //!
 //! - Leader election with PreVote, and optional [CheckQuorum](Raft::check_quorum)
-//! - Log replication with [batching](Raft::batch), [pipelining](Raft::flight) and [flow control](Raft::flight_bytes)
+//! - Log replication with [batching](Raft::max_message_entries), [pipelining](Raft::max_inflight_messages) and [flow
+//!   control](Raft::max_inflight_bytes)
 //! - [Log compaction](Raft::snapshots), with snapshots sent in parts
 //! - [Membership changes](Request::Reconfigure) by joint consensus, and learners
 //! - [Leadership transfer](Request::Transfer)
@@ -48,10 +49,10 @@
 //! others. Commands that arrive while messages are in flight are batched. An election takes 4(n-1) messages, two round
 //! trips and one write at each server. A batch of pending reads takes 2(n-1) messages, one round trip and no write.
 //!
-//! **Flow control.** Messages and the data in flight to a peer are bounded in bytes ([`Raft::batch_bytes`],
-//! [`Raft::flight_bytes`]). A heartbeat retransmits unacknowledged entries or snapshot parts only if they amount to at
-//! most 1 KiB. Otherwise it is an empty probe, and the leader retransmits when the response shows a loss. A follower
-//! retransmits larger proposals after an election timeout without progress, with exponential backoff.
+//! **Flow control.** Messages and the data in flight to a peer are bounded in bytes ([`Raft::max_message_bytes`],
+//! [`Raft::max_inflight_bytes`]). A heartbeat retransmits unacknowledged entries or snapshot parts only if they amount
+//! to at most 1 KiB. Otherwise it is an empty probe, and the leader retransmits when the response shows a loss. A
+//! follower retransmits larger proposals after an election timeout without progress, with exponential backoff.
 //!
 //! # Structure
 //!
@@ -173,9 +174,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-/// The default for [`Raft::batch`]: the maximum number of entries in a message.
+/// The default for [`Raft::max_message_entries`]: the maximum number of entries in a message.
 pub const BATCH: u64 = 1024;
-/// The default for [`Raft::flight`]: the maximum number of messages with entries in flight to a follower.
+/// The default for [`Raft::max_inflight_messages`]: the maximum number of messages with entries in flight to a
+/// follower.
 pub const FLIGHT: usize = 16;
 
 /// A Raft server that replicates the state machine `M`.
@@ -236,14 +238,14 @@ impl<M> Raft<M> {
     /// # Panics
     ///
     /// Panics if `entries` is 0.
-    pub fn batch(self, entries: u64) -> Self {
-        assert!(entries > 0, "batch must be at least 1, but is 0");
+    pub fn max_message_entries(self, entries: u64) -> Self {
+        assert!(entries > 0, "max_message_entries must be at least 1, but is 0");
         Raft { batch: entries, ..self }
     }
 
     /// Sets the maximum total [weight](StateMachine::weight) of the commands in a message. A single heavier command is
-    /// still sent. By default, only the number of entries and their [size](Self::batch_bytes) are bounded.
-    pub fn batch_weight(self, weight: u64) -> Self {
+    /// still sent. By default, only the number of entries and their [size](Self::max_message_bytes) are bounded.
+    pub fn max_message_weight(self, weight: u64) -> Self {
         Raft { limits: Limits { batch_weight: weight, ..self.limits }, ..self }
     }
 
@@ -252,7 +254,7 @@ impl<M> Raft<M> {
     ///
     /// A heartbeat waits behind the message before it, so the slowest link must carry a message of this size, and a
     /// [part](StateMachine::Part) of a snapshot, in less than the election timeout.
-    pub fn batch_bytes(self, bytes: u64) -> Self {
+    pub fn max_message_bytes(self, bytes: u64) -> Self {
         Raft { limits: Limits { batch_bytes: bytes, ..self.limits }, ..self }
     }
 
@@ -265,8 +267,8 @@ impl<M> Raft<M> {
     /// # Panics
     ///
     /// Panics if `bytes` is 0.
-    pub fn flight_bytes(self, bytes: u64) -> Self {
-        assert!(bytes > 0, "flight_bytes must be at least 1");
+    pub fn max_inflight_bytes(self, bytes: u64) -> Self {
+        assert!(bytes > 0, "max_inflight_bytes must be at least 1");
         Raft { limits: Limits { flight_bytes: bytes, ..self.limits }, ..self }
     }
 
@@ -276,8 +278,8 @@ impl<M> Raft<M> {
     /// # Panics
     ///
     /// Panics if `messages` is 0.
-    pub fn flight(self, messages: usize) -> Self {
-        assert!(messages > 0, "flight must be at least 1, but is 0");
+    pub fn max_inflight_messages(self, messages: usize) -> Self {
+        assert!(messages > 0, "max_inflight_messages must be at least 1, but is 0");
         Raft { flight: messages, ..self }
     }
 
@@ -287,8 +289,8 @@ impl<M> Raft<M> {
     /// # Panics
     ///
     /// Panics if `proposals` is 0.
-    pub fn window(self, proposals: usize) -> Self {
-        assert!(proposals > 0, "window must be at least 1, but is 0");
+    pub fn max_pending_requests(self, proposals: usize) -> Self {
+        assert!(proposals > 0, "max_pending_requests must be at least 1, but is 0");
         Raft { window: proposals, ..self }
     }
 

@@ -49,10 +49,10 @@ pub trait StateMachine: Data {
         self.clone().apply(query)
     }
 
-    /// Returns the weight of a command, which bounds [messages](crate::consensus::raft::Raft::batch_weight) and the
-    /// [log](crate::consensus::raft::Raft::snapshots). The default is 1. If commands vary widely in size, return their
-    /// size in bytes. Messages are also [bounded in bytes](crate::consensus::raft::Raft::batch_bytes), regardless of
-    /// weight.
+    /// Returns the weight of a command, which bounds [messages](crate::consensus::raft::Raft::max_message_weight) and
+    /// the [log](crate::consensus::raft::Raft::snapshots). The default is 1. If commands vary widely in size, return
+    /// their size in bytes. Messages are also [bounded in bytes](crate::consensus::raft::Raft::max_message_bytes),
+    /// regardless of weight.
     fn weight(command: &Self::Command) -> u64 {
         let _ = command;
         1

@@ -35,7 +35,7 @@ impl<T: MergeableMap> Merged<T> {
 impl<T> MerkleExchange<T> {
     /// Ends a message with the entry that exceeds `bytes`, as estimated by [`size::of`](crate::size::of). The default
     /// is 1 MiB.
-    pub fn message_bytes(self, bytes: u64) -> Self {
+    pub fn max_message_bytes(self, bytes: u64) -> Self {
         MerkleExchange { message_bytes: bytes, ..self }
     }
 }

@@ -14,7 +14,10 @@ use std::time::Duration;
 type Map = LastWriter<usize, Vec<u8>>;
 
 fn cluster<T: MergeableMap + Default>(processes: usize, bytes: u64) -> Cluster<MerkleExchange<T>> {
-    Cluster::new(vec![Merged::new(processes, T::default(), Duration::ZERO).merkle().message_bytes(bytes); processes])
+    Cluster::new(vec![
+        Merged::new(processes, T::default(), Duration::ZERO).merkle().max_message_bytes(bytes);
+        processes
+    ])
 }
 
 fn put<V>(key: usize, value: Option<V>) -> Request<Put<usize, V>> {

@@ -27,9 +27,9 @@
 //! sequence numbers beyond the first gap. Messages beyond the window wait at the sender. Messages to a peer that never
 //! acknowledges them are kept forever, because the sender cannot know that the peer will not recover.
 //!
-//! **Flow control.** The window is also bounded in [bytes](PerfectLinks::window_bytes). After a timeout the sender
-//! retransmits only a probe: the oldest message, or up to 4 KiB of small ones. It retransmits the rest of the window
-//! when it gets an acknowledgement. So no step depends on the backlog, an unreachable peer gets only probes, and
+//! **Flow control.** The window is also bounded in [bytes](PerfectLinks::max_inflight_bytes). After a timeout the
+//! sender retransmits only a probe: the oldest message, or up to 4 KiB of small ones. It retransmits the rest of the
+//! window when it gets an acknowledgement. So no step depends on the backlog, an unreachable peer gets only probes, and
 //! recovery from a loss takes one timeout and one round trip. The interval is fixed. On a node, the TCP transport drops
 //! a retransmission whose original is still in flight, so a slow link or a slow receiver causes no retransmissions on
 //! the wire.
@@ -64,9 +64,9 @@ mod tests;
 pub use incoming::Incoming;
 pub use outgoing::Outgoing;
 
-/// The default of [`PerfectLinks::window`].
+/// The default of [`PerfectLinks::max_inflight_messages`].
 pub const WINDOW: u64 = 1024;
-/// The default of [`PerfectLinks::window_bytes`]: 2 MiB.
+/// The default of [`PerfectLinks::max_inflight_bytes`]: 2 MiB.
 pub const WINDOW_BYTES: u64 = 2 << 20;
 /// The default of [`PerfectLinks::interval`].
 pub const INTERVAL: Range<Duration> = Duration::from_millis(100)..Duration::from_millis(200);
@@ -94,7 +94,7 @@ impl<M> PerfectLinks<M> {
     /// # Panics
     ///
     /// Panics if `messages` is 0.
-    pub fn window(self, messages: u64) -> Self {
+    pub fn max_inflight_messages(self, messages: u64) -> Self {
         assert!(messages > 0, "the window must be at least 1 message, but is 0");
         PerfectLinks { window: messages, ..self }
     }
@@ -106,7 +106,7 @@ impl<M> PerfectLinks<M> {
     /// The oldest message is sent whatever its size. The `n`-th message after it is sent if `n` messages of its size
     /// fit. Messages of decreasing size can therefore exceed the bound, by a factor of up to 8 with the default
     /// [`WINDOW`].
-    pub fn window_bytes(self, bytes: u64) -> Self {
+    pub fn max_inflight_bytes(self, bytes: u64) -> Self {
         PerfectLinks { bytes, ..self }
     }
 

@@ -73,7 +73,7 @@ fn where_nothing_is_lost_a_message_costs_two() {
 
 #[test]
 fn only_what_is_on_the_way_and_not_acknowledged_is_sent_again() {
-    let mut node = Node::new(Links::new().window(3));
+    let mut node = Node::new(Links::new().max_inflight_messages(3));
     for message in 0..5 {
         node.send(PEER, message);
     }
@@ -93,11 +93,11 @@ fn what_a_process_sends_to_itself_needs_no_link() {
 
 #[test]
 fn a_window_without_bound_is_one() {
-    let mut sender = Node::new(Links::new().window(u64::MAX));
+    let mut sender = Node::new(Links::new().max_inflight_messages(u64::MAX));
     sender.send(PEER, 7);
     sender.is_acknowledged(0);
     assert_eq!(sender.send(PEER, 8).sent, [(PEER.into(), data(1, 1, 8))]);
-    let mut receiver = Node::new(Links::new().window(u64::MAX));
+    let mut receiver = Node::new(Links::new().max_inflight_messages(u64::MAX));
     assert_eq!(receiver.hear(data(1, 1, 8)).indications, [Deliver { from: PEER.into(), message: 8 }]);
 }
 
@@ -112,7 +112,7 @@ fn unless_said_otherwise() {
 #[test]
 #[should_panic = "the window must be at least 1 message"]
 fn a_window_of_none_is_refused() {
-    let _ = Links::new().window(0);
+    let _ = Links::new().max_inflight_messages(0);
 }
 
 /// A sender with `count` messages of `size` bytes for process 1, and a receiver.
@@ -144,7 +144,7 @@ fn an_absent_peer_gets_probes_and_catches_up_after_one_timeout() {
 #[test]
 fn a_message_larger_than_the_window_is_sent_alone() {
     for bytes in [0, 100] {
-        let mut cluster = backlog(PerfectLinks::new().window_bytes(bytes), 3, 1_000);
+        let mut cluster = backlog(PerfectLinks::new().max_inflight_bytes(bytes), 3, 1_000);
         assert_eq!((cluster.in_flight.len(), cluster.settle()), (1, 6));
     }
 }
@@ -152,9 +152,9 @@ fn a_message_larger_than_the_window_is_sent_alone() {
 #[test]
 fn the_limits_are_exact() {
     let weight = crate::size::of(&" ".repeat(8)) + 32;
-    let mut cluster = backlog(PerfectLinks::new().window_bytes(2 * weight), 5, 8);
+    let mut cluster = backlog(PerfectLinks::new().max_inflight_bytes(2 * weight), 5, 8);
     assert_eq!(cluster.in_flight.len(), 3);
-    cluster = backlog(PerfectLinks::new().window_bytes(512 * 2 * weight), 5, 8);
+    cluster = backlog(PerfectLinks::new().max_inflight_bytes(512 * 2 * weight), 5, 8);
     cluster.in_flight.clear();
     cluster.timeout(ME, Retransmit);
     assert_eq!(cluster.in_flight.len(), 2);
@@ -162,7 +162,7 @@ fn the_limits_are_exact() {
 
 #[test]
 fn an_acknowledgement_admits_no_more_than_a_window() {
-    let mut cluster = backlog(PerfectLinks::new().window(2).window_bytes(512), 9, 8);
+    let mut cluster = backlog(PerfectLinks::new().max_inflight_messages(2).max_inflight_bytes(512), 9, 8);
     cluster.in_flight.clear();
     cluster.timeout(ME, Retransmit);
     (0..2).for_each(|_| cluster.deliver(0));

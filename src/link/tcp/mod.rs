@@ -19,8 +19,9 @@
 //! **Cost** without message loss: three messages and one write at each process to open a connection, two messages for
 //! each payload, and four to close it.
 //!
-//! **Bounds.** An end has at most one [window](Tcp::window) of segments in flight, which also bounds the peer's reorder
-//! buffer. Further messages wait at the sender, without a limit. An end retransmits for as long as its peer is down.
+//! **Bounds.** An end has at most one [window](Tcp::max_inflight_segments) of segments in flight, which also bounds the
+//! peer's reorder buffer. Further messages wait at the sender, without a limit. An end retransmits for as long as its
+//! peer is down.
 //!
 //! **Deviations.** The source closes with three messages. Here each direction has its own FIN and acknowledgement, so
 //! an end that has closed can still receive. Unlike real TCP, sequence numbers count messages instead of bytes and
@@ -85,7 +86,7 @@ impl<M> Tcp<M> {
     /// # Panics
     ///
     /// Panics if `segments` is 0.
-    pub fn window(self, segments: usize) -> Self {
+    pub fn max_inflight_segments(self, segments: usize) -> Self {
         assert!(segments > 0, "the window (0) must be at least 1 segment");
         Tcp { window: segments, ..self }
     }

@@ -36,7 +36,7 @@ fn ten_thousand_messages_arrive_in_order_despite_loss_and_reordering() {
 #[test]
 fn a_timeout_backs_off_and_an_acknowledgement_reopens_the_window() {
     let second = Duration::from_secs(1);
-    let (mut cluster, socket) = connected(Tcp::new().window(3).timeout(second, 5 * second));
+    let (mut cluster, socket) = connected(Tcp::new().max_inflight_segments(3).timeout(second, 5 * second));
     (0..20).for_each(|message| cluster.request(0, Request::Send(socket, message)));
     let client = &mut cluster.processes[0];
     let mut step = |input| {
@@ -127,7 +127,7 @@ fn the_handshake_retransmits_after_the_first_timeout() {
 #[test]
 #[should_panic = "the window (0) must be at least 1 segment"]
 fn an_empty_window_is_rejected() {
-    Tcp::<u32>::new().window(0);
+    Tcp::<u32>::new().max_inflight_segments(0);
 }
 
 #[test]

@@ -131,13 +131,13 @@ impl<K, V> Dynamo<K, V> {
 
     /// Sets how many requests, and how many bytes of their values, a node works on at once. Further requests wait.
     /// The defaults are 256 and 4 MiB; the transport must be able to queue that much for each peer.
-    pub fn window(self, requests: NonZeroUsize, bytes: u64) -> Self {
+    pub fn max_inflight(self, requests: NonZeroUsize, bytes: u64) -> Self {
         Dynamo { window: requests.get(), window_bytes: bytes, ..self }
     }
 
     /// Sets the size at which a message of handoff, anti-entropy or key transfer is full. A message exceeds it by at
     /// most one key. The default is 256 KiB.
-    pub fn batch_bytes(self, batch_bytes: u64) -> Self {
+    pub fn max_message_bytes(self, batch_bytes: u64) -> Self {
         Dynamo { batch_bytes, ..self }
     }
 

@@ -97,8 +97,8 @@ impl<M: Application> Consensus<M> for Raft<Machine<M>> {
         Raft::new(founding(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL)
-            .batch_weight(limits.batch())
-            .flight(FLIGHT)
+            .max_message_weight(limits.batch())
+            .max_inflight_messages(FLIGHT)
             .snapshots(after, keep)
             .snapshots_ahead(ahead)
             .check_quorum()
@@ -150,7 +150,7 @@ impl<M: Application> Consensus<M> for MultiPaxos<Machine<M>, Majority> {
         MultiPaxos::new(Majority::new(founders), machine)
             .election_timeout(ELECTION_TIMEOUT)
             .heartbeat_interval(HEARTBEAT_INTERVAL)
-            .batch_weight(limits.batch())
+            .max_message_weight(limits.batch())
             .snapshots(compaction)
     }
 

@@ -106,7 +106,7 @@ pub fn paxos_server_with_history(count: usize, bytes: u64) -> PaxosServer {
     MultiPaxos::new(Majority::new(count), Keyspace::with_history(bytes))
         .election_timeout(ELECTION_TIMEOUT)
         .heartbeat_interval(HEARTBEAT_INTERVAL)
-        .batch_weight(MESSAGE)
+        .max_message_weight(MESSAGE)
         .snapshots(Compaction { after: LOG, keep: KEPT, ahead: KEPT })
 }
 
@@ -115,8 +115,8 @@ fn with_settings<M>(count: usize, machine: M) -> Raft<M> {
     Raft::new(voters, machine)
         .election_timeout(ELECTION_TIMEOUT)
         .heartbeat_interval(HEARTBEAT_INTERVAL)
-        .batch_weight(MESSAGE)
-        .flight(FLIGHT)
+        .max_message_weight(MESSAGE)
+        .max_inflight_messages(FLIGHT)
         .snapshots(LOG, KEPT)
         .snapshots_ahead(KEPT)
         .check_quorum()

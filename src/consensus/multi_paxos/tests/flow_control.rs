@@ -6,7 +6,7 @@ type Sent = Body<u64, PieceOf<Journal>>;
 
 /// Two commands fill a message, and three messages the window.
 fn limited() -> Paxos {
-    MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Journal::default()).batch_bytes(80).flight_bytes(240)
+    MultiPaxos::new(ReadWrite::new(3, 2, 2).unwrap(), Journal::default()).max_message_bytes(80).max_inflight_bytes(240)
 }
 
 fn elected(paxos: Paxos) -> Cluster<Paxos> {
@@ -72,7 +72,7 @@ fn a_duplicate_part_does_not_restart_a_finished_transfer() {
 
 #[test]
 fn a_small_gap_is_filled_at_once() {
-    let mut cluster = elected(limited().batch_bytes(1 << 20));
+    let mut cluster = elected(limited().max_message_bytes(1 << 20));
     commit_without_the_last_server(&mut cluster, 3);
     assert_eq!(accepts(&mut cluster, Body::Gap(0)), [(0, 3)]);
 }

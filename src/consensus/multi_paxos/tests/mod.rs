@@ -41,7 +41,8 @@ impl StateMachine for Journal {
 type Paxos = MultiPaxos<Journal, ReadWrite>;
 
 fn paxos(servers: usize, write: usize) -> Paxos {
-    MultiPaxos::new(ReadWrite::new(servers, servers + 1 - write, write).unwrap(), Journal::default()).batch_weight(2)
+    MultiPaxos::new(ReadWrite::new(servers, servers + 1 - write, write).unwrap(), Journal::default())
+        .max_message_weight(2)
 }
 
 /// A cluster whose storage, state machines and answers are checked after every step.
@@ -161,7 +162,8 @@ fn nothing_is_lost_in_a_storm_and_all_is_answered_after_it() {
         let (servers, write) = [(3, 2), (3, 2), (5, 3), (5, 2), (3, 3), (2, 1)][seed as usize % 6];
         let compaction =
             Compaction { after: 2 << random.below(5), keep: random.below(2) as u64, ahead: random.below(2) as u64 };
-        let (mut cluster, mut cut) = (Checked::new(paxos(servers, write).window(6).snapshots(compaction)), 0);
+        let (mut cluster, mut cut) =
+            (Checked::new(paxos(servers, write).max_pending_requests(6).snapshots(compaction)), 0);
         for number in 0..1_500 {
             let at = random.below(servers);
             match random.below(200) {
@@ -271,7 +273,7 @@ fn a_session_applies_once_across_a_snapshot_and_a_restart() {
 
 #[test]
 fn requests_beyond_the_window_and_transfers_are_refused() {
-    let mut cluster = Checked::new(paxos(3, 2).window(1));
+    let mut cluster = Checked::new(paxos(3, 2).max_pending_requests(1));
     let all = Input::Request(Request::ProposeAll { number: 2, commands: vec![2] });
     for request in [propose(1), all, read(3), read(4), Input::Request(Request::Transfer { number: 5, to: Id::from(1) })]
     {

@@ -5,7 +5,7 @@ use super::*;
 
 /// Two servers, and room for two entries in flight.
 fn two() -> Servers {
-    Servers::of(2, |server| server.batch_bytes(40).flight_bytes(60), &[None, None]).led()
+    Servers::of(2, |server| server.max_message_bytes(40).max_inflight_bytes(60), &[None, None]).led()
 }
 
 /// Delivers the leader's messages, and returns the previous index and the number of entries of each.
@@ -42,7 +42,7 @@ fn a_heartbeat_probes_large_entries_and_a_rejection_repeats_them() {
 
 #[test]
 fn a_heartbeat_repeats_small_entries_only_while_all_of_them_are_small() {
-    let mut two = Servers::of(2, |server| server.batch_bytes(512 * 70), &[None, None]).led();
+    let mut two = Servers::of(2, |server| server.max_message_bytes(512 * 70), &[None, None]).led();
     for (command, repeated) in [(1, (1, 1)), (2, (1, 2)), (3, (4, 0))] {
         two.propose(0, command.into(), command);
         two.lose_all();
@@ -56,7 +56,7 @@ fn a_heartbeat_repeats_small_entries_only_while_all_of_them_are_small() {
 #[test]
 fn a_small_first_message_of_a_term_is_repeated_however_long_the_log_is() {
     let stored = crashed_log(1, &[1; 5]);
-    let mut two = Servers::of(2, |server| server.batch_bytes(512 * 40), &[stored.clone(), stored]);
+    let mut two = Servers::of(2, |server| server.max_message_bytes(512 * 40), &[stored.clone(), stored]);
     two.timeout(0, Timer::Election);
     two.round_trip(0, 1);
     two.round_trip(0, 1);
@@ -67,7 +67,7 @@ fn a_small_first_message_of_a_term_is_repeated_however_long_the_log_is() {
 
 #[test]
 fn a_lost_part_of_a_large_snapshot_is_repeated_after_a_probe() {
-    let mut three = Servers::of(3, |server| server.batch_bytes(40).snapshots(3, 0), &[None, None, None]).led();
+    let mut three = Servers::of(3, |server| server.max_message_bytes(40).snapshots(3, 0), &[None, None, None]).led();
     three.crash(2);
     three.propose_all(0, 1, &[1, 2]);
     three.deliver_all();
@@ -85,7 +85,7 @@ fn a_lost_part_of_a_large_snapshot_is_repeated_after_a_probe() {
 
 #[test]
 fn a_large_first_message_of_a_term_is_probed() {
-    let mut two = Servers::of(2, |server| server.batch_bytes(40), &[None, None]);
+    let mut two = Servers::of(2, |server| server.max_message_bytes(40), &[None, None]);
     two.timeout(0, Timer::Election);
     two.round_trip(0, 1);
     two.round_trip(0, 1);
@@ -97,7 +97,8 @@ fn a_large_first_message_of_a_term_is_probed() {
 /// The leader has committed and compacted two commands, and the third server has received neither.
 fn with_compacted_entries_in_flight(flight_bytes: u64) -> Servers {
     let voters = super::membership::voters(&[0, 1, 2]);
-    let server = Raft::new(voters, Journal::default()).batch_bytes(40).flight_bytes(flight_bytes).snapshots(3, 0);
+    let server =
+        Raft::new(voters, Journal::default()).max_message_bytes(40).max_inflight_bytes(flight_bytes).snapshots(3, 0);
     let mut three = Servers::with(3, server, &[None, None, None]).led();
     three.crash(2);
     three.propose_all(0, 1, &[1, 2]);

@@ -291,7 +291,7 @@ fn a_configuration_in_the_log_outlives_a_crash() {
 /// Rule 1: a newcomer may lack as much as fits into a message, and no more.
 #[test]
 fn a_change_begins_when_newcomers_have_nearly_caught_up() {
-    let server = Raft::new(voters(&[0, 1, 2]), Journal::default()).batch(2).flight(1);
+    let server = Raft::new(voters(&[0, 1, 2]), Journal::default()).max_message_entries(2).max_inflight_messages(1);
     let mut four = Servers::with(4, server, &vec![None; 4]);
     four.elect(0, &[1, 2]);
     for number in 1..=9 {

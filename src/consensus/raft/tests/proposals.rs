@@ -34,7 +34,7 @@ fn without_a_leader_a_proposal_is_refused() {
 
 #[test]
 fn no_more_wait_than_may() {
-    let mut two = Servers::of(2, |server| server.window(2), &[None, None]).led();
+    let mut two = Servers::of(2, |server| server.max_pending_requests(2), &[None, None]).led();
     for number in 1..=3 {
         two.propose(1, number, number as u8);
     }
@@ -60,7 +60,7 @@ fn what_comes_again_is_appended_as_far_as_it_is_new() {
 #[test]
 fn several_commands_travel_together_and_are_answered_one_by_one() {
     for (server, messages) in [(0, 2), (1, 1)] {
-        let mut three = Servers::of(3, |server| server.flight(1), &[None, None, None]).led();
+        let mut three = Servers::of(3, |server| server.max_inflight_messages(1), &[None, None, None]).led();
         three.propose_all(server, 5, &[50, 60, 70]);
         assert_eq!(three.in_flight.len(), messages);
         three.deliver_all();
@@ -70,7 +70,7 @@ fn several_commands_travel_together_and_are_answered_one_by_one() {
 
 #[test]
 fn of_several_commands_all_are_refused_or_none() {
-    let mut one = Servers::of(1, |server| server.window(2), &[None]);
+    let mut one = Servers::of(1, |server| server.max_pending_requests(2), &[None]);
     let refused = |number, reason| (0, Indication::Refused { number, reason });
     one.propose_all(0, 1, &[10, 20]);
     one.timeout(0, Timer::Election);

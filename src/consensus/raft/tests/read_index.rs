@@ -129,7 +129,7 @@ fn an_answer_belongs_to_the_incarnation_that_asked() {
 
 #[test]
 fn reads_are_refused_without_a_leader_and_beyond_the_window() {
-    let mut two = Servers::of(2, |server| server.window(1), &[None, None]);
+    let mut two = Servers::of(2, |server| server.max_pending_requests(1), &[None, None]);
     two.read(0, 1);
     two.elect(0, &[1]);
     two.read(0, 2);

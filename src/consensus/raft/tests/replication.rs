@@ -48,7 +48,7 @@ fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
         crashed_log(3, &[1, 3]),
     ];
     // One entry at a time, so that the entry of term 2 can reach s3 before that of term 4 does.
-    let mut five = Servers::of(5, |server| server.batch(1), &logs);
+    let mut five = Servers::of(5, |server| server.max_message_entries(1), &logs);
     // (c): s1 leads term 4.
     five.timeout(s1, Timer::Election);
     for voter in [s2, s3] {
@@ -121,7 +121,7 @@ fn a_recovered_server_catches_up() {
 /// What comes while messages are on the way travels together afterwards, so many entries in each.
 #[test]
 fn messages_on_the_way_and_entries_in_them_are_bounded() {
-    let mut two = Servers::of(2, |server| server.flight(2).batch(3), &[None, None]).led();
+    let mut two = Servers::of(2, |server| server.max_inflight_messages(2).max_message_entries(3), &[None, None]).led();
     for number in 1..=9 {
         two.propose(0, number, number as u8);
     }

@@ -7,7 +7,7 @@ use super::*;
 const COMMANDS: [u8; 6] = [200, 1, 2, 201, 202, 3];
 
 fn three() -> Servers {
-    let mut three = Servers::of(3, |server| server.batch_weight(12), &[None, None, None]).led();
+    let mut three = Servers::of(3, |server| server.max_message_weight(12), &[None, None, None]).led();
     three.heartbeat(0);
     three
 }

@@ -49,7 +49,7 @@ fn gossip_visits_the_nodes_that_have_ever_joined() {
 
 #[test]
 fn a_release_is_bounded_like_any_batch() {
-    let mut node = Process::new(ordered(&[1, 0], 1, (1, 1, 1)).batch_bytes(0), 0, 2);
+    let mut node = Process::new(ordered(&[1, 0], 1, (1, 1, 1)).max_message_bytes(0), 0, 2);
     (0..3).for_each(|key| _ = node.receive(1, Message::Repair(key, write(1))));
     let sent = fire(&mut node, Timer::AntiEntropy);
     assert!(matches!(&sent[..], [(_, Message::Release(_, outlines))] if outlines.len() == 1), "{sent:?}");

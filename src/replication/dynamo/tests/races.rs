@@ -45,7 +45,7 @@ fn keys_at_one_position_are_pulled_together() {
         fn hash<H: Hasher>(&self, _: &mut H) {}
     }
 
-    let mut node = Process::new(Dynamo::new(2, 0..2, (2, 1, 1)).unwrap().batch_bytes(0), 0, 2);
+    let mut node = Process::new(Dynamo::new(2, 0..2, (2, 1, 1)).unwrap().max_message_bytes(0), 0, 2);
     (0..2).for_each(|key| _ = node.receive(1, Message::Repair(Colliding(key), write(1))));
     let sent = node.receive(1, Message::Pull(vec![MerkleTree::<u8>::default().describe(Span::ALL)])).sent;
     assert!(matches!(&sent[..], [(_, Message::Pulled(entries, _))] if entries.len() == 2));

@@ -9,7 +9,7 @@ const ENTRY: u64 = 64;
 
 /// Returns two nodes, of which node 0 has written the given number of keys while node 1 was down.
 fn after_an_outage(node: Node, keys: u32) -> Test {
-    let mut test = Test::new(node.batch_bytes(9 * ENTRY));
+    let mut test = Test::new(node.max_message_bytes(9 * ENTRY));
     test.down = vec![1];
     (0..keys).for_each(|key| test.put(0, key, key, &Context::default()));
     test.down.clear();

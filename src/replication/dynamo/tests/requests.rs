@@ -65,7 +65,8 @@ fn deleting_an_absent_key_stores_nothing() {
 fn requests_beyond_a_limit_are_refused() {
     let node = ordered(&[1, 0], 2, (1, 1, 1));
     assert_eq!(failure(&mut Test::new(node.clone().value_bytes(7)), put(1, 1)), Error::TooLarge { bytes: 8, limit: 7 });
-    let mut test = Test::new(node.value_bytes(8).max_siblings(count(2)).max_requests(count(3)).window(count(1), 99));
+    let mut test =
+        Test::new(node.value_bytes(8).max_siblings(count(2)).max_requests(count(3)).max_inflight(count(1), 99));
     (1..=4).for_each(|value| test.cluster.request(0, put(1, value)));
     test.settle();
     let responses = std::mem::take(&mut test.cluster.told[0]);
@@ -79,7 +80,7 @@ fn requests_beyond_a_limit_are_refused() {
 #[test]
 fn the_window_bounds_the_requests_and_the_bytes_in_flight() {
     for (requests, bytes, in_flight) in [(2, 99, 2), (99, 16, 3)] {
-        let mut test = Test::new(ordered(&[1, 0], 2, (1, 1, 1)).window(count(requests), bytes));
+        let mut test = Test::new(ordered(&[1, 0], 2, (1, 1, 1)).max_inflight(count(requests), bytes));
         (0..10).for_each(|key| test.cluster.request(0, put(key, 1)));
         assert_eq!(test.cluster.in_flight.len(), in_flight);
         test.settle();

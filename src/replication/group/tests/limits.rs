@@ -10,7 +10,8 @@ fn refused(value: &str, reason: Refusal) -> Indication<Request, usize> {
 
 #[test]
 fn requests_wait_for_a_leader_and_for_the_window_until_the_backlog_is_full() {
-    let mut nodes = start(Layout::new().group(3), |group| group.backlog(3).configure(|raft| raft.window(1)));
+    let mut nodes =
+        start(Layout::new().group(3), |group| group.backlog(3).configure(|raft| raft.max_pending_requests(1)));
     ["a", "b", "c", "d"].into_iter().for_each(|value| nodes.request(1, keep(value)));
     assert_eq!(nodes.told[1], [refused("d", Refusal::Full)]);
     elect(&mut nodes, 0);
@@ -37,7 +38,8 @@ fn ten_thousand_open_requests_are_applied_in_order_and_in_batches() {
 
 #[test]
 fn a_full_log_drops_messages_and_keeps_timeouts() {
-    let mut nodes = start(Layout::new().group(2).single(), |group| group.configure(|raft| raft.window(1)));
+    let mut nodes =
+        start(Layout::new().group(2).single(), |group| group.configure(|raft| raft.max_pending_requests(1)));
     elect(&mut nodes, 0);
     nodes.request(0, Request::Wait(true));
     nodes.settle();
