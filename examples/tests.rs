@@ -268,7 +268,7 @@ fn programs_on_pages_are_those_that_run() {
     assert!(shown > 0);
     // The profile that an unoptimized search recommends must appear wherever a user may look for it.
     let profile = "[profile.dev.package.synod-check]\nopt-level = 3";
-    for place in ["docs/check/modeling.md", "examples/Cargo.toml", "crates/check/src/check/remarks.rs"] {
+    for place in ["docs/check/modeling.md", "examples/Cargo.toml", "crates/check/src/check/progress.rs"] {
         let text = fs::read_to_string(root.join(place)).expect("text").replace("\n# ", "\n");
         assert!(text.contains(profile), "{place} does not have {profile}");
     }

@@ -13,7 +13,7 @@ use super::members::KEY;
 use super::origin::Origin;
 use super::salvage::{self, Salvaged};
 use super::staging::sync_directory;
-use super::{ask, block_on, end};
+use super::{block_on, client, signals};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use std::fmt::Display;
@@ -32,7 +32,7 @@ use tempfile::NamedTempFile;
 
 /// Saves the keys of a running cluster, or of a stopped node, in a new file.
 pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    end::outlive_file_limits()?;
+    signals::outlive_file_limits()?;
     let file = &args.file;
     let wrong = |error: &dyn Display| Refusal(format!("{}: {error}", file.display()));
     if file.exists() {
@@ -40,7 +40,7 @@ pub fn save(args: &Backup, out: &mut Output<'_>) -> Result<Exit, Refusal> {
     }
     let (Copy { cluster, store }, source) = match (&args.at, &args.config) {
         (Some(at), _) => {
-            let bytes = block_on(ask::backup(at))?;
+            let bytes = block_on(client::backup(at))?;
             let copy = backup_file::read(&bytes).map_err(|error| wrong(&error))?;
             write(file, [bytes]).map_err(|error| wrong(&error))?;
             (copy, String::new())
@@ -70,7 +70,7 @@ fn write(file: &Path, sections: impl IntoIterator<Item = Vec<u8>>) -> io::Result
 /// Makes the store of one node of a new cluster, which begins with what the file holds. Each of its nodes does the
 /// same.
 pub fn restore(args: &Restore, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    end::outlive_file_limits()?;
+    signals::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
     let wrong = |error: &dyn Display| Refusal(format!("{}: {error}", args.file.display()));
     let mut bytes = Vec::new();

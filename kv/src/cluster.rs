@@ -3,9 +3,9 @@
 use super::args::Cluster;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::member::{Member, Store, unopened};
 use super::members::{Changes, Members};
-use super::{block_on, end, log, refusal};
+use super::node::{Member, Store, unopened};
+use super::{block_on, log, refusal, signals};
 use crate::exit::{Exit, Refusal};
 use crate::output::Output;
 use std::fs::{self, DirEntry};
@@ -42,7 +42,7 @@ pub fn run(args: &Cluster, out: &mut Output<'_>) -> Result<Exit, Refusal> {
 }
 
 async fn serve<K: Backend>(args: &Cluster, data: &Path, is_new: bool, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    let end = end::listen()?;
+    let end = signals::listen()?;
     let metrics = log::record()?;
     let mut ports = Vec::new();
     for id in 0..args.nodes.get() {

@@ -1,14 +1,14 @@
 //! `synod init`: creates a node's storage, once, either to bootstrap a cluster or to join one.
 
 use super::args::Init;
-use super::ask::{self, Membership};
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
+use super::client::{self, Membership};
 use super::config::Settings;
-use super::member::{Store, is_known};
 use super::members::{Changes, Members, present};
+use super::node::{Store, is_known};
 use super::origin::Origin;
 use super::staging::Staging;
-use super::{block_on, end, refusal};
+use super::{block_on, refusal, signals};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use serde::Deserialize;
@@ -18,7 +18,7 @@ use synod::stateright::actor::Actor;
 
 /// Makes the store that the configuration names.
 pub fn run(args: &Init, out: &mut Output<'_>) -> Result<Exit, Refusal> {
-    end::outlive_file_limits()?;
+    signals::outlive_file_limits()?;
     let settings = Settings::load(&args.config)?;
     let members = || match &args.join {
         Some(place) => block_on(async { Ok((join(&settings, place).await?, origin(place).await?)) }),
@@ -62,7 +62,7 @@ async fn origin(place: &str) -> Result<Option<Origin>, Refusal> {
     struct Status {
         origin: Option<Origin>,
     }
-    let status = serde_json::from_slice::<Status>(&ask::status(place).await?);
+    let status = serde_json::from_slice::<Status>(&client::status(place).await?);
     let unexpected = |error| Refusal(format!("{place} is not a key-value store node: unexpected response: {error}"));
     Ok(status.map_err(unexpected)?.origin)
 }
@@ -83,7 +83,7 @@ pub async fn found(settings: &Settings) -> Result<(usize, Changes), Refusal> {
 /// Tells the cluster of the node, unless it knows, and asks who is there.
 async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refusal> {
     let (id, own) = (settings.node.id, &settings.node.addresses[settings.node.id]);
-    let mut roll: Membership = ask::roll(place).await?;
+    let mut roll: Membership = client::roll(place).await?;
     if roll.cluster != settings.node.cluster {
         return Err(Refusal(format!(
             "{place} belongs to cluster {:?}, but the configuration has cluster = {:?}",
@@ -108,8 +108,8 @@ async fn join(settings: &Settings, place: &str) -> Result<(usize, Changes), Refu
         return Err(Refusal(format!("the configuration must list every node of the cluster: set addresses = {all:?}")));
     }
     if is_new {
-        ask::add(place, own).await?;
-        roll = ask::roll(place).await?;
+        client::add(place, own).await?;
+        roll = client::roll(place).await?;
     }
     if is_known(settings, StoreNumber::MIN).await? {
         return Err(Refusal(format!(

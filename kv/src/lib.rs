@@ -7,28 +7,28 @@
 pub use synod_console::{exit, output, usage};
 
 mod args;
-mod ask;
 mod backend;
 mod backup;
 mod backup_file;
+mod client;
 mod cluster;
 mod config;
 mod digest;
-mod end;
 mod endpoint;
 mod events;
 mod http;
 mod hung;
 mod init;
 mod log;
-mod machine;
-mod member;
 mod members;
 mod membership;
 mod memory;
+mod node;
 mod origin;
+mod resources;
 mod salvage;
 mod serve;
+mod signals;
 mod staging;
 mod tally;
 

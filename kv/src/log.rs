@@ -1,6 +1,6 @@
 //! Logging to standard error, and metrics.
 
-use super::{events, machine, refusal};
+use super::{events, refusal, resources};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 use std::env;
@@ -44,7 +44,7 @@ pub fn record() -> Result<PrometheusHandle, Refusal> {
     let builder = PrometheusBuilder::new().set_buckets(&SECONDS).map_err(refusal)?;
     let recorded = builder.install_recorder().map_err(refusal)?;
     events::describe();
-    machine::describe();
+    resources::describe();
     meters::describe();
     Ok(recorded)
 }

@@ -5,7 +5,7 @@
 
 use super::backend::{Backend, Engine, PaxosLog, RaftLog};
 use super::config::Settings;
-use super::member::{Store, unopened};
+use super::node::{Store, unopened};
 use super::refusal;
 use crate::exit::Refusal;
 use synod::consensus::multi_paxos::Acceptor;

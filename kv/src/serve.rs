@@ -3,9 +3,9 @@
 use super::args::Serve;
 use super::backend::{Backend, Engine, PaxosLog, RaftLog, Registers};
 use super::config::Settings;
-use super::member::{Member, Store, is_known, unopened};
 use super::members::Members;
-use super::{block_on, end, log, machine, refusal, staging};
+use super::node::{Member, Store, is_known, unopened};
+use super::{block_on, log, refusal, resources, signals, staging};
 use crate::exit::{Exit, Refusal};
 use crate::output::{Output, program};
 use synod::runtime::store::disk::Fault;
@@ -55,8 +55,8 @@ async fn run_until_told<K: Backend>(
     store: (Store<K>, Members),
     out: &mut Output<'_>,
 ) -> Result<Exit, Refusal> {
-    let end = end::listen()?;
-    if let Some(files) = machine::files_max() {
+    let end = signals::listen()?;
+    if let Some(files) = resources::files_max() {
         let wanted = settings.limits.connections;
         settings.limits = settings.limits.within(files);
         if settings.limits.connections < wanted {

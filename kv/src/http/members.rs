@@ -2,8 +2,8 @@
 
 use super::failure::refused;
 use super::{Context, Refused, query, refuse};
-use crate::ask::{Membership, Pending, PendingChange, Place};
 use crate::backend::{Backend, Changed, is_gone};
+use crate::client::{Membership, Pending, PendingChange, Place};
 use crate::members::Change;
 use axum::Json;
 use axum::body::Bytes;

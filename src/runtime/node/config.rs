@@ -59,8 +59,8 @@
 //! | `transport.write_timeout` | `stall` |
 //! | `transport.tls.ca` | `authorities` |
 
-mod doubts;
 mod text;
+mod validate;
 
 use crate::runtime::one_line::OneLine;
 use crate::runtime::record;
@@ -206,7 +206,7 @@ impl Config {
             let path = error.path().to_string();
             invalid((path != ".").then_some(path), error.inner())
         })?;
-        config.consistent().and_then(|()| doubts::none(&config)).map_err(|error| match error {
+        config.consistent().and_then(|()| validate::none(&config)).map_err(|error| match error {
             ConfigError::Invalid { key, reason, .. } => {
                 let key = key.map(|key| as_written(text, key));
                 let line = key.as_deref().and_then(|key| line_of(text, key));

@@ -1,10 +1,10 @@
 //! The state that all threads of a search share, and the limits that end the search.
 
 use super::Options;
+use super::barrier::Barrier;
 use super::conditions::Conditions;
-use super::gather::Gather;
 use super::memory;
-use super::remarks::Remarks;
+use super::progress::Reporter;
 use super::report::Limit;
 use super::share::Share;
 use super::source::Source;
@@ -22,7 +22,7 @@ pub(super) struct Common<'a> {
     pub conditions: Conditions,
     pub options: &'a Options,
     pub threads: usize,
-    pub gather: Gather,
+    pub barrier: Barrier,
     /// Whether a thread has found the table full: all threads stop until the table has grown.
     pub is_full: AtomicBool,
     states: AtomicUsize,
@@ -32,7 +32,7 @@ pub(super) struct Common<'a> {
     /// The number of states when the system was last asked how much memory is in use, and its answer.
     answer: Mutex<(usize, Option<u64>)>,
     started: Instant,
-    pub remarks: Remarks,
+    pub reporter: Reporter,
 }
 
 impl<'a> Common<'a> {
@@ -42,7 +42,7 @@ impl<'a> Common<'a> {
             conditions: source.conditions(),
             options,
             threads,
-            gather: Gather::new(threads),
+            barrier: Barrier::new(threads),
             is_full: AtomicBool::new(false),
             states: AtomicUsize::new(0),
             bytes: AtomicUsize::new(0),
@@ -50,7 +50,7 @@ impl<'a> Common<'a> {
             limit: AtomicU8::new(0),
             answer: Mutex::default(),
             started: Instant::now(),
-            remarks: Remarks::new(options),
+            reporter: Reporter::new(options),
         }
     }
 
@@ -86,7 +86,7 @@ impl<'a> Common<'a> {
             let states = self.states.load(Ordering::Relaxed) as u64;
             progress.tell(states, self.generated.load(Ordering::Relaxed), depth, used);
         }
-        self.remarks.look(self.source, self.started.elapsed(), visited.count(), depth);
+        self.reporter.look(self.source, self.started.elapsed(), visited.count(), depth);
         self.compare_with_limits(used);
     }
 

@@ -1,10 +1,10 @@
 //! Evaluates conditions on interned states, and caches the results.
 
 use super::conditions::Conditions;
-use super::doubt::Doubt;
 use super::rows::{Row, Word};
 use super::source::{Copies, Numbers, Source};
 use super::state::write_all;
+use super::validate::Validator;
 use super::verdicts::Verdicts;
 use super::visited::Visited;
 use crate::system::Reads;
@@ -19,7 +19,7 @@ pub(super) struct Judge {
 
 struct Memory {
     reads: Reads,
-    doubt: Option<Doubt>,
+    validator: Option<Validator>,
     /// The verdict for each history, by its number.
     histories: Vec<Option<bool>>,
     /// The messages for which the condition is false, and those for which it is true; created on first use.
@@ -34,7 +34,7 @@ impl Judge {
     pub fn new(conditions: &Conditions, processes: usize) -> Self {
         let memory = |(index, reads): (usize, &Reads)| Memory {
             reads: *reads,
-            doubt: Doubt::new(conditions, index, processes),
+            validator: Validator::new(conditions, index, processes),
             histories: Vec::new(),
             parts: None,
             last: true,
@@ -53,7 +53,7 @@ impl Judge {
     pub fn recalls(&mut self, condition: usize, processes: &[Word], history: Word) -> Option<bool> {
         let memory = &self.memories[condition];
         match memory.reads {
-            _ if memory.doubt.is_some() => None,
+            _ if memory.validator.is_some() => None,
             Reads::History => *memory.histories.get(usize::from(history))?,
             Reads::Processes => self.by_processes.get(processes, condition),
             Reads::Messages | Reads::Everything => None,
@@ -81,8 +81,8 @@ impl Judge {
             Reads::Messages => memory.by_part(&state.network, judge),
             Reads::Everything => return judge(),
         }?;
-        if remembered && let Some(doubt) = &mut memory.doubt {
-            doubt.test(state, verdict, || source.holds(condition, state));
+        if remembered && let Some(validator) = &mut memory.validator {
+            validator.test(state, verdict, || source.holds(condition, state));
         }
         Ok(verdict)
     }

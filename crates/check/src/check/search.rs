@@ -15,11 +15,11 @@
 //! successors are written straight into the buffer of rows to insert, and the state is decoded only if a property needs
 //! it ([`direct`](super::direct)).
 
+use super::barrier::{Abandoned, Barrier};
 use super::boundary::Boundary;
 use super::claims::Claims;
 use super::common::Common;
 use super::expander::Expander;
-use super::gather::{Abandoned, Gather};
 use super::livelock::DeadEnds;
 use super::report::Limit;
 use super::rows::Mail;
@@ -81,7 +81,7 @@ impl Common<'_> {
     }
 }
 
-struct AbandonOnPanic<'a>(&'a Gather);
+struct AbandonOnPanic<'a>(&'a Barrier);
 
 impl Drop for AbandonOnPanic<'_> {
     fn drop(&mut self) {
@@ -152,7 +152,7 @@ impl<'a> Worker<'a> {
 
     /// Explores until all threads stop.
     fn explore(&mut self, visited: &Visited) -> Stopped {
-        let guard = AbandonOnPanic(&self.common.gather);
+        let guard = AbandonOnPanic(&self.common.barrier);
         // This is an error only when another thread has panicked: the panic is passed on when that thread is joined.
         let stopped = self.levels(visited).unwrap_or(Stopped::Over);
         std::mem::forget(guard);
@@ -169,7 +169,7 @@ impl<'a> Worker<'a> {
             let stop = self.common.limit().is_some();
             let bits = [(new, NEW), (violated, VIOLATED), (stop, STOP), (full, FULL)];
             let bits = bits.iter().filter(|(is, _)| *is).map(|(_, bit)| bit).sum();
-            let all = self.common.gather.meet(bits)?;
+            let all = self.common.barrier.meet(bits)?;
             if all & STOP != 0 {
                 return Ok(Stopped::Over);
             }
@@ -228,7 +228,7 @@ impl<'a> Worker<'a> {
         self.expander.load(visited, place);
         if self.until_look.is_multiple_of(NOTICED) {
             self.expander.decode();
-            self.common.remarks.notice(&self.expander.state.network);
+            self.common.reporter.notice(&self.expander.state.network);
         }
         let first = self.found.len();
         let (taken, quiescent) = self.expander.expand_into(&mut self.found, |_, _| {});

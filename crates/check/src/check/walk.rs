@@ -24,7 +24,7 @@ const STEPS_BETWEEN_LOOKS: u32 = 1 << 10;
 
 /// Makes the walks. Returns the visited states, in levels, and the report on the walks.
 pub(super) fn walk(common: &Common<'_>, walks: Walks) -> (Explored, Walked) {
-    common.remarks.ignore_growth();
+    common.reporter.ignore_growth();
     let seen = Visited::new(1, 0);
     let mut walker = Walker {
         common,

@@ -12,12 +12,12 @@
 //!
 //! Keepalives flow in both directions on every connection.
 
-use super::acquaintances;
 use super::channel::{Stream, Writer};
 use super::ended::Ended;
 use super::handshake::number;
 use super::peers::{Counted, Holds, Peer, Shared};
 use super::queue::Carries;
+use super::storage_ids;
 use super::{receive, send};
 use serde::de::DeserializeOwned;
 use stateright::actor::Id;
@@ -58,7 +58,7 @@ where
     let knows_control = watch::Sender::new(knows_control);
     let outward = async {
         if is_common || dialled {
-            let names_store = acquaintances::store(incarnation).is_some();
+            let names_store = storage_ids::store(incarnation).is_some();
             if dialled
                 && *knows_control.borrow() == Some(true)
                 && let Err(ended) = send::announce(&mut writer, shared.settings.stall).await

@@ -1,12 +1,12 @@
 //! Outgoing connections: one to each peer, reopened whenever it breaks. A peer with a lower ID is dialed only while
 //! there is no [common](super::connection) connection, which that peer opens.
 
-use super::acquaintances::addressee;
 use super::backoff::Backoff;
 use super::connection::{self, Connection};
 use super::gossip;
 use super::handshake::{self, Failure, number};
 use super::peers::{Peer, Shared};
+use super::storage_ids::addressee;
 use crate::runtime::transport::Addresses;
 use crate::runtime::transport::counters::{Refusal, worth_telling};
 use serde::de::DeserializeOwned;

@@ -4,13 +4,13 @@
 //! earlier releases, which have no origin, reject a node that has one, and talk to all others as before.
 //!
 //! The **digest** describes a later state, and accompanies every keepalive. Its frame begins like those of
-//! [`past`](super::past), so earlier releases ignore it.
+//! [`rollback`](super::rollback), so earlier releases ignore it.
 
 use super::Tcp;
-use super::acquaintances::Known;
 use super::frame::HEADER;
 use super::handshake::{Failure, Hello, number, with_origin};
 use super::peers::Shared;
+use super::storage_ids::Known;
 use crate::runtime::store::Moment;
 use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;

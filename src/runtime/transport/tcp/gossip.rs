@@ -8,10 +8,10 @@
 //! The connection begins like a query for a storage ID, with incarnation 0, which earlier releases answer and close.
 //! Each view is sent as its length (four bytes, big-endian) and its bytes.
 
-use super::acquaintances::{self, Known, addressee};
 use super::channel::Stream;
 use super::handshake::{self, Answer, Failure, Hello, with_origin};
 use super::peers::{Peer, Shared};
+use super::storage_ids::{self, Known, addressee};
 use crate::runtime::transport::Identity;
 use crate::runtime::transport::counters::Refusal;
 use stateright::actor::Id;
@@ -39,7 +39,7 @@ pub(super) async fn while_disconnected<W>(shared: &Shared<W>, peer: &Peer) {
 }
 
 async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), Failure> {
-    let identity = Identity { incarnation: acquaintances::incarnation(known.store, 0), ..shared.identity.clone() };
+    let identity = Identity { incarnation: storage_ids::incarnation(known.store, 0), ..shared.identity.clone() };
     let address = peer.address.borrow().clone();
     let mut stream = shared.protection.connect(TcpStream::connect(address).await?, &identity, peer.id).await?.stream;
     let expected = (peer.id, addressee(peer.id, known.others.store_of(peer.id)));
@@ -57,7 +57,7 @@ async fn dial<W>(shared: &Shared<W>, known: &Known, peer: &Peer) -> Result<(), F
 pub(super) fn is_welcome<W>(shared: &Shared<W>, hello: &Hello) -> bool {
     let Some(known) = shared.known.as_ref().filter(|_| hello.is_query()) else { return false };
     hello.cluster == with_origin(&shared.identity.cluster, shared.origin())
-        && acquaintances::store(hello.to).is_none_or(|store| store == known.store)
+        && storage_ids::store(hello.to).is_none_or(|store| store == known.store)
         && known.others.membership().is_some()
 }
 

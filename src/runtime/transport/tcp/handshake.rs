@@ -4,7 +4,7 @@
 //! Each side sends the six bytes `SYNOD\n`, the protocol version (two bytes, big-endian), the payload length (two
 //! bytes), and the payload in postcard's format. The first ten bytes have the same layout in every version, so a later
 //! version can report a mismatch to an earlier one. No payload above 256 bytes is read, and nothing beyond the
-//! handshake. Two nodes that send storage IDs continue in the same format; see `past`.
+//! handshake. Two nodes that send storage IDs continue in the same format; see `rollback`.
 //!
 //! A node that supports control frames signals this in its reply, by encoding the length of the cluster name with one
 //! redundant byte. Earlier releases decode the same length, whereas they would reject any other extension.

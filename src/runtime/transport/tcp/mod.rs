@@ -58,7 +58,6 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod acquaintances;
 mod backoff;
 mod channel;
 mod connection;
@@ -72,6 +71,7 @@ mod fingerprints;
 pub mod frame;
 mod gossip;
 mod half_open;
+mod storage_ids;
 // Public for `proofs/fuzz` alone.
 #[doc(hidden)]
 pub mod handshake;
@@ -79,27 +79,26 @@ mod in_flight;
 mod intake;
 mod listen;
 mod outbox;
-mod past;
 mod peers;
 mod queue;
 mod receive;
 #[cfg(feature = "nodes-tls")]
 mod reloading;
+mod rollback;
 mod send;
 mod settings;
 #[cfg(feature = "nodes-tls")]
 pub mod tls;
 
-#[doc(hidden)]
-pub use acquaintances::PeerRegistry as Acquaintances;
-pub use acquaintances::{PeerRegistry, StoreNumber};
 pub use error::Error;
 pub use fingerprints::Fingerprints;
 pub use handshake::VERSION;
 pub use settings::{Settings, TlsFiles};
+#[doc(hidden)]
+pub use storage_ids::PeerRegistry as Acquaintances;
+pub use storage_ids::{PeerRegistry, StoreNumber};
 
 use super::{Addresses, Counters, Identity, Inbound, Outbox, Transport};
-use acquaintances::Known;
 use channel::Protection;
 use outbox::TcpOutbox;
 use peers::Shared;
@@ -107,6 +106,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::net::SocketAddr;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
+use storage_ids::Known;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
@@ -205,7 +205,7 @@ impl<W: Serialize + DeserializeOwned + Send + 'static> Transport<W> for Tcp {
         }
         let protection = self.protection(&identity)?;
         if let Some(known) = &self.known {
-            identity.incarnation = acquaintances::incarnation(known.store, identity.incarnation);
+            identity.incarnation = storage_ids::incarnation(known.store, identity.incarnation);
         }
         let end = CancellationToken::new();
         let shared = Shared::new((identity, self.known), self.settings, protection, self.counters, inbox, end.clone());

@@ -1,11 +1,11 @@
 //! The current peers, and the state of the connections to each.
 
 use super::Settings;
-use super::acquaintances::{self, Known};
 use super::channel::{Protection, Stream};
 use super::handshake::{Failure, number};
 use super::intake::Intake;
 use super::queue::Queue;
+use super::storage_ids::{self, Known};
 use crate::runtime::transport::counters::{Line, Refusal, worth_telling};
 use crate::runtime::transport::{Addresses, Counters, Identity, Inbound};
 use stateright::actor::Id;
@@ -182,7 +182,7 @@ impl<W> Shared<W> {
         peer: &Peer,
         incarnation: u64,
     ) -> Result<(), Failure> {
-        let names_store = acquaintances::store(incarnation).is_some();
+        let names_store = storage_ids::store(incarnation).is_some();
         let Some(known) = self.known.as_ref().filter(|_| names_store) else { return Ok(()) };
         let compared = known.compare(stream, peer.id).await;
         if compared.is_err() {

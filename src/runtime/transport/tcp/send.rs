@@ -1,13 +1,13 @@
 //! The sending side of a connection: writes queued messages and keepalives.
 
 use super::Settings;
-use super::acquaintances::Known;
 use super::channel::Writer;
 use super::control::Control;
 use super::ended::Ended;
 use super::frame::{CHUNK, SIGN_OF_LIFE};
 use super::peers::Peer;
 use super::queue::{Carries, Cut};
+use super::storage_ids::Known;
 use crate::runtime::transport::counters::Refusal;
 use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;

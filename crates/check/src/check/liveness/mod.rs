@@ -3,12 +3,12 @@
 //! A run may stutter forever in any state, unless fairness forbids it. A liveness property is therefore violated if a
 //! fair run stays forever in states that do not satisfy it: that is, if a path leads into a strongly connected
 //! component in which a run can continue forever without starving a fair action ([`fair`]). The counterexample is a
-//! lasso: the least of the shortest paths into such a component ([`route`]), and a short fair cycle in it ([`circle`]).
+//! lasso: the least of the shortest paths into such a component ([`route`]), and a short fair cycle in it ([`cycle`]).
 //! Fairness is defined by [`System::fairness`](crate::system::System::fairness).
 //!
 //! `always possibly` needs no fairness: it is violated by a state from which the goal is unreachable ([`question`]).
 //!
-//! A probabilistic property depends on all runs together, and is computed by [`odds`].
+//! A probabilistic property depends on all runs together, and is computed by [`probability`].
 //!
 //! The algorithms work on any [`Graph`] and do not depend on systems, so they are tested on small graphs.
 //!
@@ -31,12 +31,12 @@
 //! The limits with [normal forms](crate::system::System::normalize) are described in `unrolled`.
 
 mod bits;
-mod circle;
 mod components;
+mod cycle;
 mod fair;
 mod graph;
 mod numbering;
-mod odds;
+mod probability;
 mod question;
 mod route;
 mod steps;
@@ -53,7 +53,7 @@ use crate::check::source::{NumberedStep, Source};
 use crate::system::{Kind, Probability, Trace};
 use bits::Bits;
 use graph::{Graph, Leg};
-use odds::Odds;
+use probability::Odds;
 use question::{Lasso, Question};
 use stored::{Facts, Stored};
 
@@ -138,7 +138,7 @@ pub(super) fn judge(common: &Common<'_>, explored: &Explored, may_livelock: bool
     };
     for property in live {
         let kind = conditions.properties[property];
-        let bytes = if let Kind::WithProbability(_) = kind { odds::BYTES } else { 6 };
+        let bytes = if let Kind::WithProbability(_) = kind { probability::BYTES } else { 6 };
         if !common.allows(graph.count() * bytes) {
             break;
         }

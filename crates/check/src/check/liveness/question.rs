@@ -1,8 +1,8 @@
 //! Reduces each kind of liveness property to the search for a fair run in a region of a graph.
 
 use super::bits::Bits;
-use super::circle::fair_circle;
 use super::components::Components;
+use super::cycle::fair_cycle;
 use super::fair::fair_states;
 use super::graph::{Graph, Leg};
 use super::route::{Land, Point, least_way};
@@ -89,7 +89,7 @@ fn lasso<G: Graph>(graph: &mut G, question: &Question, fair: &Bits, entries: &Bi
     };
     let prefix = least_way(graph, &land, starts, entry_points).expect("triggers are in reach, and from there the rest");
     let entry = prefix.last().map_or(initial, |leg| leg.to);
-    let circle = fair_circle(graph, fair, entry, required.as_ref());
+    let circle = fair_cycle(graph, fair, entry, required.as_ref());
     Lasso { prefix, circle }
 }
 

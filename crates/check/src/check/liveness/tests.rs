@@ -5,7 +5,7 @@
 
 use super::bits::Bits;
 use super::graph::{Chosen, Graph, Leg, State};
-use super::odds::Odds;
+use super::probability::Odds;
 use super::question::{self, Lasso, Question};
 use crate::check::report::Undecided;
 use crate::check::source::Promise;

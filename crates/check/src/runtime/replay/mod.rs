@@ -19,7 +19,7 @@ mod difference;
 mod error;
 mod files;
 mod history;
-mod living;
+mod incarnation;
 mod merge;
 mod observation;
 mod player;

@@ -5,7 +5,7 @@ use super::difference::Difference;
 use super::error::{Error, Place};
 use super::files::{Life, Raw, Record};
 use super::history::{History, LastBatch, Past};
-use super::living::{Living, RawOut, Recorded, Stop, understood, wrong};
+use super::incarnation::{Living, RawOut, Recorded, Stop, understood, wrong};
 use crate::event::Module;
 use crate::runtime::Runnable;
 use crate::runtime::record::Saving;

@@ -17,7 +17,7 @@ const LOOKED_THROUGH: usize = 500;
 ///
 /// The cycle is built step by step: it goes to the nearest place that satisfies something that fairness still misses.
 /// Then detours are removed. So it is short, though not always shortest, and does not depend on the numbers of states.
-pub(super) fn fair_circle<G: Graph>(
+pub(super) fn fair_cycle<G: Graph>(
     graph: &mut G,
     fair: &Bits,
     entry: State,

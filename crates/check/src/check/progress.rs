@@ -36,8 +36,8 @@ incremental = false
 const DEV_BUILD: &str = "synod: this is a dev build; with --release, optimized properties make long searches faster
 ";
 
-/// The remarks of one search.
-pub(super) struct Remarks {
+/// Reports the progress of one search.
+pub(super) struct Reporter {
     /// The seconds after which the next remark on the progress is due; `u64::MAX` where the caller shows it.
     due: AtomicU64,
     /// The largest number of equal messages in flight in one state.
@@ -45,10 +45,10 @@ pub(super) struct Remarks {
     ignores_growth: AtomicBool,
 }
 
-impl Remarks {
+impl Reporter {
     pub fn new(options: &Options) -> Self {
         let due = if options.progress.is_some() { u64::MAX } else { LONG };
-        Remarks { due: AtomicU64::new(due), copies: AtomicUsize::new(0), ignores_growth: AtomicBool::new(false) }
+        Reporter { due: AtomicU64::new(due), copies: AtomicUsize::new(0), ignores_growth: AtomicBool::new(false) }
     }
 
     /// Turns off the hint on unbounded values. Steady growth suggests an infinite system only in breadth-first order:
@@ -63,7 +63,7 @@ impl Remarks {
         self.copies.fetch_max(copies.unwrap_or(0), Ordering::Relaxed);
     }
 
-    /// Makes the remarks that are due.
+    /// Prints the messages that are due.
     pub fn look(&self, source: &dyn Source, elapsed: Duration, states: usize, depth: usize) {
         static SAID: AtomicBool = AtomicBool::new(false);
         let seconds = elapsed.as_secs();
@@ -185,7 +185,7 @@ mod tests {
         let inside = system.inside();
         let common = Common::new(&*inside.0, &options, 1);
         common.explore();
-        common.remarks.remark(&*inside.0, 10, 201, 201)
+        common.reporter.remark(&*inside.0, 10, 201, 201)
     }
 
     #[test]
@@ -206,16 +206,16 @@ mod tests {
         let inside = system.inside();
         let common = Common::new(&*inside.0, &options, 1);
         crate::check::walk::walk(&common, crate::check::Walks { seed: 0, count: 1, steps: 1000 });
-        assert!(common.remarks.growing(&*inside.0).is_some(), "the counter grows along the walk");
-        assert_eq!(common.remarks.remark(&*inside.0, 10, 201, 201).lines().count(), 1);
+        assert!(common.reporter.growing(&*inside.0).is_some(), "the counter grows along the walk");
+        assert_eq!(common.reporter.remark(&*inside.0, 10, 201, 201).lines().count(), 1);
     }
 
     #[test]
     fn it_speaks_seldom_and_not_where_the_progress_is_shown() {
-        let remarks = Remarks::new(&Options::default());
-        let spoken: Vec<u64> = (0..1000).filter(|seconds| remarks.is_due(*seconds)).collect();
+        let reporter = Reporter::new(&Options::default());
+        let spoken: Vec<u64> = (0..1000).filter(|seconds| reporter.is_due(*seconds)).collect();
         assert_eq!(spoken, [10, 30, 90, 270, 810]);
-        let shown = Remarks::new(&Options { progress: Some(Default::default()), ..Options::default() });
+        let shown = Reporter::new(&Options { progress: Some(Default::default()), ..Options::default() });
         assert!(!(0..1000).any(|seconds| shown.is_due(seconds)));
     }
 

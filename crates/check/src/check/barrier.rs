@@ -7,7 +7,7 @@ use std::sync::{Condvar, Mutex, PoisonError};
 const QUICK_LOOKS: usize = 1 << 6;
 
 /// The barrier: each thread waits for all others and learns which bits any of them brought.
-pub(super) struct Gather {
+pub(super) struct Barrier {
     threads: usize,
     state: Mutex<Meeting>,
     /// The number of meetings so far.
@@ -28,9 +28,9 @@ struct Meeting {
 #[derive(Debug)]
 pub(super) struct Abandoned;
 
-impl Gather {
+impl Barrier {
     pub fn new(threads: usize) -> Self {
-        Gather { threads, state: Mutex::default(), met: AtomicU64::new(0), everyone: Condvar::new() }
+        Barrier { threads, state: Mutex::default(), met: AtomicU64::new(0), everyone: Condvar::new() }
     }
 
     /// Waits for all threads, and returns the union of their bits.

@@ -5,9 +5,9 @@
 //! it, and both record the new positions. A node that does not find it reports that, and stops communicating with all
 //! peers. While connected, each node reports its current position with its keepalives.
 
-use super::acquaintances::Known;
 use super::frame;
 use super::handshake::{Failure, hear, say};
+use super::storage_ids::Known;
 use crate::runtime::store::Moment;
 use crate::runtime::transport::counters::Refusal;
 use serde::{Deserialize, Serialize};

@@ -14,7 +14,7 @@ const FIRST: u32 = 1000;
 const ONE_IN: u32 = 1000;
 
 /// Validates the declaration of one property, for one thread.
-pub(super) struct Doubt {
+pub(super) struct Validator {
     name: &'static str,
     reads: Reads,
     /// The number of cached verdicts that were used.
@@ -39,10 +39,10 @@ impl Sampled {
     }
 }
 
-impl Doubt {
+impl Validator {
     /// Returns `None` if the type of the condition's argument enforces its declaration.
     pub fn new(conditions: &Conditions, index: usize, processes: usize) -> Option<Self> {
-        Some(Doubt {
+        Some(Validator {
             name: conditions.names.get(index).filter(|_| conditions.merely_declared)?,
             reads: conditions.reads[index],
             used: 0,

@@ -5,7 +5,7 @@ use super::config::Settings;
 use super::digest::Integrity;
 use super::events::EventLog;
 use super::members::Members;
-use super::{events, http, hung, machine, refusal};
+use super::{events, http, hung, refusal, resources};
 use crate::exit::Refusal;
 use metrics_exporter_prometheus::PrometheusHandle;
 use std::net::SocketAddr;
@@ -100,7 +100,7 @@ impl<K: Backend> Member<K> {
         tokio::spawn(integrity.clone().compare(standing.clone()));
         let labels = (settings.node.cluster.clone(), settings.node.id);
         tokio::spawn(events::measure(labels.clone(), standing.clone()));
-        let measuring = tokio::spawn(machine::measure(labels, settings.data.clone()));
+        let measuring = tokio::spawn(resources::measure(labels, settings.data.clone()));
         let backend = Arc::new(K::new(node, counters, standing, members.clone(), settings.limits.timeout));
         let (end, ending) = watch::channel(false);
         let serving = tokio::spawn(http::serve(web, api, (backend.clone(), integrity), metrics, ending));
